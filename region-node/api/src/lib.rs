@@ -31,6 +31,7 @@ pub mod reservation_id;
 pub mod revocation;
 mod scanned_code;
 mod seal;
+pub mod seat_map;
 pub mod session;
 pub mod sign_in_attempt;
 pub mod signed_json;
@@ -39,7 +40,7 @@ mod transfer_key;
 mod user_id;
 pub mod wire;
 
-pub use common_api::{SearchText, TitleText, TypedTime, VenueZone};
+pub use common_api::{SearchText, SeatRun, SeatSet, TitleText, TypedTime, VenueZone};
 pub use common_api::{search_text, title, typed_time, venue_zone};
 
 // Shared by all interfaces; to be named as `common_api` in new code.
@@ -63,6 +64,7 @@ pub use reservation_id::{ReservationId, ReservationIdError, TierPreferences};
 pub use revocation::{Revocation, SignIns};
 pub use scanned_code::ScannedCode;
 pub use seal::SealError;
+pub use seat_map::{Seat, SeatMap, SeatMapId};
 pub use session::{Recovery, Session, SignedSession, TokenError, UserId, VerifiedSession};
 pub use signed_json::{SignedJsonError, sign_json, verify_json};
 pub use ticket_code::{TicketCode, TicketCodeError};

@@ -162,3 +162,24 @@ pub const ADMIT_PER_MIN_MAX: u32 = 1_000_000;
 pub const PASS_ENTRY_S: u64 = 60;
 /// Shortest visit: a minute to notice it, [`PASS_ENTRY_S`], and a whole minute in the shop.
 pub const VISIT_MS_MIN: u64 = 180_000;
+
+/// Seats of a map: more than any stadium has.
+pub const SEATS_PER_MAP_MAX: u32 = common_api::limits::SEAT_NUMBERS / 2;
+/// The JSON of a map, which is one entry in the arbiters' log.
+pub const SEAT_MAP_MAX_BYTES: usize = 2 << 20;
+/// Seats between two aisles. A longer row is a mistake in the file.
+pub const SEATS_PER_BLOCK_MAX: u32 = 1_000;
+/// Name of a section or of a map's category: one line on a ticket.
+pub const SECTION_MAX_CHARS: usize = 60;
+/// Name of a row or of a seat: both fit on one line of a ticket.
+pub const SEAT_NAME_MAX_CHARS: usize = 20;
+/// Categories of a map, each of which may become a tier.
+pub const SEAT_CATEGORIES_MAX: usize = TIERS_PER_CONCERT_MAX;
+/// Companion seats of one wheelchair space.
+pub const COMPANIONS_MAX: u64 = 3;
+/// Distance of a point from the origin of its map, so that drawings can calculate with 32 bits.
+pub const MAP_COORDINATE_MAX: u32 = 1_000_000;
+/// Runs of seats in all tiers of a concert. They take at most 560 kB of its definition.
+pub const SEAT_RUNS_PER_CONCERT_MAX: usize = 40_000;
+/// A definition with the most runs of seats, or a move of as many.
+pub const SEATED_DEFINITION_MAX_BYTES: usize = 1 << 20;

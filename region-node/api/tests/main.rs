@@ -17,5 +17,6 @@ mod master_keys;
 mod money;
 mod order_numbers;
 mod requests;
+mod seats;
 mod tokens;
 mod values;

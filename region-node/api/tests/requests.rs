@@ -182,7 +182,7 @@ fn a_definition_out_of_bounds_is_refused_with_its_field() {
         ("/tiers/0/price/currency", json!("eur"), "tiers[0].price.currency: a currency"),
         ("/tiers/0/total", json!(10_000_001), "tiers[0].total: must be 0 to 10000000"),
         ("/tiers/0/total", json!(-1), "tiers[0].total: invalid value"),
-        ("/tiers/0/seats", json!(1), "tiers[0].seats: unknown field `seats`"),
+        ("/tiers/0/colour", json!(1), "tiers[0].colour: unknown field `colour`"),
         ("/weights", json!({}), "weights: must name 1 to 64"),
         ("/weights", json!({"east": 0}), "weights: must not all be 0"),
         ("/weights", json!({"east": 1_000_001}), "weights.east: must be 0 to 1000000"),

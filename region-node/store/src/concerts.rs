@@ -32,6 +32,8 @@ use region_api::{
 };
 use serde::de::DeserializeOwned;
 use serde_json::json;
+use std::fmt::Display;
+use std::str::FromStr;
 use tokio_postgres::{Row, Transaction};
 
 /// A concert as stored in the database.
@@ -131,7 +133,7 @@ SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
        c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
        c.notice, c.refundable, c.hash_key, c.draw, c.draw_totals, c.gate,
        c.address, c.description, c.picture_url, c.codes, to_jsonb(c.vat_rate) AS vat_rate,
-       c.transferable, c.refundable_if_wanted,
+       c.transferable, c.refundable_if_wanted, c.seat_map, t.seats, t.wheelchair,
        (extract(epoch FROM c.public_opens_at) * 1000)::bigint AS public_opens_at,
        (extract(epoch FROM c.refundable_until) * 1000)::bigint AS refundable_until,
        CASE WHEN c.draw_name IS NOT NULL
@@ -147,6 +149,8 @@ JOIN LATERAL (
            array_agg(t.fee ORDER BY t.tier) AS fees,
            array_agg(coalesce(t.prices, '[]') ORDER BY t.tier) AS prices,
            array_agg(t.hidden IS TRUE ORDER BY t.tier) AS hidden,
+           array_agg(t.seats ORDER BY t.tier) AS seats,
+           array_agg(t.wheelchair IS TRUE ORDER BY t.tier) AS wheelchair,
            array_agg(coalesce(c.gate_capacity, q.granted - q.returned) ORDER BY t.tier) AS totals
     FROM tier t JOIN quota q USING (concert_id, tier) WHERE t.concert_id = c.concert_id
 ) t ON true"
@@ -213,6 +217,7 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         draw: read_json(row, "draw")?,
         gate: read_json(row, "gate")?,
         codes: read_json(row, "codes")?.unwrap_or_default(),
+        seat_map: parse(row.get("seat_map"))?,
         tiers: tier_definitions(row)?,
         weights: None,
     };
@@ -240,6 +245,7 @@ fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError> {
     let totals: Vec<i64> = row.get("totals");
     let (fees, hidden): (Vec<Option<i64>>, Vec<bool>) = (row.get("fees"), row.get("hidden"));
     let prices: Vec<serde_json::Value> = row.get("prices");
+    let (seats, wheelchair): (Vec<_>, Vec<bool>) = (row.get("seats"), row.get("wheelchair"));
     let mut tiers = Vec::with_capacity(names.len());
     for (index, (title, prices)) in titles.into_iter().zip(prices).enumerate() {
         let currency = Currency::new(currencies[index]).map_err(corrupt)?;
@@ -251,9 +257,15 @@ fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError> {
             fee: fees[index],
             prices: serde_json::from_value(prices).map_err(corrupt)?,
             hidden: hidden[index],
+            seats: parse(seats[index])?,
+            wheelchair: wheelchair[index],
         });
     }
     Ok(tiers)
+}
+
+fn parse<T: FromStr<Err: Display>>(stored: Option<&str>) -> Result<Option<T>, DbError> {
+    stored.map(str::parse).transpose().map_err(corrupt)
 }
 
 fn read_json<T: DeserializeOwned>(row: &Row, column: &str) -> Result<Option<T>, DbError> {
@@ -261,7 +273,7 @@ fn read_json<T: DeserializeOwned>(row: &Row, column: &str) -> Result<Option<T>, 
     stored.map(serde_json::from_value).transpose().map_err(corrupt)
 }
 
-fn corrupt(error: impl std::fmt::Display) -> DbError {
+fn corrupt(error: impl Display) -> DbError {
     DbError::Corrupt(format!("concert: {error}"))
 }
 

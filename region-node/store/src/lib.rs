@@ -12,5 +12,6 @@ pub mod migrate;
 pub mod node_keys;
 pub mod notifications;
 pub mod payment_pace;
+pub mod seat_maps;
 pub mod statement_list;
 pub mod storage_checks;

@@ -32,3 +32,6 @@ pub const PAYMENT_WAIT_MIN: Duration = Duration::from_secs(1);
 /// Calls for expired holds and refunds should be made this soon, because the next buyers wait for
 /// the tickets. Payments open slower if necessary.
 pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
+
+/// JSON of the seat maps in a node's memory: 16 stadiums, or 3,000 theatres. Reading triples it.
+pub const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;

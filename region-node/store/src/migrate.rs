@@ -37,6 +37,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ("V15__catalogue", include_str!("../../../migrations/V15__catalogue.sql")),
     ("V16__invoices", include_str!("../../../migrations/V16__invoices.sql")),
     ("V17__transfers", include_str!("../../../migrations/V17__transfers.sql")),
+    ("V18__seats", include_str!("../../../migrations/V18__seats.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -224,9 +224,13 @@ async fn verify_corrupted(
         restore += &format!("TRUNCATE {table} CASCADE;");
     }
     for table in TABLES {
+        let stored = "SELECT string_agg(quote_ident(attname), ',') FROM pg_attribute
+            WHERE attrelid = $1::text::regclass AND attnum > 0 AND NOT attisdropped
+                AND attgenerated = ''";
+        let columns: String = admin.query_one(stored, &[&table]).await.unwrap().get(0);
         restore += &format!(
-            "INSERT INTO {table} OVERRIDING SYSTEM VALUE TABLE kept_{table}; \
-             DROP TABLE kept_{table};"
+            "INSERT INTO {table} ({columns}) OVERRIDING SYSTEM VALUE \
+             SELECT {columns} FROM kept_{table}; DROP TABLE kept_{table};"
         );
     }
     admin.batch_execute(&restore).await.unwrap_or_else(|error| panic!("{error:?}"));

@@ -9,7 +9,7 @@ use crate::body::{Checked, InvalidField, object, objects};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Money, Timestamp};
-use crate::{TitleText, VenueZone};
+use crate::{SeatMapId, SeatSet, TitleText, VenueZone};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -110,6 +110,9 @@ pub struct ConcertDefinition {
     /// Up to 50 codes for the presale, hidden tiers and discounts.
     #[serde(default, deserialize_with = "objects", skip_serializing_if = "Vec::is_empty")]
     pub codes: Vec<AccessCode>,
+    /// The stored map whose seats the tiers name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat_map: Option<SeatMapId>,
     /// 1 to 64 tiers.
     #[serde(deserialize_with = "objects")]
     #[schema(min_items = 1, max_items = 64)]
@@ -145,6 +148,12 @@ pub struct TierDefinition {
     /// Whether only the box office, and buyers with a code that names it, get this tier.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hidden: bool,
+    /// The tier's seats in `seat_map`, as many as `total`. Without them, tickets have no seat.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatSet>,
+    /// Whether the seats are wheelchair spaces. One ticket is a space with its companion seats.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub wheelchair: bool,
 }
 
 impl TierDefinition {
@@ -158,6 +167,8 @@ impl TierDefinition {
             fee: None,
             prices: Vec::new(),
             hidden: false,
+            seats: None,
+            wheelchair: false,
         }
     }
 
@@ -203,6 +214,7 @@ impl Checked for ConcertDefinition {
         }
         self.check_tiers()?;
         self.check_gate()?;
+        self.check_seats()?;
         self.check_draw()?;
         self.check_catalogue()?;
         self.check_size_of_texts()?;
@@ -243,6 +255,7 @@ impl ConcertDefinition {
             draw: None,
             gate: None,
             codes: Vec::new(),
+            seat_map: None,
             tiers,
             weights: None,
         }
@@ -254,12 +267,16 @@ impl ConcertDefinition {
     }
 
     /// The latest format that this program reads.
-    pub const FORMAT_VERSION: u32 = 5;
+    pub const FORMAT_VERSION: u32 = 6;
 
     /// The earliest format that holds this definition. Format 1 has no zone, end or opening of the
     /// doors, texts of at most 200 bytes, and prices of at most [`limits::PRICE_MINOR_MAX`].
-    /// Format 2 has no draw, format 3 no gate, and format 4 nothing of [`Self::uses_catalogue`].
+    /// Format 2 has no draw, format 3 no gate, format 4 nothing of [`Self::uses_catalogue`], and
+    /// format 5 no seats.
     pub fn format_version(&self) -> u32 {
+        if self.seat_map.is_some() {
+            return 6;
+        }
         if self.uses_catalogue() {
             return 5;
         }

@@ -25,6 +25,7 @@ pub mod refund;
 pub mod reservation;
 pub mod reversal;
 pub mod sale_change;
+mod seating;
 pub mod session;
 pub mod settlement;
 pub mod ticket;
@@ -73,6 +74,7 @@ pub use reservation::{
     Chance, JoinAnswer, JoinRequest, LastPayment, Reservation, ReservationReason, ReservationStatus,
 };
 pub use sale_change::{NoticeRequest, ReopenRequest};
+pub use seating::SeatMove;
 pub use session::{
     ChallengeAnswer, ChallengeSolution, RevocationMessage, RevokeSessions, SessionAnswer,
     SessionRequest, SessionsRevoked,

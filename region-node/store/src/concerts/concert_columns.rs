@@ -14,9 +14,10 @@ pub(crate) const DETAIL_COLUMNS: &str = "title, venue, time_zone, starts_at, end
 /// Columns that change until the sale is over.
 pub(crate) const SALE_COLUMNS: &str = "sale_opens_at, sale_closes_at, hold_ms, max_per_order, \
      max_per_person, max_per_identity, guests, challenge, waitlist_factor, draw, draw_name, \
-     draw_totals, gate, gate_capacity, public_opens_at, vat_rate, codes";
+     draw_totals, gate, gate_capacity, public_opens_at, vat_rate, codes, seat_map";
 /// Columns of the table `tier` that can change.
-pub(crate) const TIER_COLUMNS: &str = "title, price_amount, price_currency, fee, prices, hidden";
+pub(crate) const TIER_COLUMNS: &str =
+    "title, price_amount, price_currency, fee, prices, hidden, seats, wheelchair";
 
 /// A list of columns, each with the name of its table.
 pub(super) fn of_table(table: &str, columns: &str) -> String {

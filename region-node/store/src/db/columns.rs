@@ -1,7 +1,7 @@
 //! Conversions between SQL columns and the types of this program.
 
-use super::DbError;
-use region_api::{Entry, IdentityHash, TierNo, UserHash};
+use super::{DbError, SeatColumn};
+use region_api::{Entry, IdentityHash, SeatSet, TierNo, UserHash};
 use sale::reservation_state::ReservationState;
 use serde::de::DeserializeOwned;
 use tokio_postgres::Row;
@@ -38,6 +38,10 @@ pub trait ReadColumns {
     fn small(&self, column: &str) -> u16;
     /// Reads a `jsonb` that can be NULL.
     fn json_or_null<T: DeserializeOwned>(&self, column: &str) -> Result<Option<T>, DbError>;
+    /// Reads an `int4multirange`, which is NULL for a tier without seats.
+    fn seats(&self, column: &str) -> Result<Option<SeatSet>, DbError>;
+    /// Reads the `integer` of a seat, which is NULL for a tier without seats.
+    fn seat(&self, column: &str) -> Option<u32>;
     /// Reads the queue entry.
     fn entry(&self) -> Result<Entry, DbError>;
     /// Reads the buyer.
@@ -66,6 +70,15 @@ impl ReadColumns for Row {
     fn json_or_null<T: DeserializeOwned>(&self, column: &str) -> Result<Option<T>, DbError> {
         let value = self.try_get::<_, Option<Json<T>>>(column);
         Ok(value.map_err(|error| DbError::Corrupt(format!("{column}: {error}")))?.map(|it| it.0))
+    }
+
+    fn seats(&self, column: &str) -> Result<Option<SeatSet>, DbError> {
+        let value = self.try_get::<_, Option<SeatColumn>>(column);
+        Ok(value.map_err(|error| DbError::Corrupt(format!("{column}: {error}")))?.map(|it| it.0))
+    }
+
+    fn seat(&self, column: &str) -> Option<u32> {
+        self.get::<_, Option<i32>>(column).map(i32::unsigned_abs)
     }
 
     fn entry(&self) -> Result<Entry, DbError> {

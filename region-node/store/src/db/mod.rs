@@ -34,6 +34,7 @@ pub mod batcher;
 mod columns;
 pub(crate) mod connection;
 mod error;
+mod seat_column;
 pub(crate) mod server_settings;
 pub mod statements;
 
@@ -43,3 +44,4 @@ pub use connection::{
     query_each_concert, query_one, query_opt,
 };
 pub use error::{DbError, db_fail_point, write_error};
+pub use seat_column::SeatColumn;

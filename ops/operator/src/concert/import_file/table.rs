@@ -182,6 +182,8 @@ impl RowReader<'_> {
             fee: None,
             prices: Vec::new(),
             hidden: self.optional("hidden", parse_yes_or_no)?.unwrap_or(false),
+            seats: None,
+            wheelchair: false,
         };
         Ok(TierDefinition { fee: self.fee(tier.price.currency)?, ..tier })
     }

@@ -48,6 +48,8 @@ impl FormReader<'_> {
                 fee,
                 prices: self.read_categories(row, currency, &tiers),
                 hidden: form.values.is_filled(&row.field("hidden")),
+                seats: stored.and_then(|it| it.seats.clone()),
+                wheelchair: stored.is_some_and(|it| it.wheelchair),
             };
             tiers.push(tier);
         }

@@ -1,0 +1,12 @@
+//! Seat maps: what the numbers of a [`crate::SeatSet`] mean in a hall.
+//!
+//! A map never changes, and its id is the SHA-256 of its JSON. Only pages, documents and operators
+//! need it: the quota protocol and the allocator work with numbers alone.
+
+mod id;
+mod map;
+mod plan;
+
+pub use id::{SeatMapId, SeatMapIdError};
+pub use map::{Seat, SeatMap, SeatMapSummary};
+pub use plan::{MapPoint, SeatBlock, SeatCategory, SeatNames, SeatPlan, WheelchairSpace};
