@@ -344,6 +344,7 @@ impl TicketService {
             entry: row.entry.to_i64(),
             number: row.number,
             quantity: row.quantity,
+            seat: row.seat,
             user_hash: row.user.to_uuid(),
             identity_hash: row.identity.map(IdentityHash::to_uuid),
             owner_hash: row.owner_hash,

@@ -89,6 +89,9 @@ pub struct SoldTicket {
     pub number: u16,
     /// Tickets of the reservation.
     pub quantity: u16,
+    /// Number of its seat in the concert's map; missing for a tier without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat: Option<u32>,
     /// Keyed hash of the buyer.
     pub user_hash: Uuid,
     /// Keyed hash of the identity document, if the concert requires one.

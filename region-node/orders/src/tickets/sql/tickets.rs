@@ -60,6 +60,8 @@ pub struct TicketRow {
     pub tier_no: i16,
     /// Position of the ticket in the reservation, from 1.
     pub number: u16,
+    /// Number of its seat in the concert's map, if its tier has seats.
+    pub seat: Option<u32>,
     /// Whether the ticket is valid, used or void.
     pub status: TicketStatus,
     /// Its refund, if it was refunded.
@@ -115,6 +117,7 @@ impl TicketRow {
             tier: row.get("tier"),
             tier_no: row.get("tier_no"),
             number: row.small("number"),
+            seat: row.seat("seat"),
             status: status(row)?,
             refund_id: row.get("refund_id"),
             issued_at: Timestamp::from_datetime(row.try_get("issued_at").map_err(corrupt)?),
