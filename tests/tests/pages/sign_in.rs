@@ -78,10 +78,6 @@ async fn without_scripts_a_chinese_phone_signs_in_and_learns_that_a_challenge_ne
     phone.inspect("signed-in").await;
     enter_document(&phone, "王芳", "E1234567").await;
     phone.tap("button", "开始排队").await;
-    tests::wait_until("the buyer has joined", async || {
-        phone.address().await.path().starts_with("/r/")
-    })
-    .await;
     phone.reload_until_heading("2 张票为您保留至").await;
 
     phone.open(&shop.address("/concerts/night-ferries?lang=zh-Hans")).await;

@@ -302,8 +302,11 @@ return [text, getComputedStyle(focused).outlineStyle];";
         }
     }
 
-    /// Like [`Self::wait_for_heading`], for a page that refreshes itself late or never.
+    /// Like [`Self::wait_for_heading`], for a reservation's page that refreshes itself late or
+    /// never. Waits for that page first, because a reload would cancel a form that is being sent.
     pub(crate) async fn reload_until_heading(&self, text: &str) {
+        let has_arrived = async || self.address().await.path().starts_with("/r/");
+        tests::wait_until("the browser shows a reservation", has_arrived).await;
         tests::wait_until(text, async || {
             self.reload().await;
             self.text().await.contains(text)
