@@ -19,6 +19,7 @@ const COUNTERS: &[(&str, &str)] = &[
     ("boxoffice_joins_taken_over_total", "Joins taken while the buyer's home region was away."),
     ("boxoffice_reservations_voided_total", "Reservations ended because of too many polls."),
     ("boxoffice_allocator_decided_total", "Queue entries decided."),
+    ("boxoffice_allocator_waitlisted_total", "Entries put on the waitlist, to be decided again."),
     ("boxoffice_allocator_failures_total", "Errors after which the allocator started again."),
     ("boxoffice_tickets_held_total", "Tickets put on hold in this region, by concert."),
     ("boxoffice_tickets_sold_total", "Tickets sold in this region, by concert."),

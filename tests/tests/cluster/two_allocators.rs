@@ -16,6 +16,7 @@ use tests::{wait_until, wait_within};
 const CONCERTS: usize = 20;
 const EAST: usize = 0;
 const DECIDED: &str = "boxoffice_allocator_decided_total";
+const WAITLISTED: &str = "boxoffice_allocator_waitlisted_total";
 /// The leases of region east.
 const LEASES: &str =
     "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'region-node allocator, lease'";
@@ -25,6 +26,13 @@ async fn share_of(cluster: &TestCluster, node: &RegionNodeProcess) -> Vec<String
     let status: NodeStatus = fetch_json(ask_node(cluster, EAST, node, "/v1/status")).await.unwrap();
     let own = status.concerts.iter().filter(|concert| concert.allocating);
     own.map(|concert| concert.concert.to_string()).collect()
+}
+
+/// Buyers whom a node has served. If a grant arrives after a batch has chosen the buyers to ask
+/// west about, the others go to the waitlist, and are decided a second time.
+async fn served_by(cluster: &TestCluster, node: &RegionNodeProcess) -> i64 {
+    let decided = read_counter(cluster, EAST, node, DECIDED).await;
+    decided - read_counter(cluster, EAST, node, WAITLISTED).await
 }
 
 /// Waits until a node has seen this number of leases.
@@ -92,7 +100,7 @@ async fn two_nodes_divide_the_concerts_and_one_takes_over_from_the_other() {
     let shares = wait_for_shares(cluster, &other).await;
     hold_everywhere(cluster, "A").await;
     let nodes = [&cluster.regions[EAST].node, &other];
-    let decided = || join_all(nodes.map(|node| read_counter(cluster, EAST, node, DECIDED)));
+    let decided = || join_all(nodes.map(|node| served_by(cluster, node)));
     let are_counted = async || decided().await.iter().sum::<i64>() >= CONCERTS as i64;
     wait_until("the nodes have counted their decisions", are_counted).await;
     assert_eq!(decided().await, shares.map(|share| share.len() as i64));

@@ -88,8 +88,11 @@ pub(super) async fn run_transaction(
     }
     writing.notify_one();
     let results = done?;
-    let decided = results.iter().filter(|batch| batch.is_committed).map(|it| it.decided as u64);
+    let committed = results.iter().filter(|batch| batch.is_committed);
+    let waitlisted = committed.clone().map(|it| it.waitlisted as u64);
+    let decided = committed.map(|it| it.decided as u64);
     histogram!("boxoffice_allocator_batch_duration_seconds").record(began.elapsed());
+    counter!("boxoffice_allocator_waitlisted_total").increment(waitlisted.sum());
     counter!("boxoffice_allocator_decided_total").increment(decided.sum());
     Ok(results)
 }
