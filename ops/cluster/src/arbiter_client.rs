@@ -6,11 +6,14 @@
 use crate::certificates::CertificateFiles;
 use crate::{ArbiterAccess, ClusterError, ClusterFile, client};
 use anyhow::{Context as _, Result, anyhow, bail};
+use arbiter_api::CommandReply;
 use common::errors::root_cause;
+use region_api::seat_map::SeatMapSummary;
+use region_api::wire::SeatMove;
+use region_api::{ConcertName, SeatMap, SeatMapId};
 use reqwest::{Method, StatusCode, header};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -146,14 +149,44 @@ impl ArbiterClient {
         Ok(response.bytes().await.context("the connection ended during the answer")?.to_vec())
     }
 
+    /// Stores a seat map. Storing it again is harmless.
+    pub async fn put_seat_map(&self, map: &SeatMap) -> Result<SeatMapSummary> {
+        let path = format!("/v1/seat-maps/{}", map.id());
+        self.call_with_json(&Method::PUT, &path, Some(map.json().as_bytes())).await
+    }
+
+    /// Reads a stored seat map.
+    pub async fn seat_map(&self, id: SeatMapId) -> Result<SeatMap> {
+        let json = self.download(&format!("/v1/seat-maps/{id}")).await?;
+        SeatMap::with_id(id, &json).context("the arbiters sent a damaged seat map")
+    }
+
+    /// Moves unallocated seats to a tier, or takes them out of sale.
+    pub async fn move_seats(
+        &self,
+        concert: &ConcertName,
+        moved: &SeatMove,
+    ) -> Result<CommandReply> {
+        self.post(&format!("/v1/concerts/{concert}/seat-moves"), moved).await
+    }
+
     async fn call<T: DeserializeOwned>(
         &self,
         method: &Method,
         path: &str,
         body: Option<&impl Serialize>,
     ) -> Result<T> {
-        let body = body.map(serde_json::to_value).transpose()?;
-        let response = self.send(method, path, body.as_ref()).await?;
+        let body = body.map(serde_json::to_vec).transpose()?;
+        self.call_with_json(method, path, body.as_deref()).await
+    }
+
+    async fn call_with_json<T: DeserializeOwned>(
+        &self,
+        method: &Method,
+        path: &str,
+        body: Option<&[u8]>,
+    ) -> Result<T> {
+        let response = self.send(method, path, body).await?;
         let request_line = format!("{method} {}", response.url());
         let bytes = response
             .bytes()
@@ -168,7 +201,7 @@ impl ArbiterClient {
         &self,
         method: &Method,
         path: &str,
-        body: Option<&Value>,
+        body: Option<&[u8]>,
     ) -> Result<reqwest::Response> {
         let (begun, command) = (Instant::now(), Uuid::new_v4());
         loop {
@@ -197,7 +230,7 @@ impl ArbiterClient {
         &self,
         method: &Method,
         mut url: String,
-        body: Option<&Value>,
+        body: Option<&[u8]>,
         command: Uuid,
     ) -> Result<AttemptResult<reqwest::Response>> {
         for _ in 0..HOPS_MAX {
@@ -206,7 +239,8 @@ impl ArbiterClient {
                 request = request.header("idempotency-key", command.to_string());
             }
             if let Some(body) = body {
-                request = request.json(body);
+                request =
+                    request.header(header::CONTENT_TYPE, "application/json").body(body.to_vec());
             }
             let response = match request.send().await {
                 Ok(response) => response,
@@ -242,6 +276,7 @@ impl ArbiterClient {
 mod tests {
     use super::*;
     use crate::certificates::CertificateAuthority;
+    use serde_json::Value;
 
     #[tokio::test]
     async fn without_reachable_arbiters_the_error_says_so_and_names_each() {

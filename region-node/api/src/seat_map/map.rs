@@ -75,9 +75,20 @@ impl SeatMap {
         let text = std::str::from_utf8(json).map_err(invalid_json)?;
         let plan: SeatPlan = serde_json::from_str(text).map_err(invalid_json)?;
         plan.check()?;
+        Ok(Self::indexed(text.to_owned(), plan))
+    }
 
-        let (id, seats) = (SeatMapId::of(json), plan.runs().collect());
-        Ok(Self(Arc::new(IndexedPlan { id, json: text.to_owned(), plan, seats })))
+    /// For `serde(deserialize_with)` of a map that was checked before it was stored. It takes no
+    /// time per seat.
+    pub fn deserialize_stored<'de, D: Deserializer<'de>>(stored: D) -> Result<Self, D::Error> {
+        let json = String::deserialize(stored)?;
+        let plan = serde_json::from_str(&json).map_err(serde::de::Error::custom)?;
+        Ok(Self::indexed(json, plan))
+    }
+
+    fn indexed(json: String, plan: SeatPlan) -> Self {
+        let (id, seats) = (SeatMapId::of(json.as_bytes()), plan.runs().collect());
+        Self(Arc::new(IndexedPlan { id, json, plan, seats }))
     }
 
     /// Like [`Self::from_json`], and refuses a map with another id.
