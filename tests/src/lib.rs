@@ -10,6 +10,7 @@ pub mod gates;
 pub mod node_values;
 pub mod raw_http;
 pub mod region;
+pub mod seats;
 pub mod unpaid_holds;
 
 pub use sale_model as model;

@@ -5,7 +5,7 @@ use super::openapi;
 use crate::app::AppState;
 use crate::invoices;
 use crate::operators::{
-    admin, diagnosis, export, order_history, sale_changes, settlement, webhook_messages,
+    admin, diagnosis, export, order_history, sale_changes, seats, settlement, webhook_messages,
 };
 use crate::payment::{self, webhook};
 use crate::prices;
@@ -138,6 +138,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/draws/{draw}/demand", get(draws::operators::get_demand))
         .route("/v1/draws/{draw}/beacon", put(draws::operators::put_beacon))
         .merge(published_draws())
+        .merge(seats::routes())
         .merge(settlement::routes())
         .fallback(unknown_route)
         .method_not_allowed_fallback(unknown_method)

@@ -8,7 +8,7 @@
 use arbiter_api::OperatorRole;
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
-use axum::extract::{Query, Request, State};
+use axum::extract::{MatchedPath, Query, Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
@@ -38,8 +38,8 @@ use crate::metrics;
 use crate::requests::credentials::{OperatorName, TokenRole};
 use crate::requests::handler_helpers::{PathParam, json_response};
 
-/// Largest definition of a concert, bytes: 64 tiers with long titles.
-const DEFINITION_MAX_BYTES: usize = 128 * 1024;
+/// Largest body of a `PUT` that has no limit of its own, bytes: a page of ticket copies.
+const PUT_BODY_MAX_BYTES: usize = 128 * 1024;
 /// Routes that the read-only token grants: the state of the region, not its books.
 const READER_PATHS: [&str; 3] = ["/v1/status", "/metrics", "/readyz"];
 /// Routes that need no token. The public port gives the same answers.
@@ -72,8 +72,13 @@ pub(crate) async fn authorize_request(
         }
     }
     let (parts, body) = request.into_parts();
-    let max_bytes = match parts.method {
-        Method::PUT => DEFINITION_MAX_BYTES,
+    let route = parts.extensions.get::<MatchedPath>().map_or("", MatchedPath::as_str);
+    let max_bytes = match (&parts.method, route) {
+        (&Method::PUT, "/v1/seat-maps/{sha256}") => region_api::limits::SEAT_MAP_MAX_BYTES,
+        (&Method::PUT, "/v1/concerts/{concert}") | (_, "/v1/concerts/{concert}/seat-moves") => {
+            region_api::limits::SEATED_DEFINITION_MAX_BYTES
+        }
+        (&Method::PUT, _) => PUT_BODY_MAX_BYTES,
         _ => region_api::limits::BODY_MAX_BYTES,
     };
     let body = app.admission.bodies.read_body(body, max_bytes).await?;

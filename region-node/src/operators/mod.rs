@@ -8,5 +8,6 @@ mod ledger_snapshot;
 pub(crate) mod order_history;
 mod route_roles;
 pub(crate) mod sale_changes;
+pub(crate) mod seats;
 pub(crate) mod settlement;
 pub(crate) mod webhook_messages;

@@ -13,10 +13,12 @@ pub mod concert_list;
 pub mod concert_lock;
 pub mod draws;
 mod sale_changes;
+mod seating;
 pub mod settlement;
 pub mod snapshot;
 
 pub use sale_changes::{cancel, close, reopen, set_details, set_notice, set_sale_paused};
+pub use seating::{move_seats, set_seats};
 
 use crate::db::{Db, DbError, ReadColumns as _, to_i64, to_u64};
 use common::http::Refusal;
@@ -28,7 +30,7 @@ use region_api::body::Checked as _;
 use region_api::keys::KeyId;
 use region_api::wire::{ConcertDefinition, DrawMember, DrawState, TierDefinition};
 use region_api::{
-    Code, ConcertName, Currency, InvalidField, Money, TierName, Timestamp, VenueZone,
+    Code, ConcertName, Currency, InvalidField, Money, SeatSet, TierName, Timestamp, VenueZone,
 };
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -96,6 +98,9 @@ pub enum PutConcertError {
         /// The lowest possible total.
         in_use: u64,
     },
+    /// Seats that are held or sold cannot move. Contains their description.
+    #[error("{0}: held or sold; only free seats can move")]
+    SeatsInUse(String),
     /// The definition, or the change, is not allowed.
     #[error("{0}")]
     Invalid(#[from] InvalidField),
@@ -315,18 +320,7 @@ async fn write(
     operator: &str,
     fencing: Option<&impl FencingSource>,
 ) -> Result<ConcertRow, PutConcertError> {
-    definition.check_name(concert)?;
-    definition.check()?;
-    let before = load(db, concert).await?;
-    // Otherwise the arbiters have accepted the definition, earlier and perhaps under other rules.
-    if fencing.is_some() {
-        definition.check_prices(before.as_ref().map(|row| &row.definition))?;
-        draws::check_change(db, DrawMember { concert, definition, hash_key }, before.as_ref())
-            .await?;
-    }
-    if let Some(before) = before.map(|row| row.definition) {
-        definition.check_change(&before.with_corrected_currencies(definition).unwrap_or(before))?;
-    }
+    check_definition(db, DrawMember { concert, definition, hash_key }, fencing.is_some()).await?;
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     if fencing.is_some() && settlement::has_begun(&tx, concert).await? {
@@ -338,10 +332,12 @@ async fn write(
     for (index, tier) in definition.tiers.iter().enumerate() {
         // Checked again under the row's lock, because another change may have come in between.
         let total = match existing_tiers.get(index) {
-            Some((name, _)) if *name != tier.tier => {
+            Some(old)
+                if old.name != tier.tier || (fencing.is_some() && old.seats != tier.seats) =>
+            {
                 return Err(PutConcertError::Db(DbError::ConcurrentWrite));
             }
-            Some((_, total)) => *total,
+            Some(old) => old.total,
             None => 0,
         };
         let number =
@@ -371,6 +367,31 @@ async fn write(
     Ok(load(db, concert).await?.ok_or(DbError::NoConcert)?)
 }
 
+/// Refuses a definition that is invalid, or may not follow the stored one.
+async fn check_definition(
+    db: &Db,
+    new: DrawMember<'_>,
+    is_standalone: bool,
+) -> Result<(), PutConcertError> {
+    let (concert, definition) = (new.concert, new.definition);
+    definition.check_name(concert)?;
+    definition.check()?;
+    let before = load(db, concert).await?;
+    // Otherwise the arbiters have accepted the definition, earlier and perhaps under other rules.
+    if is_standalone {
+        definition.check_prices(before.as_ref().map(|row| &row.definition))?;
+        draws::check_change(db, new, before.as_ref()).await?;
+    }
+    if let Some(ConcertRow { definition: before, .. }) = &before {
+        let corrected = before.with_corrected_currencies(definition);
+        definition.check_change(corrected.as_ref().unwrap_or(before))?;
+    }
+    if is_standalone {
+        seating::check_change(db, definition, before.as_ref()).await?;
+    }
+    Ok(())
+}
+
 /// Raises a concert's version, and records who has changed its definition.
 async fn note_new_definition(
     tx: &deadpool_postgres::Transaction<'_>,
@@ -378,10 +399,15 @@ async fn note_new_definition(
     concert: &ConcertName,
     operator: &str,
 ) -> Result<(), DbError> {
-    let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
-    tx.execute(update, &[&concert_id]).await?;
+    raise_version(tx, concert_id).await?;
     let details = json!({ "concert": concert });
     concert_lock::record_operator_action(tx, operator, "put concert", &details).await
+}
+
+async fn raise_version(tx: &Transaction<'_>, concert_id: i32) -> Result<(), DbError> {
+    let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
+    tx.execute(update, &[&concert_id]).await?;
+    Ok(())
 }
 
 /// Inserts or updates the concert's row and locks it. Returns its id and whether it changed.
@@ -426,17 +452,23 @@ async fn upsert(
     Ok((concert_id, true))
 }
 
-/// Returns name and total of each tier, by tier number.
-async fn tiers_of(
-    tx: &Transaction<'_>,
-    concert_id: i32,
-) -> Result<Vec<(TierName, i64)>, PutConcertError> {
-    let select =
-        "SELECT name, granted - returned AS total FROM tier JOIN quota USING (concert_id, tier)
+/// What a new definition is compared with.
+struct StoredTier {
+    name: TierName,
+    total: i64,
+    seats: Option<SeatSet>,
+}
+
+/// Returns the tiers, by tier number.
+async fn tiers_of(tx: &Transaction<'_>, concert_id: i32) -> Result<Vec<StoredTier>, DbError> {
+    let select = "SELECT name, granted - returned AS total, seats
+                  FROM tier JOIN quota USING (concert_id, tier)
                   WHERE concert_id = $1 ORDER BY tier";
-    let rows = tx.query(select, &[&concert_id]).await?;
-    let tier = |row: &Row| Ok((TierName::new(row.get("name")).map_err(corrupt)?, row.get("total")));
-    rows.iter().map(tier).collect()
+    let tier = |row: &Row| {
+        let name = TierName::new(row.get("name")).map_err(corrupt)?;
+        Ok(StoredTier { name, total: row.get("total"), seats: parse(row.get("seats"))? })
+    };
+    tx.query(select, &[&concert_id]).await?.iter().map(tier).collect()
 }
 
 /// Inserts or updates a tier and its quota row. Returns whether the tier changed.
@@ -455,8 +487,7 @@ async fn upsert_tier(
     );
     let values = concert_columns::tier_values(number, tier);
     let changed = tx.execute(&upsert, &[&concert_id, &values]).await?;
-    let insert = "INSERT INTO quota (concert_id, tier) VALUES ($1, $2) ON CONFLICT DO NOTHING";
-    tx.execute(insert, &[&concert_id, &number]).await?;
+    seating::prepare_quota(tx, concert_id, number, tier).await?;
     Ok(changed > 0)
 }
 
@@ -469,6 +500,10 @@ async fn move_total(
     change: i64,
     tier: &TierDefinition,
 ) -> Result<(), PutConcertError> {
+    // Only a new tier: the seats of the others change with `move_seats`.
+    if let Some(seats) = &tier.seats {
+        return Ok(seating::grant(tx, concert_id, commit_seq, number, seats.clone()).await?);
+    }
     let select = "SELECT granted - returned AS total,
                          granted - returned - held_in + released + refunded AS available
                   FROM quota WHERE concert_id = $1 AND tier = $2 FOR NO KEY UPDATE";
@@ -508,7 +543,7 @@ pub async fn add_missing_tiers(
     let lock = "SELECT concert_id FROM concert WHERE concert = $1 FOR NO KEY UPDATE";
     let concert_id: i32 = tx.query_one(lock, &[&concert.as_str()]).await?.get(0);
     let stored = tiers_of(&tx, concert_id).await?;
-    let names_agree = stored.iter().zip(&definition.tiers).all(|(old, new)| old.0 == new.tier);
+    let names_agree = stored.iter().zip(&definition.tiers).all(|(old, new)| old.name == new.tier);
     if names_agree && stored.len() < definition.tiers.len() {
         for (number, tier) in (0_i16..).zip(&definition.tiers).skip(stored.len()) {
             upsert_tier(&tx, concert_id, number, tier).await?;
@@ -524,6 +559,7 @@ impl From<PutConcertError> for Refusal {
         match error {
             PutConcertError::Invalid(field) => field.into(),
             PutConcertError::TotalTooLow { .. }
+            | PutConcertError::SeatsInUse(_)
             | PutConcertError::Over
             | PutConcertError::Final => Self::new(Code::Conflict, error.to_string()),
             PutConcertError::Db(error) => error.into(),

@@ -35,3 +35,5 @@ pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
 
 /// JSON of the seat maps in a node's memory: 16 stadiums, or 3,000 theatres. Reading triples it.
 pub const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;
+/// Days for which a map without a concert is kept: longer than a theatre's break between seasons.
+pub const UNUSED_SEAT_MAP_DAYS: i32 = 180;

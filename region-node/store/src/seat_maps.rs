@@ -1,7 +1,7 @@
 //! The seat maps of a region. A map never changes, so the process keeps the last ones it has read.
 
 use crate::db::{Db, DbError};
-use crate::limits::CACHED_SEAT_MAPS_MAX_BYTES;
+use crate::limits::{CACHED_SEAT_MAPS_MAX_BYTES, UNUSED_SEAT_MAP_DAYS};
 use parking_lot::Mutex;
 use region_api::{SeatMap, SeatMapId};
 
@@ -15,6 +15,33 @@ pub async fn store(db: &Db, map: &SeatMap) -> Result<(), DbError> {
     let insert = "INSERT INTO seat_map (seat_map, json) VALUES ($1, $2)
         ON CONFLICT (seat_map) DO UPDATE SET stored_at = now()";
     db.execute(insert, &[&map.id().to_string(), &map.json()]).await.map(drop)
+}
+
+/// Stores the map of an operator, and records that in the audit log.
+pub async fn put(db: &Db, map: &SeatMap, operator: &str) -> Result<(), DbError> {
+    store(db, map).await?;
+    let record = "INSERT INTO operator_action (operator, action, details)
+                  VALUES ($1, 'put seat map', $2)";
+    db.execute(record, &[&operator, &serde_json::json!(map.summary())]).await.map(drop)
+}
+
+/// Deletes the maps that no concert has used for a long time. A concert whose rows are deleted
+/// gives up its map, and that time begins.
+pub async fn delete_unused(db: &Db) -> Result<u64, DbError> {
+    let release = "
+        WITH deleted AS MATERIALIZED (
+            SELECT concert_id, seat_map FROM concert
+            WHERE seat_map IS NOT NULL AND deleted_at IS NOT NULL
+        ), released AS (
+            UPDATE concert SET seat_map = NULL
+            WHERE concert_id = ANY (ARRAY(SELECT concert_id FROM deleted))
+        )
+        UPDATE seat_map SET stored_at = now()
+        WHERE seat_map = ANY (ARRAY(SELECT seat_map FROM deleted))";
+    db.execute(release, &[]).await?;
+    let delete = "DELETE FROM seat_map m WHERE stored_at < now() - make_interval(days => $1)
+                  AND NOT EXISTS (SELECT FROM concert c WHERE c.seat_map = m.seat_map)";
+    db.execute(delete, &[&UNUSED_SEAT_MAP_DAYS]).await
 }
 
 /// Whether this database has a map. A concert can name only such a map.

@@ -63,9 +63,10 @@ WITH concerts AS (
     INSERT INTO tier (concert_id, tier, name, {TIER_COLUMNS})
     SELECT concerts.concert_id, tier, name, {TIER_COLUMNS}
     FROM concerts, jsonb_populate_recordset(NULL::tier, $2::jsonb -> concert)
-    RETURNING concert_id, tier
+    RETURNING concert_id, tier, CASE WHEN seats IS NOT NULL THEN int4multirange() END AS no_seats
 ), quotas AS (
-    INSERT INTO quota (concert_id, tier) SELECT concert_id, tier FROM tiers
+    INSERT INTO quota (concert_id, tier, owned_seats, free_seats)
+    SELECT concert_id, tier, no_seats, no_seats FROM tiers
 )
 INSERT INTO operator_action (operator, action, details)
 SELECT $3, 'put concert', jsonb_build_object('concert', concert) FROM concerts"
