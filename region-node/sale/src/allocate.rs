@@ -3,9 +3,12 @@
 //! A candidate gets the first outcome that applies: rejected because of a ticket limit, held,
 //! rejected because its tiers can never serve it, or left to wait. It never gets more tickets than
 //! it asked for, and within a tier an earlier candidate that fits is always served first.
+//! In a tier with seats, it fits only if one run of adjacent seats is long enough.
 
 use crate::early_rejection::{is_unservable, min_quantity};
+use crate::free_runs::FreeRuns;
 pub use crate::tickets_by_tier::TicketsByTier;
+use common_api::SeatSet;
 use std::collections::HashMap;
 
 /// A queue entry to decide.
@@ -79,6 +82,41 @@ pub struct BatchAllocation {
     pub remaining: TicketsByTier,
 }
 
+/// The outcome of a batch in which tiers may have seats.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SeatedAllocation {
+    /// Decisions and remaining tickets.
+    pub allocation: BatchAllocation,
+    /// For each decision, the lowest of the adjacent seats that it holds.
+    pub first_seats: Vec<Option<u32>>,
+}
+
+/// What a batch has left to give.
+struct BatchStock {
+    tickets: TicketsByTier,
+    /// By tier number.
+    seats: Vec<Option<FreeRuns>>,
+}
+
+impl BatchStock {
+    fn seats_of(&mut self, tier: u8) -> Option<&mut FreeRuns> {
+        self.seats.get_mut(usize::from(tier))?.as_mut()
+    }
+
+    /// The most tickets, up to `wanted`, that one order can get in this tier.
+    fn largest_order(&mut self, tier: u8, wanted: u16) -> u16 {
+        let by_count = self.tickets.in_tier(tier).min(wanted.into()) as u16;
+        let Some(seats) = self.seats_of(tier) else { return by_count };
+        (1..=by_count).rev().find(|&quantity| seats.fits(quantity)).unwrap_or(0)
+    }
+
+    /// Returns the first seat, if the tier has seats.
+    fn take(&mut self, tier: u8, quantity: u16) -> Option<u32> {
+        self.tickets.subtract(tier, quantity);
+        self.seats_of(tier)?.take(quantity)
+    }
+}
+
 /// Decides candidates in their order until no tier has tickets left.
 ///
 /// `available` are the tickets that may be held now. `unsold` are all that may still become
@@ -90,13 +128,28 @@ pub fn allocate(
     unsold: Option<&TicketsByTier>,
     candidates: &[AllocationCandidate<'_>],
 ) -> BatchAllocation {
-    let mut remaining = available.clone();
+    allocate_seats(limits, available, &[], unsold, candidates).allocation
+}
+
+/// Like [`allocate`], with the free seats by tier number. A tier without an element has no seats.
+///
+/// For a tier with seats, `unsold` may be as low as the longest run that can still become free.
+pub fn allocate_seats(
+    limits: &TicketLimits,
+    available: &TicketsByTier,
+    free_seats: &[Option<SeatSet>],
+    unsold: Option<&TicketsByTier>,
+    candidates: &[AllocationCandidate<'_>],
+) -> SeatedAllocation {
+    let seats = free_seats.iter().map(|seats| seats.as_ref().map(FreeRuns::new)).collect();
+    let mut stock = BatchStock { tickets: available.clone(), seats };
+    let mut first_seats = Vec::with_capacity(candidates.len());
     let mut decisions = Vec::with_capacity(candidates.len());
     // Tickets held earlier in this batch.
     let mut held_by_user: HashMap<[u8; 16], u16> = HashMap::new();
     let mut held_by_identity: HashMap<[u8; 16], u16> = HashMap::new();
     for candidate in candidates {
-        if remaining.is_exhausted() {
+        if stock.tickets.is_exhausted() {
             break;
         }
         let held_for_user = held_by_user.get(&candidate.user).copied().unwrap_or(0);
@@ -106,24 +159,27 @@ pub fn allocate(
             candidate.owned_by_user.saturating_add(held_for_user),
             candidate.owned_by_identity.saturating_add(held_for_identity.unwrap_or(0)),
         );
-        let decision = decide(candidate, allowed, &remaining, unsold);
+        let decision = decide(candidate, allowed, &mut stock, unsold);
+        let mut first_seat = None;
         if let AllocationDecision::Hold { tier, quantity } = decision {
-            remaining.subtract(tier, quantity);
+            first_seat = stock.take(tier, quantity);
             *held_by_user.entry(candidate.user).or_default() += quantity;
             if let Some(identity) = candidate.identity {
                 *held_by_identity.entry(identity).or_default() += quantity;
             }
         }
         decisions.push(decision);
+        first_seats.push(first_seat);
     }
-    BatchAllocation { decisions, remaining }
+    let allocation = BatchAllocation { decisions, remaining: stock.tickets };
+    SeatedAllocation { allocation, first_seats }
 }
 
 /// Decides one candidate. `allowed` is the most tickets that the limits leave to it.
 fn decide(
     candidate: &AllocationCandidate<'_>,
     allowed: u16,
-    available: &TicketsByTier,
+    stock: &mut BatchStock,
     unsold: Option<&TicketsByTier>,
 ) -> AllocationDecision {
     let wanted =
@@ -132,13 +188,13 @@ fn decide(
         return AllocationDecision::RejectLimit;
     }
     for &tier in candidate.tiers {
-        let in_tier = available.in_tier(tier);
-        if in_tier >= u64::from(wanted) {
+        let in_tier = stock.largest_order(tier, wanted);
+        if in_tier == wanted {
             return AllocationDecision::Hold { tier, quantity: wanted };
         }
         // Fewer tickets of the preferred tier win over more tickets of the next one.
         if candidate.any_quantity && in_tier >= 1 {
-            return AllocationDecision::Hold { tier, quantity: in_tier as u16 };
+            return AllocationDecision::Hold { tier, quantity: in_tier };
         }
     }
     let min_quantity = min_quantity(candidate.quantity, candidate.any_quantity);

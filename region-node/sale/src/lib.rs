@@ -5,6 +5,7 @@
 
 pub mod allocate;
 pub mod early_rejection;
+mod free_runs;
 pub mod gate;
 pub mod invoices;
 pub mod limits;

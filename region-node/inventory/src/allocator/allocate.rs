@@ -19,6 +19,7 @@ mod prefetch;
 mod statements;
 mod write;
 
+pub(super) use batch::StockPreview;
 pub use batch::{
     BatchDecision, BatchSnapshot, BatchToRead, BatchToWrite, CursorMove, Hold, HoldIntent,
     NonHoldOutcome, NonHoldRow, QueuedRequest, UserReservation,
@@ -134,19 +135,28 @@ impl AllocatorConnection {
     /// Reads, outside any transaction, how many tickets each tier has available, and whether the
     /// waitlist has entries.
     pub async fn preview(&self, concert_id: i32) -> Result<(Vec<u64>, bool), DbError> {
+        let StockPreview { available, has_waitlist, .. } = self.read_preview(concert_id).await?;
+        Ok((available, has_waitlist))
+    }
+
+    async fn read_preview(&self, concert_id: i32) -> Result<StockPreview, DbError> {
         let row = self.dedicated.client.query_one(&self.statements.preview, &[&concert_id]).await?;
-        let available = row.get::<_, Vec<i64>>("available").into_iter().map(to_u64).collect();
-        Ok((available, row.get("has_waitlist")))
+        let by_tier = |column| row.get::<_, Vec<i64>>(column).into_iter().map(to_u64).collect();
+        Ok(StockPreview {
+            available: by_tier("available"),
+            largest_orders: by_tier("largest_orders"),
+            has_waitlist: row.get("has_waitlist"),
+        })
     }
 
     /// Like [`Self::preview`]. Of a gate, counts only the places whose visits may begin now.
-    pub(super) async fn preview_of(
-        &self,
-        concert: &ConcertRow,
-    ) -> Result<(Vec<u64>, bool), DbError> {
-        let (available, has_waitlist) = self.preview(concert.concert_id).await?;
-        let gate = self.read_gate(concert).await?;
-        Ok((gate.map_or(available, |gate| vec![gate.admissions()]), has_waitlist))
+    pub(super) async fn preview_of(&self, concert: &ConcertRow) -> Result<StockPreview, DbError> {
+        let mut preview = self.read_preview(concert.concert_id).await?;
+        if let Some(gate) = self.read_gate(concert).await? {
+            preview.available = vec![gate.admissions()];
+            preview.largest_orders = vec![gate.admissions()];
+        }
+        Ok(preview)
     }
 
     /// `None` unless the concert is a gate. Part of the transaction, if one is open.
@@ -220,6 +230,7 @@ impl AllocatorConnection {
                 has_provider_limit: concert.get("has_provider_limit"),
                 now_us: concert.get("now_us"),
                 stock: rows_of(&stock, id).map(TierStock::read).collect(),
+                free_seats: Vec::new(),
                 generations: rows_of(&generations, id).map(QueueGeneration::read).collect(),
                 rejected_ranges: rejected_ranges.collect::<Result<_, _>>()?,
                 reservations: Vec::new(),
@@ -229,10 +240,26 @@ impl AllocatorConnection {
             };
             snapshot.add(id, &buyers)?;
             self.add_other_buyers(batch, &mut snapshot).await?;
+            self.add_free_seats(id, &mut snapshot).await?;
             snapshots.push(snapshot);
         }
         db_fail_point!("allocator.after_open");
         Ok(snapshots)
+    }
+
+    /// A concert without seats needs no statement.
+    async fn add_free_seats(
+        &self,
+        concert_id: i32,
+        snapshot: &mut BatchSnapshot,
+    ) -> Result<(), DbError> {
+        if snapshot.stock.iter().any(|tier| tier.longest_free_run.is_some()) {
+            let select = &self.statements.free_seats;
+            for row in self.dedicated.client.query(select, &[&concert_id]).await? {
+                snapshot.free_seats.push(row.seats("free_seats")?);
+            }
+        }
+        Ok(())
     }
 
     /// Adds the reservations of prefetched buyers, and of those on the waitlist.

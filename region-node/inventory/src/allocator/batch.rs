@@ -2,7 +2,7 @@
 //! transaction and trims Redis.
 
 use super::AllocatorState;
-use super::allocate::CursorMove;
+use super::allocate::{CursorMove, StockPreview};
 use super::allocated_concert::AllocatedConcert;
 use super::announcer::BuyerAnnouncer;
 use super::buyer_check::{BuyerCheck, ServableRequests, check_buyers, end_check};
@@ -186,14 +186,14 @@ impl BatchDecider {
         };
         let id = state.concert.concert_id;
         let connection = self.connections.take().await?;
-        let (available, has_waitlist) = connection.preview_of(&state.concert).await?;
-        let waitlist = match has_waitlist {
+        let stock = connection.preview_of(&state.concert).await?;
+        let waitlist = match stock.has_waitlist {
             true => connection.preview_waitlist(id, BATCH_MAX as i64).await?,
             false => Vec::new(),
         };
         self.connections.put_back(connection);
         let servable =
-            ServableRequests::find(&available, &waitlist, &batch.requests, &state.busy_buyers);
+            ServableRequests::find(&stock, &waitlist, &batch.requests, &state.busy_buyers);
         let decided_now = servable.queued;
         let busy = &mut state.busy_buyers;
         let check = check_buyers(announcer, slot, busy, &state.concert, &servable).await?;
@@ -285,7 +285,7 @@ impl BatchDecider {
         concert: &ConcertRow,
     ) -> Result<(usize, bool), RegionServicesError> {
         let connection = self.connections.take().await?;
-        let (available, has_waitlist) = connection.preview_of(concert).await?;
+        let StockPreview { available, has_waitlist, .. } = connection.preview_of(concert).await?;
         self.connections.put_back(connection);
         Ok((available.iter().sum::<u64>() as usize, has_waitlist))
     }

@@ -3,7 +3,7 @@
 //! `sale::tickets_elsewhere` decides. A region without others checks nobody: all its buyers are
 //! free.
 
-use super::allocate::{HoldIntent, QueuedRequest};
+use super::allocate::{HoldIntent, QueuedRequest, StockPreview};
 use super::announcer::BuyerAnnouncer;
 use super::lanes::TurnSlot;
 use crate::fencing::services::RegionServices;
@@ -81,9 +81,8 @@ pub(super) struct ServableRequests<'a> {
 }
 
 impl<'a> ServableRequests<'a> {
-    /// `available`: tickets by tier.
     pub(super) fn find(
-        available: &[u64],
+        StockPreview { available, largest_orders, .. }: &StockPreview,
         waitlist: &'a [QueuedRequest],
         queued: &'a [QueuedRequest],
         busy: &BusyBuyers,
@@ -96,7 +95,7 @@ impl<'a> ServableRequests<'a> {
             }
             found.queued = (n + 1).saturating_sub(waitlist.len());
             let need = u64::from(request.min_quantity());
-            let has_tickets = |tier: &u8| available.get(usize::from(*tier)) >= Some(&need);
+            let has_tickets = |tier: &u8| largest_orders.get(usize::from(*tier)) >= Some(&need);
             if request.tiers.iter().any(has_tickets) && !busy.contains(request) {
                 wanted += need;
                 found.asked.push(request);
@@ -173,9 +172,18 @@ mod tests {
         let of_tier =
             |tier: u8| QueuedRequest { tiers: [tier].into_iter().collect(), ..request(None) };
         let queued = [of_tier(1), of_tier(0), of_tier(0), of_tier(0)];
+        let stock = |available: &[u64]| StockPreview {
+            available: available.to_vec(),
+            largest_orders: available.to_vec(),
+            has_waitlist: false,
+        };
         let find = |available: &[u64], waitlist: &[QueuedRequest]| {
-            let found =
-                ServableRequests::find(available, waitlist, &queued, &BusyBuyers::default());
+            let found = ServableRequests::find(
+                &stock(available),
+                waitlist,
+                &queued,
+                &BusyBuyers::default(),
+            );
             (found.asked.len(), found.queued)
         };
         assert_eq!(find(&[3, 0], &[]), (2, 3), "tier 1 has no tickets: its request only waits");
@@ -184,7 +192,11 @@ mod tests {
         assert_eq!(find(&[0, 0], &[]), (0, 4), "the transaction finds that there is no stock");
         let mut busy = BusyBuyers::default();
         busy.0.insert(USER.to_uuid(), Instant::now() + Duration::from_secs(9));
-        assert_eq!(ServableRequests::find(&[3], &[], &queued, &busy).asked.len(), 0);
+        assert_eq!(ServableRequests::find(&stock(&[3]), &[], &queued, &busy).asked.len(), 0);
+
+        let single_seats = StockPreview { largest_orders: vec![1], ..stock(&[3]) };
+        let found = ServableRequests::find(&single_seats, &[], &queued, &BusyBuyers::default());
+        assert_eq!((found.asked.len(), found.queued), (0, 4), "no pair fits");
     }
 
     #[test]
@@ -222,6 +234,7 @@ mod tests {
             has_provider_limit: false,
             now_us: 0,
             stock: vec![TierStock { granted: 2, ..TierStock::default() }],
+            free_seats: vec![],
             generations: vec![],
             rejected_ranges: vec![],
             reservations: vec![],

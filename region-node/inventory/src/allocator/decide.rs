@@ -14,7 +14,8 @@ use foldhash::{HashMap, HashMapExt as _};
 use region_api::wire::ConcertDefinition;
 use region_api::{Entry, IdentityHash, UserHash};
 use sale::allocate::{
-    AllocationCandidate, AllocationDecision, TicketLimits, TicketsByTier, allocate,
+    AllocationCandidate, AllocationDecision, SeatedAllocation, TicketLimits, TicketsByTier,
+    allocate_seats,
 };
 use sale::tickets_elsewhere::BuyerStatus;
 use store::concerts::snapshot::QueueGeneration;
@@ -87,14 +88,15 @@ pub(crate) fn decide(
     let available = snapshot.stock.iter().map(|tier| tier.available().min(holds_max));
     let available = TicketsByTier::new(available);
     let unsold = TicketsByTier::new(
-        snapshot.stock.iter().map(|tier| tier.unsold_anywhere().unwrap_or(u64::MAX)),
+        snapshot.stock.iter().map(|tier| tier.largest_future_order().unwrap_or(u64::MAX)),
     );
-    let allocation = allocate(&limits, &available, Some(&unsold), &candidates);
-    let postponed = allocate(&limits, &available, Some(&unsold), &postponed);
+    let [SeatedAllocation { allocation, first_seats }, postponed] = [candidates, postponed]
+        .map(|it| allocate_seats(&limits, &available, &snapshot.free_seats, Some(&unsold), &it));
     let mut result =
         DecidedBatch { no_stock: allocation.remaining.is_exhausted(), ..DecidedBatch::default() };
     let (mut decisions, mut postponed) =
-        (allocation.decisions.into_iter(), postponed.decisions.into_iter());
+        (allocation.decisions.into_iter(), postponed.allocation.decisions.into_iter());
+    let mut first_seats = first_seats.into_iter();
     let mut held = vec![false; requests.len()];
     for (n, step) in steps.iter().enumerate() {
         let decided = &mut result.decided;
@@ -107,6 +109,7 @@ pub(crate) fn decide(
             }
             DecisionStep::Candidate { earlier, may_hold } => {
                 let next = if may_hold { &mut decisions } else { &mut postponed }.next();
+                let first_seat = if may_hold { first_seats.next().flatten() } else { None };
                 let decision = match next {
                     Some(decision) => decision,
                     // Stays on the waitlist.
@@ -129,7 +132,8 @@ pub(crate) fn decide(
                     }
                     (AllocationDecision::Hold { tier, quantity }, None) => {
                         held[n] = true;
-                        decided.holds.push(hold(definition, n, tier, quantity, jitter()));
+                        let hold = hold(definition, n, tier, quantity, jitter());
+                        decided.holds.push(Hold { first_seat, ..hold });
                     }
                     (AllocationDecision::Wait, None) if n < from_waitlist => {
                         result.taken = n + 1;
@@ -254,6 +258,7 @@ fn hold(
         amount: price * i64::from(quantity),
         hold_ms: hold_ms as i64,
         opens_after_ms: 0,
+        first_seat: None,
     }
 }
 

@@ -244,12 +244,13 @@ fn plan(
     plan
 }
 
+/// Of a tier with seats, only those count that one order may get.
 fn unsold_by_tier(stock: &[TierStock]) -> Vec<u16> {
     // Without a current report from the arbiters the stock elsewhere is unknown: assume enough.
     stock
         .iter()
         .map(|tier| {
-            tier.unsold_anywhere().map_or(u16::MAX, |n| u16::try_from(n).unwrap_or(u16::MAX))
+            tier.largest_future_order().map_or(u16::MAX, |n| u16::try_from(n).unwrap_or(u16::MAX))
         })
         .collect()
 }

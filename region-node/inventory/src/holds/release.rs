@@ -15,16 +15,18 @@ macro_rules! record_release {
     ($state_for_redis:literal) => {
         concat!(
             ", ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $2, 'release', tier, entry, quantity FROM released
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
+    SELECT $1, $2, 'release', tier, entry, quantity, multirange(seat_run(first_seat, quantity))
+    FROM released
 ), messages AS (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
     SELECT $1, entry, user_hash, '",
             $state_for_redis,
             "' FROM released
 ), counters AS (
-    UPDATE quota q SET released = q.released + s.tickets
-    FROM (SELECT tier, sum(quantity) AS tickets FROM released GROUP BY tier) s
+    UPDATE quota q SET released = q.released + s.tickets, free_seats = q.free_seats + s.seats
+    FROM (SELECT tier, sum(quantity) AS tickets, range_agg(seat_run(first_seat, quantity)) AS seats
+          FROM released GROUP BY tier) s
     WHERE q.concert_id = $1 AND q.tier = s.tier
 )"
         )
@@ -50,7 +52,7 @@ WITH due AS MATERIALIZED (
 ), released AS (
     UPDATE reservation SET state = 'expired', changed_at = now()
     WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
-    RETURNING entry, user_hash, tier, quantity
+    RETURNING entry, user_hash, tier, quantity, first_seat
 )", record_release!("expired"), "
 SELECT count(*) FROM released");
 
@@ -74,7 +76,7 @@ WITH holds AS MATERIALIZED (
 ), released AS (
     UPDATE reservation SET state = 'cancelled', changed_at = now()
     WHERE ctid = ANY (ARRAY(SELECT ctid FROM holds))
-    RETURNING entry, user_hash, tier, quantity, intent
+    RETURNING entry, user_hash, tier, quantity, first_seat, intent
 )", record_release!("expired"), "
 SELECT entry, intent FROM released");
 }

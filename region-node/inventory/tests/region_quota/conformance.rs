@@ -167,6 +167,8 @@ impl SqlHolder {
             amount,
             hold_ms: 600_000,
             opens_after_ms: 0,
+            first_seat: (snapshot.free_seats.iter().flatten().next())
+                .and_then(|free| Some(free.best_run(request.quantity.into())?.first)),
         };
         let decided = BatchDecision { holds: vec![hold], ..BatchDecision::default() };
         commit_batch(

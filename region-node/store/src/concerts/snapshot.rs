@@ -15,7 +15,7 @@ use tokio_postgres::types::ToSql;
 statements! {
     READ_STOCK finds ["sale_to_roll_up_pkey(concert_id)"] = "
 SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
-       q.last_served_arrival_ms,
+       q.last_served_arrival_ms, q.longest_free_run, g.longest_run,
        coalesce(s.tickets, 0)::bigint AS sales_to_roll_up,
        (SELECT mode = 'arbiters' FROM region) AS has_arbiters,
        CASE WHEN (SELECT stock_confirmed_at FROM region) > now() - interval '10 seconds'
@@ -107,6 +107,11 @@ pub struct TierStock {
     pub last_served_arrival_ms: u64,
     /// Stock of all regions together.
     pub global: GlobalStock,
+    /// Most adjacent seats that are free in this region. `None` for a tier without seats.
+    pub longest_free_run: Option<u32>,
+    /// Most adjacent seats that are left in any region, once no hold can add to them. Counts only
+    /// while `global` is a recent report.
+    pub reported_longest_run: Option<u32>,
 }
 
 /// A tier's unsold tickets in all regions together, as far as known.
@@ -146,6 +151,8 @@ impl TierStock {
                 }
                 None => GlobalStock::Unknown,
             },
+            longest_free_run: row.seat("longest_free_run"),
+            reported_longest_run: row.seat("longest_run"),
         }
     }
 
@@ -164,6 +171,20 @@ impl TierStock {
             GlobalStock::Standalone => Some(self.unsold()),
             GlobalStock::Unknown => None,
             GlobalStock::Reported { unsold_at_most, .. } => Some(unsold_at_most.max(self.unsold())),
+        }
+    }
+    /// The most tickets that one order can get now. Seats must be adjacent.
+    pub fn largest_order(&self) -> u64 {
+        self.longest_free_run.map_or_else(|| self.available(), u64::from)
+    }
+    /// The most tickets that one order may still get, or `None` if unknown. An upper bound like
+    /// [`Self::unsold_anywhere`]: a hold that ends may join its neighbours to a run of any length.
+    pub fn largest_future_order(&self) -> Option<u64> {
+        let here = if self.held() == 0 { self.largest_order() } else { self.unsold() };
+        match (self.global, self.reported_longest_run) {
+            (GlobalStock::Standalone, _) => Some(here),
+            (GlobalStock::Reported { .. }, Some(longest)) => Some(here.max(longest.into())),
+            _ => self.unsold_anywhere(),
         }
     }
     /// Whether it is certain that no tickets remain in any region.

@@ -1,5 +1,6 @@
 //! A set of seats as PostgreSQL's `int4multirange`, in its binary form: the number of ranges, then
-//! each range with its size, its flags and its two bounds.
+//! each range with its size, its flags and its two bounds. Large sets are faster to read as
+//! `packed_seats(column)`.
 
 use region_api::{SeatRun, SeatSet};
 use std::error::Error;
@@ -17,17 +18,24 @@ type ConversionError = Box<dyn Error + Sync + Send>;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct SeatColumn(pub SeatSet);
 
-impl ToSql for SeatColumn {
-    fn to_sql(&self, _: &Type, out: &mut BytesMut) -> Result<IsNull, ConversionError> {
-        out.put_u32(self.0.runs().len().try_into()?);
-        for run in self.0.runs() {
+impl SeatColumn {
+    /// Appends the binary form of these runs. Seat numbers are far below 2^31.
+    pub fn encode(runs: &[SeatRun], out: &mut BytesMut) {
+        out.put_u32(runs.len() as u32);
+        for run in runs {
             out.put_u32(RANGE_BYTES);
             out.put_u8(LOWER_INCLUDED);
             for bound in [run.first, run.end()] {
                 out.put_u32(BOUND_BYTES);
-                out.put_i32(bound.try_into()?);
+                out.put_u32(bound);
             }
         }
+    }
+}
+
+impl ToSql for SeatColumn {
+    fn to_sql(&self, _: &Type, out: &mut BytesMut) -> Result<IsNull, ConversionError> {
+        Self::encode(self.0.runs(), out);
         Ok(IsNull::No)
     }
 
@@ -36,13 +44,23 @@ impl ToSql for SeatColumn {
 }
 
 impl FromSql<'_> for SeatColumn {
-    fn from_sql(_: &Type, mut raw: &[u8]) -> Result<Self, ConversionError> {
+    fn from_sql(sql_type: &Type, mut raw: &[u8]) -> Result<Self, ConversionError> {
+        if *sql_type == Type::INT8_ARRAY {
+            return Ok(Self(
+                Vec::<i64>::from_sql(sql_type, raw)?.into_iter().map(unpack_run).collect(),
+            ));
+        }
         let ranges = raw.try_get_u32()?;
         let runs = (0..ranges).map(|_| read_run(&mut raw));
         Ok(Self(runs.collect::<Result<_, _>>()?))
     }
 
-    accepts!(INT4MULTI_RANGE);
+    accepts!(INT4MULTI_RANGE, INT8_ARRAY);
+}
+
+fn unpack_run(packed: i64) -> SeatRun {
+    let (first, end) = ((packed >> 32) as u32, packed as u32);
+    SeatRun::new(first, end.saturating_sub(first))
 }
 
 fn read_run(raw: &mut &[u8]) -> Result<SeatRun, ConversionError> {

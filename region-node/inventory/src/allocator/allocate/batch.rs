@@ -4,7 +4,7 @@
 use super::PrefetchedReservations;
 use crate::allocator::gate_pace::GatePace;
 use queue::QueueEntry;
-use region_api::{Entry, IdentityHash, TierNo, TierPreferences, UserHash};
+use region_api::{Entry, IdentityHash, SeatRun, SeatSet, TierNo, TierPreferences, UserHash};
 use store::concerts::concert_lock::{ConcertLock, FencingToken};
 use store::concerts::snapshot::{QueueGeneration, RejectedRange, TierStock};
 use store::db::{DbError, ReadColumns as _};
@@ -98,6 +98,14 @@ pub struct Hold {
     pub hold_ms: i64,
     /// Time until the buyer can pay, in milliseconds. The hold lasts longer by this time.
     pub opens_after_ms: i64,
+    /// The lowest of its adjacent seats. `None` in a tier without seats.
+    pub first_seat: Option<u32>,
+}
+
+impl Hold {
+    pub(super) fn seats(&self) -> Option<SeatRun> {
+        Some(SeatRun::new(self.first_seat?, self.quantity.into()))
+    }
 }
 
 /// A reservation to write that is not a hold.
@@ -243,6 +251,8 @@ pub struct BatchSnapshot {
     pub now_us: i64,
     /// Stock by tier number.
     pub stock: Vec<TierStock>,
+    /// Free seats by tier number. Empty if no tier has seats.
+    pub free_seats: Vec<Option<SeatSet>>,
     /// Queue generations with their cursors.
     pub generations: Vec<QueueGeneration>,
     /// Ranges of rejected entries.
@@ -264,4 +274,14 @@ pub struct HoldIntent {
     pub batch: Uuid,
     /// Number of announced buyers.
     pub buyers: u64,
+}
+
+/// A concert's stock, read without its lock.
+#[derive(Debug)]
+pub(in crate::allocator) struct StockPreview {
+    /// Available tickets by tier.
+    pub(in crate::allocator) available: Vec<u64>,
+    /// The most tickets that one order can get, by tier.
+    pub(in crate::allocator) largest_orders: Vec<u64>,
+    pub(in crate::allocator) has_waitlist: bool,
 }

@@ -5,6 +5,8 @@
 //! otherwise.
 
 use bytes::{BufMut as _, Bytes, BytesMut};
+use region_api::SeatRun;
+use store::db::SeatColumn;
 use uuid::Uuid;
 
 /// File header: signature, flags, length of the header extension.
@@ -57,6 +59,22 @@ impl CopyRows {
             Some(value) => self.field(value.as_bytes()),
             None => self.null(),
         }
+    }
+
+    /// Appends the `integer` of a seat, or NULL.
+    pub(super) fn seat(&mut self, seat: Option<u32>) -> &mut Self {
+        match seat {
+            Some(seat) => self.field(&seat.to_be_bytes()),
+            None => self.null(),
+        }
+    }
+
+    /// Appends an `int4multirange` or NULL.
+    pub(super) fn seats(&mut self, run: Option<SeatRun>) -> &mut Self {
+        let Some(run) = run else { return self.null() };
+        let mut value = BytesMut::new();
+        SeatColumn::encode(&[run], &mut value);
+        self.field(&value)
     }
 
     /// Appends NULL.

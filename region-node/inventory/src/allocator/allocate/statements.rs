@@ -15,6 +15,7 @@ pub(super) struct AllocatorStatements {
     pub(super) preview: Statement,
     pub(super) withdraw_intent: Statement,
     pub(super) stock: Statement,
+    pub(super) free_seats: Statement,
     pub(super) generations: Statement,
     pub(super) rejected_ranges: Statement,
     pub(super) reservations: Statement,
@@ -44,9 +45,14 @@ SELECT version,
 FROM concert WHERE concert_id = ANY ($1)";
 
     PREVIEW finds ["waitlist_pkey(concert_id)"] = "
-SELECT ARRAY(SELECT granted - returned - held_in + released + refunded FROM quota
-             WHERE concert_id = $1 ORDER BY tier) AS available,
-       EXISTS (SELECT FROM waitlist WHERE concert_id = $1) AS has_waitlist";
+SELECT coalesce(array_agg(available), '{}') AS available,
+       coalesce(array_agg(coalesce(longest_free_run, available)), '{}') AS largest_orders,
+       EXISTS (SELECT FROM waitlist WHERE concert_id = $1) AS has_waitlist
+FROM (SELECT granted - returned - held_in + released + refunded AS available, longest_free_run
+      FROM quota WHERE concert_id = $1 ORDER BY tier) q";
+
+    FREE_SEATS finds [] = "
+SELECT packed_seats(free_seats) AS free_seats FROM quota WHERE concert_id = $1 ORDER BY tier";
 
     /// Leaves rows that could expire before the transaction ends; `$2` is that time in seconds.
     WITHDRAW_INTENT finds ["hold_intent_batch(batch)"] = "
@@ -87,7 +93,7 @@ SELECT DISTINCT ON (w.arrival_ms, w.entry)
        w.identity_hash, w.quantity, w.any_quantity, w.tiers
 FROM quota q
 CROSS JOIN LATERAL generate_series(1,
-    least(q.granted - q.returned - q.held_in + q.released + q.refunded, 100)) n
+    least(q.granted - q.returned - q.held_in + q.released + q.refunded, q.longest_free_run, 100)) n
 CROSS JOIN LATERAL (
     SELECT * FROM waitlist w
     WHERE w.concert_id = $1 AND w.tier = q.tier AND w.min_quantity = n AND w.min_quantity > 0
@@ -107,42 +113,48 @@ WHERE g.concert_id = ANY ($1) AND g.concert_id = c.concert_id AND g.shard = c.sh
 
     /// Columns in the order of `write::encode_ledger_rows`.
     COPY_LEDGER finds [] = "
-COPY ledger (concert_id, commit_seq, kind, tier, entry, tickets) FROM STDIN BINARY";
+COPY ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats) FROM STDIN BINARY";
 
     COUNT_HELD_TICKETS finds [] = "
-UPDATE quota q SET held_in = q.held_in + s.tickets,
+UPDATE quota q SET held_in = q.held_in + s.tickets, free_seats = q.free_seats - s.seats,
     last_served_arrival_ms = greatest(q.last_served_arrival_ms, s.arrival_ms)
-FROM unnest($2::smallint[], $3::bigint[], $4::bigint[]) s (tier, tickets, arrival_ms)
+FROM unnest($2::smallint[], $3::bigint[], $4::bigint[], $5::int4multirange[])
+    s (tier, tickets, arrival_ms, seats)
 WHERE q.concert_id = $1 AND q.tier = s.tier";
 
     /// Columns in the order of `write::encode_reservations`.
     COPY_RESERVATIONS finds [] = "
 COPY reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, tier,
-    quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at) FROM STDIN BINARY";
+    quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at, first_seat)
+FROM STDIN BINARY";
 
     /// Writes the holds that have no conflict: those of small batches, and of one whose `COPY` met
     /// an existing row. `$1` as in `MOVE_CURSORS`.
     INSERT_HOLDS finds [] = "
 WITH held AS (
     INSERT INTO reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms,
-        state, tier, quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at)
+        state, tier, quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at,
+        first_seat)
     SELECT h.concert_id, h.entry, h.user_hash, h.request_id, h.identity_hash, h.arrival_ms, 'held',
         h.tier, h.quantity, h.amount, now(),
         now() + (h.opens_after_ms + h.hold_ms) * interval '1 ms', h.commit_seq,
-        now() + nullif(h.opens_after_ms, 0) * interval '1 ms'
+        now() + nullif(h.opens_after_ms, 0) * interval '1 ms', h.first_seat
     FROM unnest($2::integer[], $3::bigint[], $4::bigint[], $5::uuid[], $6::uuid[], $7::uuid[],
-        $8::bigint[], $9::smallint[], $10::smallint[], $11::bigint[], $12::bigint[], $13::bigint[])
+        $8::bigint[], $9::smallint[], $10::smallint[], $11::bigint[], $12::bigint[], $13::bigint[],
+        $14::integer[])
         h (concert_id, commit_seq, entry, user_hash, request_id, identity_hash, arrival_ms, tier,
-            quantity, amount, hold_ms, opens_after_ms)
+            quantity, amount, hold_ms, opens_after_ms, first_seat)
     ON CONFLICT DO NOTHING
-    RETURNING concert_id, commit_seq, entry, tier, quantity, arrival_ms
+    RETURNING concert_id, commit_seq, entry, tier, quantity, arrival_ms,
+        seat_run(first_seat, quantity) AS seats
 ), ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT concert_id, commit_seq, 'hold', tier, entry, quantity FROM held
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
+    SELECT concert_id, commit_seq, 'hold', tier, entry, quantity, multirange(seats) FROM held
 ), counters AS (
-    UPDATE quota q SET held_in = q.held_in + s.tickets,
+    UPDATE quota q SET held_in = q.held_in + s.tickets, free_seats = q.free_seats - s.seats,
         last_served_arrival_ms = greatest(q.last_served_arrival_ms, s.arrival_ms)
-    FROM (SELECT concert_id, tier, sum(quantity) AS tickets, max(arrival_ms) AS arrival_ms
+    FROM (SELECT concert_id, tier, sum(quantity) AS tickets, max(arrival_ms) AS arrival_ms,
+              range_agg(seats) AS seats
           FROM held GROUP BY concert_id, tier) s
     WHERE q.concert_id = ANY ($1) AND q.concert_id = s.concert_id AND q.tier = s.tier
 )
@@ -241,6 +253,7 @@ impl AllocatorStatements {
             preview: client.prepare(PREVIEW.sql).await?,
             withdraw_intent: client.prepare(WITHDRAW_INTENT.sql).await?,
             stock: client.prepare(&for_each_concert(snapshot::STOCK)).await?,
+            free_seats: client.prepare(FREE_SEATS.sql).await?,
             generations: client.prepare(&for_each_concert(snapshot::GENERATIONS)).await?,
             rejected_ranges: client.prepare(&for_each_concert(snapshot::REJECTED_RANGES)).await?,
             reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,

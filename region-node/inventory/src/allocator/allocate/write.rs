@@ -1,7 +1,7 @@
 //! Writes the rows of the allocator's batches, one kind at a time.
 //!
 //! Invariant: every held reservation has its ledger row and is counted in `quota.held_in`, and vice
-//! versa.
+//! versa. The same statement takes its seats out of `quota.free_seats`.
 
 use super::copy_rows::CopyRows;
 use super::{
@@ -11,11 +11,11 @@ use super::{
 use crate::limits::HOT_BATCH_MIN;
 use bytes::Bytes;
 use futures::{SinkExt as _, try_join};
-use region_api::{Entry, IdentityHash, TierNo};
+use region_api::{Entry, IdentityHash, SeatSet, TierNo};
 use sale::limits::HOLD_INTENT_LIFE;
 use std::collections::BTreeMap;
 use std::pin::pin;
-use store::db::{Db, DbError, db_fail_point, to_i16, to_i64};
+use store::db::{Db, DbError, SeatColumn, db_fail_point, to_i16, to_i64};
 use store::notifications::event::NotificationEvent;
 use store::notifications::store::{NewNotifications, NotificationSubject};
 use tokio::sync::Notify;
@@ -130,8 +130,10 @@ impl AllocatorConnection {
         writing: &Notify,
     ) -> Result<bool, DbError> {
         let (client, statements) = (&self.dedicated.client, &self.statements);
-        let HeldTickets { tiers, tickets, last_arrivals_ms } = HeldTickets::by_tier(all, holds);
-        let counters: [Parameter<'_>; 4] = [&concert_id, &tiers, &tickets, &last_arrivals_ms];
+        let HeldTickets { tiers, tickets, last_arrivals_ms, seats } =
+            HeldTickets::by_tier(all, holds);
+        let counters: [Parameter<'_>; 5] =
+            [&concert_id, &tiers, &tickets, &last_arrivals_ms, &seats];
         let ((), counted_tiers, ledger_rows, held) = try_join!(
             async { Ok::<_, DbError>(client.batch_execute("SAVEPOINT held").await?) },
             async {
@@ -184,7 +186,9 @@ impl AllocatorConnection {
         let amounts: Vec<i64> = holds().map(|hold| hold.amount).collect();
         let hold_ms: Vec<i64> = holds().map(|hold| hold.hold_ms).collect();
         let opens_after_ms: Vec<i64> = holds().map(|hold| hold.opens_after_ms).collect();
-        let values: [Parameter<'_>; 13] = [
+        let first_seats: Vec<Option<i32>> =
+            holds().map(|hold| hold.first_seat.map(u32::cast_signed)).collect();
+        let values: [Parameter<'_>; 14] = [
             &concert_ids(batches),
             &concerts,
             &commit_seqs,
@@ -198,6 +202,7 @@ impl AllocatorConnection {
             &amounts,
             &hold_ms,
             &opens_after_ms,
+            &first_seats,
         ];
         let row = self.dedicated.client.query_one(&self.statements.insert_holds, &values).await?;
         Ok(row.get::<_, i64>(0) as usize)
@@ -388,21 +393,26 @@ struct HeldTickets {
     tiers: Vec<i16>,
     tickets: Vec<i64>,
     last_arrivals_ms: Vec<i64>,
+    seats: Vec<SeatColumn>,
 }
 
 impl HeldTickets {
     fn by_tier(all: &[QueuedRequest], holds: &[Hold]) -> Self {
-        let mut by_tier = BTreeMap::<i16, (i64, u64)>::new();
+        let mut by_tier = BTreeMap::<i16, (i64, u64, SeatSet)>::new();
         for hold in holds {
-            let (tickets, last_ms) = by_tier.entry(hold.tier.into()).or_default();
+            let (tickets, last_ms, seats) = by_tier.entry(hold.tier.into()).or_default();
             *tickets += i64::from(hold.quantity);
             *last_ms = all[hold.request_index].arrival_ms.max(*last_ms);
+            if let Some(run) = hold.seats() {
+                seats.insert(run);
+            }
         }
         let mut held = Self::default();
-        for (tier, (tickets, last_ms)) in by_tier {
+        for (tier, (tickets, last_ms, seats)) in by_tier {
             held.tiers.push(tier);
             held.tickets.push(tickets);
             held.last_arrivals_ms.push(to_i64(last_ms));
+            held.seats.push(SeatColumn(seats));
         }
         held
     }
@@ -415,7 +425,7 @@ fn encode_ledger_rows(
     all: &[QueuedRequest],
     holds: &[Hold],
 ) -> Bytes {
-    const COLUMNS: i16 = 6;
+    const COLUMNS: i16 = 7;
     let mut rows = CopyRows::new(holds.len(), COLUMNS);
     for hold in holds {
         rows.row()
@@ -424,7 +434,8 @@ fn encode_ledger_rows(
             .text("hold")
             .small(hold.tier.into())
             .big(all[hold.request_index].entry.to_i64())
-            .integer(hold.quantity.into());
+            .integer(hold.quantity.into())
+            .seats(hold.seats());
     }
     rows.finish()
 }
@@ -436,7 +447,7 @@ fn encode_reservations(
     all: &[QueuedRequest],
     holds: &[Hold],
 ) -> Bytes {
-    const COLUMNS: i16 = 14;
+    const COLUMNS: i16 = 15;
     let mut by_user: Vec<&Hold> = holds.iter().collect();
     // Two indexes begin with the user: sorted rows find their index pages in the cache.
     by_user.sort_unstable_by_key(|hold| all[hold.request_index].user.0);
@@ -461,6 +472,7 @@ fn encode_reservations(
             0 => rows.null(),
             opens_after_ms => rows.big(snapshot.now_us + opens_after_ms * 1_000),
         };
+        rows.seat(hold.first_seat);
     }
     rows.finish()
 }

@@ -30,10 +30,10 @@ WITH hold AS MATERIALIZED (
 ), expired AS (
     UPDATE reservation SET state = 'expired', changed_at = now()
     WHERE ctid = ANY (ARRAY(SELECT ctid FROM hold WHERE state = 'expiring'))
-    RETURNING entry, user_hash, tier, quantity, intent
+    RETURNING entry, user_hash, tier, quantity, intent, seat_run(first_seat, quantity) AS seats
 ), ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $3, 'release', tier, entry, quantity FROM expired
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
+    SELECT $1, $3, 'release', tier, entry, quantity, multirange(seats) FROM expired
 ), messages AS (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
     SELECT $1, entry, user_hash, 'expired' FROM expired
@@ -43,8 +43,9 @@ WITH hold AS MATERIALIZED (
         status = CASE WHEN $4 IS NOT NULL AND status = 'open' THEN 'cancelled' ELSE status END
     WHERE intent = ANY (ARRAY(SELECT intent FROM expired))
 ), counters AS (
-    UPDATE quota q SET released = q.released + sums.tickets
-    FROM (SELECT tier, sum(quantity)::bigint AS tickets FROM expired GROUP BY tier) sums
+    UPDATE quota q SET released = q.released + sums.tickets, free_seats = q.free_seats + sums.seats
+    FROM (SELECT tier, sum(quantity)::bigint AS tickets, range_agg(seats) AS seats
+          FROM expired GROUP BY tier) sums
     WHERE q.concert_id = $1 AND q.tier = sums.tier
 )
 SELECT count(*) FROM expired";

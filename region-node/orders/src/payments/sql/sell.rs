@@ -73,17 +73,19 @@ WITH paid AS MATERIALIZED (
         hold_expires_at = CASE WHEN $6 IS NULL THEN r.hold_expires_at ELSE now() END
     FROM paid WHERE r.ctid = paid.ctid
     RETURNING r.concert_id, r.entry, r.tier, r.quantity, r.user_hash, r.identity_hash,
-        paid.tickets_before
+        paid.tickets_before, r.first_seat, seat_run(r.first_seat, r.quantity) AS seats
 ), held_again AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT concert_id, $6, 'hold', tier, entry, quantity FROM sold WHERE $6 IS NOT NULL
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
+    SELECT concert_id, $6, 'hold', tier, entry, quantity, multirange(seats)
+    FROM sold WHERE $6 IS NOT NULL
 ), counters AS (
-    UPDATE quota q SET held_in = q.held_in + sums.tickets
-    FROM (SELECT concert_id, tier, sum(quantity)::bigint AS tickets FROM sold GROUP BY 1, 2) sums
+    UPDATE quota q SET held_in = q.held_in + sums.tickets, free_seats = q.free_seats - sums.seats
+    FROM (SELECT concert_id, tier, sum(quantity)::bigint AS tickets, range_agg(seats) AS seats
+          FROM sold GROUP BY 1, 2) sums
     WHERE q.concert_id = sums.concert_id AND q.tier = sums.tier AND $6 IS NOT NULL
 ), ledger_rows AS (
-    INSERT INTO ledger (concert_id, kind, tier, entry, tickets)
-    SELECT concert_id, 'sell', tier, entry, quantity FROM sold
+    INSERT INTO ledger (concert_id, kind, tier, entry, tickets, seats)
+    SELECT concert_id, 'sell', tier, entry, quantity, multirange(seats) FROM sold
     RETURNING ledger_id, concert_id, tier, tickets
 ), to_roll_up AS (
     INSERT INTO sale_to_roll_up (ledger_id, concert_id, tier, tickets)
@@ -92,9 +94,9 @@ WITH paid AS MATERIALIZED (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
     SELECT concert_id, entry, user_hash, 'sold' FROM sold
 )
-INSERT INTO ticket (ticket_id, concert_id, entry, number, tier, holder_hash, status)
+INSERT INTO ticket (ticket_id, concert_id, entry, number, tier, holder_hash, status, seat)
 SELECT ($5::uuid[])[sold.tickets_before + number], sold.concert_id, sold.entry, number, sold.tier,
-       coalesce(sold.identity_hash, sold.user_hash), 'valid'
+       coalesce(sold.identity_hash, sold.user_hash), 'valid', sold.first_seat + number - 1
 FROM sold CROSS JOIN LATERAL generate_series(1, sold.quantity) number";
 
     SUCCEEDED finds ["payment_pkey(intent)"] = "

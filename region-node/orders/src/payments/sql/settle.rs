@@ -78,10 +78,12 @@ UPDATE reservation SET signed_id = coalesce(signed_id, $3) WHERE concert_id = $1
         "waitlist_order(concert_id, tier, min_quantity)",
     ] = "
 WITH paid AS MATERIALIZED (
-    SELECT user_hash, identity_hash, tier, quantity FROM reservation
+    SELECT user_hash, identity_hash, tier, quantity, first_seat FROM reservation
     WHERE concert_id = $1 AND entry = $2
 ), stock AS MATERIALIZED (
-    SELECT q.tier, q.granted - q.returned - q.held_in + q.released + q.refunded AS available
+    SELECT q.tier, coalesce(q.longest_free_run,
+               q.granted - q.returned - q.held_in + q.released + q.refunded) AS largest_order,
+           coalesce(q.free_seats @> seat_run(paid.first_seat, paid.quantity), true) AS has_seats
     FROM paid JOIN quota q ON q.concert_id = $1 AND q.tier = paid.tier
 ), of_user AS MATERIALIZED (
     SELECT coalesce(sum(r.quantity - r.refunded_tickets), 0) AS tickets
@@ -102,10 +104,10 @@ WITH paid AS MATERIALIZED (
 SELECT of_user.tickets + paid.quantity <= c.max_per_person
        AND (c.max_per_identity IS NULL OR paid.identity_hash IS NULL
             OR of_identity.tickets + paid.quantity <= c.max_per_identity) AS within_limits,
-       stock.available >= paid.quantity
+       stock.largest_order >= paid.quantity AND stock.has_seats
        AND NOT EXISTS (
            SELECT FROM waitlist w WHERE w.concert_id = $1 AND w.tier = stock.tier
-               AND w.min_quantity <= stock.available AND w.min_quantity > 0)
+               AND w.min_quantity <= stock.largest_order AND w.min_quantity > 0)
        AND NOT EXISTS (
            SELECT FROM unnest($3::smallint[], $4::smallint[], $5::bigint[])
                AS s (shard, generation, tail)
@@ -424,7 +426,8 @@ async fn lock_payment(
 }
 
 /// Adds whether the tickets of an expired hold are available and no buyer in the queue waits for
-/// them, and whether the buyer stays within the limits. Valid only under the concert lock.
+/// them, and whether the buyer stays within the limits. Of seats, only its own count. Valid only
+/// under the concert lock.
 async fn check_revival(
     tx: &Transaction<'_>,
     key: &ReservationKey,

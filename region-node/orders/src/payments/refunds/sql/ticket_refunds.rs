@@ -34,14 +34,7 @@ SELECT t.* FROM unnest($2::bigint[]) o (entry) CROSS JOIN LATERAL (
 WITH chosen AS MATERIALIZED (
     SELECT r.ctid, o.entry, o.refund_id, r.tier, r.user_hash, r.intent, n.tickets,
            n.tickets = r.quantity - r.refunded_tickets AS is_last,
-           (SELECT coalesce(sum(", price_of_ticket!("r.lines -> (t.number - 1)", "r"), "), 0)
-            FROM (
-                SELECT ticket_id, number, refund_id FROM ticket t
-                WHERE t.concert_id = $1 AND t.entry = o.entry ORDER BY t.number OFFSET 0
-            ) t
-            WHERE t.refund_id IS NULL
-                AND ($5::uuid[] IS NULL OR array_position($5::uuid[], t.ticket_id) > 0)
-           )::bigint AS amount,
+           taken.amount, taken.seats,
            (SELECT price_currency FROM tier t WHERE t.concert_id = $1 AND t.tier = r.tier)
                AS currency
     FROM unnest($3::bigint[], $4::uuid[]) o (entry, refund_id)
@@ -51,6 +44,17 @@ WITH chosen AS MATERIALIZED (
     CROSS JOIN LATERAL (
         SELECT coalesce(cardinality($5::uuid[]), r.quantity - r.refunded_tickets)::smallint
     ) n (tickets)
+    CROSS JOIN LATERAL (
+        SELECT coalesce(sum(", price_of_ticket!("r.lines -> (t.number - 1)", "r"), "), 0)::bigint
+                   AS amount,
+               range_agg(seat_run(t.seat, 1)) AS seats
+        FROM (
+            SELECT ticket_id, number, refund_id, seat FROM ticket t
+            WHERE t.concert_id = $1 AND t.entry = o.entry ORDER BY t.number OFFSET 0
+        ) t
+        WHERE t.refund_id IS NULL
+            AND ($5::uuid[] IS NULL OR array_position($5::uuid[], t.ticket_id) > 0)
+    ) taken
 ), orders AS (
     UPDATE reservation r SET refunded_tickets = r.refunded_tickets + chosen.tickets,
         state = CASE WHEN chosen.is_last THEN 'refunded' ELSE r.state END, reason = $7::text,
@@ -81,12 +85,13 @@ WITH chosen AS MATERIALIZED (
     INSERT INTO sales_rollup (ledger_id, concert_id, commit_seq)
     SELECT ledger_id, $1, $2 FROM to_roll_up
 ), ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $2, 'refund', tier, entry, tickets FROM chosen
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
+    SELECT $1, $2, 'refund', tier, entry, tickets, seats FROM chosen
 ), counters AS (
-    UPDATE quota q SET refunded = q.refunded + sums.tickets,
+    UPDATE quota q SET refunded = q.refunded + sums.tickets, free_seats = q.free_seats + sums.seats,
         sold = q.sold + (SELECT coalesce(sum(tickets), 0) FROM to_roll_up s WHERE s.tier = q.tier)
-    FROM (SELECT tier, sum(tickets) AS tickets FROM chosen GROUP BY tier) sums
+    FROM (SELECT tier, sum(tickets) AS tickets, range_agg(seats) AS seats
+          FROM chosen GROUP BY tier) sums
     WHERE q.concert_id = $1 AND q.tier = sums.tier
 ), messages AS (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
