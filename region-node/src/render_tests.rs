@@ -47,6 +47,7 @@ fn reservation(status: ReservationStatus) -> Reservation {
         pass_url: None,
         tickets: Vec::new(),
         refunded_tickets: Vec::new(),
+        seats: Vec::new(),
         notice: None,
         region: RegionName::new("east").unwrap(),
         as_of: now(),

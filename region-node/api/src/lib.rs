@@ -64,7 +64,7 @@ pub use reservation_id::{ReservationId, ReservationIdError, TierPreferences};
 pub use revocation::{Revocation, SignIns};
 pub use scanned_code::ScannedCode;
 pub use seal::SealError;
-pub use seat_map::{Seat, SeatMap, SeatMapId};
+pub use seat_map::{Seat, SeatMap, SeatMapId, TicketSeat};
 pub use session::{Recovery, Session, SignedSession, TokenError, UserId, VerifiedSession};
 pub use signed_json::{SignedJsonError, sign_json, verify_json};
 pub use ticket_code::{TicketCode, TicketCodeError};

@@ -34,6 +34,8 @@ fn golden_concert() {
         fee: None,
         prices: Vec::new(),
         hidden: false,
+        seated: false,
+        wheelchair: false,
         availability: TierAvailability::NoneHere,
     };
     let concert = Concert {
@@ -183,6 +185,7 @@ fn reservation() -> Reservation {
         pass_url: None,
         tickets: vec![],
         refunded_tickets: vec![],
+        seats: vec![],
         notice: None,
         region: "east".parse().unwrap(),
         as_of: at(0),
@@ -288,6 +291,7 @@ fn golden_payment_and_ticket() {
         status: TicketStatus::Valid,
         code: "FQ".into(),
         transfer: None,
+        seat: None,
     };
     assert_json(
         &ticket,
@@ -315,6 +319,7 @@ fn golden_ticket_check_and_overview() {
         tier: Some("A".parse().unwrap()),
         category: None,
         category_title: None,
+        seat: None,
         proof: None,
         holder: Some(true),
         transferred: false,

@@ -21,6 +21,8 @@ pub(crate) fn concert() -> Concert {
         fee: None,
         prices: Vec::new(),
         hidden: false,
+        seated: false,
+        wheelchair: false,
         availability,
     };
     Concert {

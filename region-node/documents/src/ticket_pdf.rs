@@ -150,6 +150,7 @@ mod tests {
             status,
             code: code.into(),
             transfer: None,
+            seat: None,
         }
     }
 

@@ -429,6 +429,7 @@ pub fn refusal(reason: Option<TicketRefusal>, code: Option<TicketCode>) -> Ticke
         tier,
         category: None,
         category_title: None,
+        seat: None,
         proof: None,
         holder: None,
     }

@@ -249,6 +249,7 @@ mod tests {
             pass_url: None,
             tickets: Vec::new(),
             refunded_tickets: Vec::new(),
+            seats: Vec::new(),
             notice: None,
             region: name(region),
             as_of: Timestamp::from_ms(0),

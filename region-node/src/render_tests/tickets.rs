@@ -15,6 +15,7 @@ fn tickets_have_codes_as_long_as_they_are_valid_and_show_the_price_that_was_paid
         status,
         code: "CODE".into(),
         transfer: None,
+        seat: None,
     };
     let order = |statuses: &[TicketStatus]| TicketOrder {
         concert: &concert,

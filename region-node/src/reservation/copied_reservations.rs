@@ -72,6 +72,7 @@ impl CopiedReservation {
             pass_url: None,
             tickets: tickets.iter().map(|ticket| ticket.ticket_id).collect(),
             refunded_tickets: refunded.map(|ticket| ticket.ticket_id).collect(),
+            seats: Vec::new(),
             notice: None,
             region: first.region.clone(),
             as_of,

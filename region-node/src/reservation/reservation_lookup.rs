@@ -259,6 +259,7 @@ pub(crate) fn show_at_level(
         pass_url: None,
         tickets: Vec::new(),
         refunded_tickets: Vec::new(),
+        seats: Vec::new(),
         notice: place.and_then(|_| view.parts().concert.notice.clone()),
         region: id.region.clone(),
         as_of: view.as_of(),

@@ -100,13 +100,12 @@ fn ticket_cells<'a>(
     zone: &'a str,
 ) -> [CsvCell<'a>; 26] {
     let amount = |amount| Amount(Money { amount, currency: line.currency });
-    let seat = Text(None);
     [
         Text(line.order.as_deref()),
         Time(Some(line.time)),
         Text(Some(line.state.as_str())),
         Text(line.tier.as_deref()),
-        seat,
+        Text(line.seat.as_deref()),
         Text(line.category.as_deref()),
         amount(line.money.price),
         amount(line.money.fee),

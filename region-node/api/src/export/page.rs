@@ -127,6 +127,9 @@ pub struct ExportedTicket {
     pub state: ExportedState,
     /// Name of the tier.
     pub tier: Option<String>,
+    /// Section, row and seat as one text; missing in a tier without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat: Option<String>,
     /// Name of the price category.
     pub category: Option<String>,
     /// Its amounts.

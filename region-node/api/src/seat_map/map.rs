@@ -1,12 +1,12 @@
 //! A checked seat map, which gives each seat's number its name.
 
-use super::{SeatBlock, SeatMapId, SeatPlan, WheelchairSpace};
+use super::{HallSketch, SeatBlock, SeatMapId, SeatPlan, WheelchairSpace};
 use crate::body::{Checked as _, InvalidField};
 use crate::{SeatRun, SeatSet, limits};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use utoipa::ToSchema;
 
 /// A seat as its buyer finds it.
@@ -57,6 +57,7 @@ struct IndexedPlan {
     plan: SeatPlan,
     /// One run per block.
     seats: SeatSet,
+    sketch: OnceLock<Option<HallSketch>>,
 }
 
 impl SeatMap {
@@ -88,7 +89,7 @@ impl SeatMap {
 
     fn indexed(json: String, plan: SeatPlan) -> Self {
         let (id, seats) = (SeatMapId::of(json.as_bytes()), plan.runs().collect());
-        Self(Arc::new(IndexedPlan { id, json, plan, seats }))
+        Self(Arc::new(IndexedPlan { id, json, plan, seats, sketch: OnceLock::new() }))
     }
 
     /// Like [`Self::from_json`], and refuses a map with another id.
@@ -124,6 +125,11 @@ impl SeatMap {
     /// The blocks with the numbers of their seats, best first.
     pub fn blocks(&self) -> impl Iterator<Item = (SeatRun, &SeatBlock)> {
         self.seats().runs().iter().copied().zip(&self.plan().blocks)
+    }
+
+    /// A small picture of the hall, drawn at the first call. `None` without coordinates.
+    pub fn sketch(&self) -> Option<&HallSketch> {
+        self.0.sketch.get_or_init(|| HallSketch::new(self)).as_ref()
     }
 
     /// The block of a seat.

@@ -3,10 +3,14 @@
 //! A map never changes, and its id is the SHA-256 of its JSON. Only pages, documents and operators
 //! need it: the quota protocol and the allocator work with numbers alone.
 
+mod drawing;
 mod id;
 mod map;
 mod plan;
+mod ticket_seat;
 
+pub use drawing::{HallSketch, MapProjection, PictureArea};
 pub use id::{SeatMapId, SeatMapIdError};
 pub use map::{Seat, SeatMap, SeatMapSummary};
 pub use plan::{MapPoint, SeatBlock, SeatCategory, SeatNames, SeatPlan, WheelchairSpace};
+pub use ticket_seat::TicketSeat;

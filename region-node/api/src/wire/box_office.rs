@@ -98,6 +98,8 @@ impl IssueRequest {
     pub const AMOUNT_HEADER: &'static str = "x-boxoffice-amount";
     /// Header of the answer: the currency of that price.
     pub const CURRENCY_HEADER: &'static str = "x-boxoffice-currency";
+    /// Header of the answer, only with seats: their names as one percent-encoded text.
+    pub const SEATS_HEADER: &'static str = "x-boxoffice-seats";
 
     /// Name and address, if there is an address.
     pub fn contact(&self) -> Option<Contact> {

@@ -144,6 +144,12 @@ pub struct ConcertTier {
     /// Whether it needs a code. Only buyers who sent that code see such a tier.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hidden: bool,
+    /// Whether its tickets have numbered seats. An order gets the best adjacent ones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub seated: bool,
+    /// Whether one ticket is a wheelchair space with the seats of its companions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub wheelchair: bool,
     /// How many tickets are left.
     pub availability: TierAvailability,
 }

@@ -5,6 +5,7 @@ use super::{OrderLine, PriceCategory, price_of_ticket};
 use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
+use crate::seat_map::TicketSeat;
 use crate::units::{Money, Timestamp};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -159,6 +160,10 @@ pub struct Reservation {
     /// Those of `tickets` that were refunded; missing if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refunded_tickets: Vec<Uuid>,
+    /// The seat of each ticket, in the order of `tickets`, while held and once sold. Refunded
+    /// tickets stay in this list. Missing in a tier without seats.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub seats: Vec<TicketSeat>,
     /// The concert's `notice`, while queued; missing if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<String>,

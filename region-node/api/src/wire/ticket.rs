@@ -3,6 +3,7 @@
 use crate::body::{Checked, InvalidField};
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::scanned_code::ScannedCode;
+use crate::seat_map::TicketSeat;
 use crate::ticket_code::TicketCode;
 use crate::units::Timestamp;
 use crate::wire::reservation::{Reservation, check_identity};
@@ -23,6 +24,9 @@ pub struct Ticket {
     pub concert: ConcertName,
     /// Tier of the ticket.
     pub tier: TierName,
+    /// Its seat; missing in a tier without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat: Option<TicketSeat>,
     /// Its category and price; missing if its order has no lines.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line: Option<OrderLine>,
@@ -141,6 +145,9 @@ pub struct TicketCheckAnswer {
     pub concert: Option<ConcertName>,
     /// Tier of the ticket, if genuine.
     pub tier: Option<TierName>,
+    /// Seat of a valid ticket; missing in a tier without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat: Option<TicketSeat>,
     /// Price category of a valid ticket; missing for the tier's own price.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub category: Option<CategoryName>,

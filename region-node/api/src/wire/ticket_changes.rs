@@ -170,7 +170,8 @@ impl SoldTicket {
     }
 
     /// The ticket as the user `user_hash` sees it: without its code and its use if it was given
-    /// away. See [`Self::without_order`] for the new owner.
+    /// away. See [`Self::without_order`] for the new owner. It lacks its seat, whose name only the
+    /// concert's map has.
     pub fn show(&self) -> Ticket {
         let (status, code, transfer) = match self.owner_hash {
             _ if self.is_given_away() => (TicketStatus::Void, "", Some(TicketTransfer::Given)),
@@ -184,6 +185,7 @@ impl SoldTicket {
             transfer,
             concert: self.concert.clone(),
             tier: self.tier.clone(),
+            seat: None,
             line: self.line.clone(),
         }
     }

@@ -356,6 +356,8 @@ impl ConcertView {
             fee: definition.tiers[no].fee,
             prices: definition.tiers[no].prices.clone(),
             hidden: definition.tiers[no].hidden,
+            seated: definition.tiers[no].seats.is_some(),
+            wheelchair: definition.tiers[no].wheelchair,
             availability: availability(self.stock[no]),
         };
         let state = self.state(now_ms);
