@@ -37,7 +37,10 @@ fn largest() -> ReplicatedState {
     let total = Tickets::from_u32(10_000_000);
     apply(
         &mut state,
-        pools.iter().map(|pool| QuotaCommand::CreatePool { pool: *pool, total }).collect(),
+        pools
+            .iter()
+            .map(|pool| QuotaCommand::CreatePool { pool: *pool, total, seats: None })
+            .collect(),
     );
     let register = |(number, region): (usize, &RegionId)| {
         let identity = DatabaseIdentity {
@@ -69,6 +72,7 @@ fn largest() -> ReplicatedState {
             epoch,
             pool: *pool,
             granted,
+            seats: None,
         };
         apply(&mut state, regions.iter().map(grant).collect());
         let heard = regions.iter().map(|region| FloorUpdate {

@@ -375,7 +375,8 @@ fn counted_sales(
 ) -> Result<Vec<CountedSales>> {
     let mut sales: BTreeMap<PoolId, CountedSales> = BTreeMap::new();
     for (pool, tickets) in sold {
-        let row = CountedSales { pool: *pool, sold: *tickets, refunded: Tickets::ZERO };
+        let row =
+            CountedSales { pool: *pool, sold: *tickets, refunded: Tickets::ZERO, seats: None };
         if sales.insert(*pool, row).is_some() {
             return Err(CommandFailure::Usage(format!("--sold contains {pool} twice")).into());
         }

@@ -125,7 +125,7 @@ async fn fetch_copies(cluster: &ClusterFile, lost: &RegionOverview) -> Result<Co
 fn compare(counted: &[CountedSales], inherited: &[RegionId], copied: &CopiedSales) -> Vec<String> {
     // By pool: the tickets sold and refunded, as counted and as copied.
     let mut pools: BTreeMap<String, [[u64; 2]; 2]> = BTreeMap::new();
-    for CountedSales { pool, sold, refunded } in counted {
+    for CountedSales { pool, sold, refunded, .. } in counted {
         pools.entry(pool.to_string()).or_default()[0] = [sold.get(), refunded.get()];
     }
     for tier in &copied.tiers {

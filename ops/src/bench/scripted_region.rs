@@ -86,8 +86,12 @@ impl ScriptedRegion {
         body.waiting_buyers = Some(u64::from(WAITING_BUYERS) * REPORTED_QUEUES_MAX as u64);
         loop {
             let page = std::iter::from_fn(|| changed.pop_first()).take(POOLS_PER_PAGE_MAX);
-            let report =
-                |pool| PoolReport { pool, counters: slices[&pool], demand: QueueDemand::default() };
+            let report = |pool| PoolReport {
+                pool,
+                counters: slices[&pool],
+                demand: QueueDemand::default(),
+                returning: None,
+            };
             let pools = page.map(report).collect();
             let report = RegionReport { region: self.region, incarnation, epoch, pools };
             (span.after, span.up_to, span.is_last) =

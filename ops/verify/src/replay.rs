@@ -163,7 +163,7 @@ impl LogReplay {
         let Some(definition) = self.concerts.get(&concert) else { return };
         if self.issuer.pools_of(concert).next().is_none() {
             for (pool, total) in tier_totals(concert, definition) {
-                self.issuer.apply(&QuotaCommand::CreatePool { pool, total });
+                self.issuer.apply(&QuotaCommand::CreatePool { pool, total, seats: None });
             }
         }
     }
@@ -287,7 +287,13 @@ impl LogReplay {
         if left >= tickets && !tickets.is_zero() && self.issuer.regions().contains_key(&region) {
             let granted = self.issuer.slice(&region, pool).granted + tickets;
             let epoch = self.issuer.current_registration(&region).epoch;
-            self.apply(&QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted });
+            self.apply(&QuotaCommand::GrantUpTo {
+                region,
+                epoch,
+                pool: *pool,
+                granted,
+                seats: None,
+            });
         }
     }
 
@@ -386,7 +392,7 @@ impl LogReplay {
             let known = self.issuer.pools().get(&pool);
             let to = known.map_or(to, |known| pool_total(&definition, known.total, to));
             commands.push(match known {
-                None => QuotaCommand::CreatePool { pool, total: to },
+                None => QuotaCommand::CreatePool { pool, total: to, seats: None },
                 Some(known) if self.issuer.unallocated_with_total(known, to).is_err() => return,
                 Some(known) => QuotaCommand::SetTotal { pool, from: known.total, to },
             });

@@ -21,6 +21,7 @@ pub mod invariant;
 pub mod issuer;
 pub mod limits;
 pub mod message;
+pub mod page_size;
 pub mod policy;
 pub mod registration_exchange;
 pub mod sold_out;
@@ -30,6 +31,7 @@ pub mod wire;
 #[cfg(test)]
 mod model;
 
+pub use common_api::{SeatRun, SeatSet};
 pub use counters::SliceCounters;
 pub use holder::{ActionEffect, ActionRefused, Holder, HolderAction};
 pub use ids::{

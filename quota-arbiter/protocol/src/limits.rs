@@ -30,3 +30,10 @@ pub const GATE_QUEUE_AFTER_MS: u64 = 3_000;
 /// Visitors of different regions who arrive within this time share the places of a gate. With a
 /// window near the age of a report, all places would move back and forth.
 pub const GATE_ARRIVAL_WINDOW_MS: u64 = 10_000;
+
+/// Most bytes that the sets of seats take in one page of reports, answers, rows or seeds. The
+/// largest set takes about half of this, so each set fits into a page.
+pub const PAGE_SEATS_SIZE_MAX_BYTES: usize = 2_000_000;
+
+/// Most runs of seats that an error names. A whole set would fill a megabyte.
+pub const RUNS_IN_ERROR_MAX: usize = 20;

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use common_api::SeatSet;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -36,6 +37,9 @@ pub struct PoolReport {
     pub counters: SliceCounters,
     /// Demand of the region's queue.
     pub demand: QueueDemand,
+    /// Seats of the last return, until an answer has shown it as accepted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub returning: Option<SeatSet>,
 }
 
 /// Tickets of one pool that buyers in a region ask for.
@@ -81,6 +85,12 @@ pub struct SliceGrant {
     /// Total that the region should have returned by now. Only a request: the region returns only
     /// tickets that it can spare.
     pub return_up_to: Tickets,
+    /// Returned tickets that the arbiters have accepted. Present for every pool with seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accepted: Option<Tickets>,
+    /// All seats of the slice, until the region has reported `granted`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatSet>,
 }
 
 /// Registration that the arbiters have on record for a region. A region reads it linearizably
@@ -113,9 +123,14 @@ pub struct DatabaseRegistration {
 }
 
 impl DatabaseRegistration {
-    /// The same registration with other rows. An empty database stays empty.
-    pub(crate) fn with_rows(&self, rows: BTreeMap<PoolId, SliceCounters>) -> Self {
-        let database = self.database.as_ref().map(|own| DatabaseState { epoch: own.epoch, rows });
+    /// The same registration with other rows and their seats. An empty database stays empty.
+    pub(crate) fn with_rows(
+        &self,
+        rows: BTreeMap<PoolId, SliceCounters>,
+        owned: BTreeMap<PoolId, SeatSet>,
+    ) -> Self {
+        let database =
+            self.database.as_ref().map(|own| DatabaseState { epoch: own.epoch, rows, owned });
         Self { database, ..*self }
     }
 }
@@ -140,6 +155,9 @@ pub struct DatabaseState {
     pub epoch: Epoch,
     /// Counters of its slices.
     pub rows: BTreeMap<PoolId, SliceCounters>,
+    /// Seats that it owns, for each row of a pool with seats.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub owned: BTreeMap<PoolId, SeatSet>,
 }
 
 /// Arbiters to region: the database is registered.
@@ -155,6 +173,9 @@ pub struct RegistrationAccepted {
     /// First counters for a database that starts empty after a write-off. They never replace
     /// existing counters.
     pub seeds: BTreeMap<PoolId, SliceCounters>,
+    /// Seats that stay sold, for each seed of a pool with seats.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub seed_seats: BTreeMap<PoolId, SeatSet>,
 }
 
 /// The arbiters are of an earlier incarnation than a region already knows: they were restored from

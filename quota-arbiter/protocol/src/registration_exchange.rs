@@ -3,10 +3,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use common_api::SeatSet;
+
 use crate::{
     counters::SliceCounters,
     ids::PoolId,
     message::{DatabaseRegistration, PagePosition},
+    page_size::start_of_next_page,
     wire::{RegisterRequest, RegisterResponse},
 };
 
@@ -16,20 +19,31 @@ pub struct RegistrationExchange {
     request: RegisterRequest,
     later_requests: VecDeque<RegisterRequest>,
     seeds: BTreeMap<PoolId, SliceCounters>,
+    seed_seats: BTreeMap<PoolId, SeatSet>,
 }
 
 impl RegistrationExchange {
-    /// Divides a registration into pages of `rows_max` rows. `upload` must be random.
+    /// Divides a registration into pages of at most `rows_max` rows; of fewer if their seats take
+    /// much space. `upload` must be random.
     pub fn new(registration: DatabaseRegistration, upload: u64, rows_max: usize) -> Self {
-        let rows: Vec<_> = registration.database.iter().flat_map(|own| own.rows.clone()).collect();
-        let count = rows.len().div_ceil(rows_max);
-        let pages = rows.chunks(rows_max).zip(0..).map(|(rows, number)| RegisterRequest {
+        let own = registration.database.clone();
+        let (mut rows, mut owned) = own.map(|own| (own.rows, own.owned)).unwrap_or_default();
+        let mut pages = Vec::new();
+        while let Some(next) = start_of_next_page(&rows, &owned, rows_max) {
+            let later = (rows.split_off(&next), owned.split_off(&next));
+            pages.push(registration.with_rows(rows, owned));
+            (rows, owned) = later;
+        }
+        pages.push(registration.with_rows(rows, owned));
+
+        let count = pages.len();
+        let pages = pages.into_iter().zip(0..).map(|(page, number)| RegisterRequest {
             page: Some(PagePosition { upload, number, is_last: number as usize + 1 == count }),
-            ..RegisterRequest::new(registration.with_rows(rows.iter().copied().collect()))
+            ..RegisterRequest::new(page)
         });
         let mut later_requests = if count > 1 { pages.collect() } else { VecDeque::new() };
         let request = later_requests.pop_front().unwrap_or(RegisterRequest::new(registration));
-        Self { request, later_requests, seeds: BTreeMap::new() }
+        Self { request, later_requests, seeds: BTreeMap::new(), seed_seats: BTreeMap::new() }
     }
 
     /// The request to send next.
@@ -53,7 +67,12 @@ impl RegistrationExchange {
                 self.request.seeds_after = self.seeds.keys().next_back().copied();
                 None
             }
+            RegisterResponse::MoreSeedsWithSeats { seeds, seats } => {
+                self.seed_seats.extend(seats);
+                self.receive(RegisterResponse::MoreSeeds(seeds))
+            }
             RegisterResponse::Registered(mut accepted) => {
+                accepted.seed_seats.append(&mut self.seed_seats);
                 accepted.seeds.append(&mut self.seeds);
                 Some(RegisterResponse::Registered(accepted))
             }
@@ -96,7 +115,11 @@ mod tests {
             identity: DatabaseIdentity { system: 1, timeline: 1, copy: current.epoch.get().into() },
             incarnation: current.incarnation,
             epoch_as_read: current.epoch,
-            database: counters.map(|own| DatabaseState { epoch: Epoch::new(1), rows: rows(own) }),
+            database: counters.map(|own| DatabaseState {
+                epoch: Epoch::new(1),
+                rows: rows(own),
+                owned: Default::default(),
+            }),
         }
     }
 
@@ -111,8 +134,14 @@ mod tests {
         issuer.apply(&QuotaCommand::Register(database(&issuer, None)));
         for pool in (0..POOLS).map(pool) {
             let (region, epoch) = (east(), Epoch::new(1));
-            issuer.apply(&QuotaCommand::CreatePool { pool, total: n(10) });
-            issuer.apply(&QuotaCommand::GrantUpTo { region, epoch, pool, granted: n(4) });
+            issuer.apply(&QuotaCommand::CreatePool { pool, total: n(10), seats: None });
+            issuer.apply(&QuotaCommand::GrantUpTo {
+                region,
+                epoch,
+                pool,
+                granted: n(4),
+                seats: None,
+            });
             raise_floor(&mut issuer, pool, granted(4));
         }
         issuer
@@ -175,7 +204,9 @@ mod tests {
     #[test]
     fn seeds_arrive_in_pages() {
         let (mut issuer, sold, refunded) = (issuer(), Tickets::from_u32(1), Tickets::ZERO);
-        let sales = (0..POOLS).map(|n| CountedSales { pool: pool(n), sold, refunded }).collect();
+        let sales = (0..POOLS)
+            .map(|n| CountedSales { pool: pool(n), sold, refunded, seats: None })
+            .collect();
         issuer.apply(&QuotaCommand::WriteOff { region: east(), fenced: "burnt".into(), sales });
         let result = register(issuer.clone(), database(&issuer, None));
         let RegisterResponse::Registered(accepted) = result else { panic!("{result:?}") };

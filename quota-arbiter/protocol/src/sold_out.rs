@@ -58,7 +58,7 @@ mod tests {
     fn no_pool_is_sold_out_during_a_recovery() {
         let (pool, region) = ("demo/A".parse().unwrap(), "east".parse().unwrap());
         let mut issuer = Issuer::default();
-        issuer.apply(&QuotaCommand::CreatePool { pool, total: Tickets::ZERO });
+        issuer.apply(&QuotaCommand::CreatePool { pool, total: Tickets::ZERO, seats: None });
         issuer.apply(&QuotaCommand::AddRegion { region });
         assert_eq!(availability_of(&issuer, &issuer.pools()[&pool]), PoolAvailability::SoldOut);
         let total = Tickets::from_u32(7);

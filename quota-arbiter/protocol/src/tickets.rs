@@ -3,6 +3,7 @@
 
 use std::{cmp::Reverse, fmt, iter::Sum, ops};
 
+use common_api::SeatSet;
 use serde::{Deserialize, Deserializer, Serialize, de};
 use thiserror::Error;
 
@@ -33,6 +34,11 @@ impl Tickets {
     /// Converts a number that is always within the limit.
     pub const fn from_u32(number: u32) -> Self {
         Self(number as u64)
+    }
+
+    /// One ticket per seat.
+    pub fn of_seats(seats: &SeatSet) -> Self {
+        Self(seats.count())
     }
 
     /// The plain number.

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use common_api::SeatSet;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -19,6 +20,7 @@ use crate::{
         CurrentRegistration, DatabaseRegistration, GrantUpdate, PagePosition, PoolReport,
         RegionReport, RegistrationAccepted, SliceGrant,
     },
+    page_size::start_of_next_page,
 };
 
 /// The only supported version.
@@ -115,6 +117,13 @@ pub enum RegisterResponse {
     NextPage,
     /// A page of seeds, and more follow: repeat the request with `seeds_after`.
     MoreSeeds(BTreeMap<PoolId, SliceCounters>),
+    /// Like `MoreSeeds`, for a page in which some pools have seats.
+    MoreSeedsWithSeats {
+        /// The seeds.
+        seeds: BTreeMap<PoolId, SliceCounters>,
+        /// The seats that stay sold.
+        seats: BTreeMap<PoolId, SeatSet>,
+    },
 }
 
 impl SyncRequest {
@@ -140,7 +149,7 @@ impl SyncRequest {
     pub fn into_report(self) -> Result<Option<RegionReport>, WireError> {
         check_version(self.version)?;
         check_pools(self.pools.iter().map(|report| &report.pool))?;
-        for PoolReport { pool, counters, demand } in &self.pools {
+        for PoolReport { pool, counters, demand, .. } in &self.pools {
             check_counters(pool, counters)?;
             invariant_row(counters).map_err(|broken| WireError::Row(*pool, Box::new(broken)))?;
             if demand.head_quantities.len() > HEAD_QUANTITIES_MAX {
@@ -206,10 +215,20 @@ impl RegisterResponse {
         match outcome {
             CommandOutcome::Registered(mut accepted) => {
                 accepted.seeds.retain(|pool, _| Some(*pool) > seeds_after);
-                if accepted.seeds.len() <= seeds_max {
+                accepted.seed_seats.retain(|pool, _| Some(*pool) > seeds_after);
+                let Some(next) =
+                    start_of_next_page(&accepted.seeds, &accepted.seed_seats, seeds_max)
+                else {
                     return Self::Registered(accepted);
+                };
+                let RegistrationAccepted { mut seeds, seed_seats: mut seats, .. } = accepted;
+                seeds.retain(|pool, _| *pool < next);
+                seats.retain(|pool, _| *pool < next);
+                if seats.is_empty() {
+                    Self::MoreSeeds(seeds)
+                } else {
+                    Self::MoreSeedsWithSeats { seeds, seats }
                 }
-                Self::MoreSeeds(accepted.seeds.into_iter().take(seeds_max).collect())
             }
             CommandOutcome::Refused(CommandRefused::Register(reason)) => {
                 Self::Refused(HaltReason::Refused(reason))

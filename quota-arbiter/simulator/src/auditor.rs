@@ -144,7 +144,7 @@ impl Auditor {
 
     /// Sales of a region in all its databases, as an operator counts them after fencing.
     pub(crate) fn counted_sales(&self, region: RegionId, pool: PoolId) -> CountedSales {
-        let none = CountedSales { pool, sold: Tickets::ZERO, refunded: Tickets::ZERO };
+        let none = CountedSales { pool, sold: Tickets::ZERO, refunded: Tickets::ZERO, seats: None };
         self.sales.get(&(region, pool)).cloned().unwrap_or(none)
     }
 

@@ -122,7 +122,7 @@ fn setup() -> anyhow::Result<Vec<QuotaCommand>> {
     let mut commands = Vec::new();
     for number in 0..POOLS {
         let total = Tickets::from_u32(1_000_000_000);
-        commands.push(QuotaCommand::CreatePool { pool: pool(number)?, total });
+        commands.push(QuotaCommand::CreatePool { pool: pool(number)?, total, seats: None });
     }
     for number in 0..REGIONS.len() as u64 {
         let (system, copy) = (7_312_345_678_901_234_567, u128::from(number));
@@ -163,11 +163,11 @@ fn commands_of_round(issuer: &Issuer, round: u64) -> anyhow::Result<Vec<QuotaCom
     let granted = slice.granted + Tickets::from_u32(20);
     let mut commands = vec![
         QuotaCommand::RaiseFloors { updates },
-        QuotaCommand::GrantUpTo { region, epoch, pool, granted },
+        QuotaCommand::GrantUpTo { region, epoch, pool, granted, seats: None },
     ];
     if round.is_multiple_of(3) && slice.granted > slice.accepted + Tickets::from_u32(40) {
         let returned = slice.accepted + Tickets::from_u32(5);
-        commands.push(QuotaCommand::AcceptReturn { region, epoch, pool, returned });
+        commands.push(QuotaCommand::AcceptReturn { region, epoch, pool, returned, seats: None });
     }
     Ok(commands)
 }

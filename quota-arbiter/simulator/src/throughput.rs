@@ -172,7 +172,7 @@ fn log_entry(number: u64) -> anyhow::Result<Vec<u8>> {
     let (pool, region) = ("demo/A".parse()?, "east".parse()?);
     let commands = if number == 0 {
         let total = Tickets::from_u32(u32::MAX);
-        vec![QuotaCommand::CreatePool { pool, total }, register(region)]
+        vec![QuotaCommand::CreatePool { pool, total, seats: None }, register(region)]
     } else {
         vec![grant(region, pool, Tickets::new(number)?)]
     };
@@ -190,7 +190,7 @@ fn register(region: RegionId) -> QuotaCommand {
 }
 
 fn grant(region: RegionId, pool: PoolId, granted: Tickets) -> QuotaCommand {
-    QuotaCommand::GrantUpTo { region, epoch: FIRST_EPOCH, pool, granted }
+    QuotaCommand::GrantUpTo { region, epoch: FIRST_EPOCH, pool, granted, seats: None }
 }
 
 /// Processor seconds that the leader spends on one second of heartbeats: it reads and answers each
@@ -246,7 +246,11 @@ const GRANTED_PER_SLICE: Tickets = Tickets::from_u32(1_000);
 fn state_with_grants(pools: &[PoolId], regions: &[RegionId]) -> anyhow::Result<ReplicatedState> {
     let total = Tickets::new(GRANTED_PER_SLICE.get() * regions.len() as u64)?;
     let mut commands = Vec::new();
-    commands.extend(pools.iter().map(|pool| QuotaCommand::CreatePool { pool: *pool, total }));
+    commands.extend(pools.iter().map(|pool| QuotaCommand::CreatePool {
+        pool: *pool,
+        total,
+        seats: None,
+    }));
     for region in regions {
         commands.push(register(*region));
         commands.extend(pools.iter().map(|pool| grant(*region, *pool, GRANTED_PER_SLICE)));
@@ -270,8 +274,12 @@ fn heartbeat(region: RegionId, pools: &[PoolId], held: u64) -> anyhow::Result<Ve
         head_quantities: vec![Tickets::from_u32(2)],
         ..QueueDemand::default()
     };
-    let pools =
-        pools.iter().map(|pool| PoolReport { pool: *pool, counters, demand: demand.clone() });
+    let pools = pools.iter().map(|pool| PoolReport {
+        pool: *pool,
+        counters,
+        demand: demand.clone(),
+        returning: None,
+    });
     let (incarnation, pools) = (Incarnation::default(), pools.collect());
     let report = RegionReport { region, incarnation, epoch: FIRST_EPOCH, pools };
     let request = SyncRequest::new(region, IDENTITY, incarnation, Some(report));

@@ -193,7 +193,7 @@ pub(super) async fn write_off_command(
         let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
         // A count with a total lists every tier, also those of which the region never had a ticket.
         if sold_in_total.is_some() {
-            sales.retain(|CountedSales { pool, sold, refunded }| {
+            sales.retain(|CountedSales { pool, sold, refunded, .. }| {
                 let may_have_had = is_awaited || !issuer.slice(&region, pool).granted.is_zero();
                 let is_zero = sold.is_zero() && refunded.is_zero();
                 !is_zero || may_have_had && issuer.pools().contains_key(pool)

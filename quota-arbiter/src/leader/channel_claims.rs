@@ -136,7 +136,7 @@ mod tests {
                 region,
                 incarnation,
                 epoch,
-                pools: vec![PoolReport { pool, counters, demand }],
+                pools: vec![PoolReport { pool, counters, demand, returning: None }],
             }
         };
         let mut leader = QuotaLeader::new(RebalancingPolicy::default());

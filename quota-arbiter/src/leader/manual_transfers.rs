@@ -105,7 +105,7 @@ impl ManualTransfers {
         });
         let command = |((region, pool), granted)| {
             let epoch = issuer.current_registration(&region).epoch;
-            QuotaCommand::GrantUpTo { region, epoch, pool, granted }
+            QuotaCommand::GrantUpTo { region, epoch, pool, granted, seats: None }
         };
         self.outstanding_grants(issuer).into_iter().map(command).collect()
     }

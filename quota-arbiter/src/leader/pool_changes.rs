@@ -178,7 +178,14 @@ impl QuotaLeader {
             let slices = pools.iter().map(|pool| {
                 let slice = issuer.slice(region, pool);
                 let return_up_to = self.requested_return(region, pool);
-                SliceGrant { pool: *pool, granted: slice.granted, floor: slice.floor, return_up_to }
+                SliceGrant {
+                    pool: *pool,
+                    granted: slice.granted,
+                    floor: slice.floor,
+                    return_up_to,
+                    accepted: None,
+                    seats: None,
+                }
             });
             answer.slices = slices.collect();
         }

@@ -163,7 +163,13 @@ impl QuotaLeader {
             match planned {
                 PlannedMove::Grant { region, granted } => {
                     let epoch = issuer.current_registration(&region).epoch;
-                    commands.push(QuotaCommand::GrantUpTo { region, epoch, pool: *id, granted });
+                    commands.push(QuotaCommand::GrantUpTo {
+                        region,
+                        epoch,
+                        pool: *id,
+                        granted,
+                        seats: None,
+                    });
                 }
                 PlannedMove::RequestReturn { region, return_up_to } => {
                     asked.push(region);
@@ -288,18 +294,25 @@ mod tests {
         };
         let mut state = ReplicatedState::default();
         let other = "demo/B".parse().unwrap();
-        let create = |pool| QuotaCommand::CreatePool { pool, total: Tickets::from_u32(10) };
+        let create =
+            |pool| QuotaCommand::CreatePool { pool, total: Tickets::from_u32(10), seats: None };
         apply(&mut state, vec![create(pool), create(other), QuotaCommand::Register(register)]);
         let mut leader = QuotaLeader::new(RebalancingPolicy::default());
         let counters = SliceCounters { granted: Tickets::from_u32(3), ..SliceCounters::ZERO };
-        let row = PoolReport { pool, counters, demand: QueueDemand::default() };
+        let row = PoolReport { pool, counters, demand: QueueDemand::default(), returning: None };
         let report = RegionReport { region, incarnation, epoch, pools: vec![row] };
         leader.receive_report(0, report.clone());
         for commands in leader.round(&state, 0).entries {
             apply(&mut state, commands);
         }
         assert!(state.issuer().forgotten().is_some());
-        let grant = QuotaCommand::GrantUpTo { region, epoch, pool, granted: Tickets::from_u32(5) };
+        let grant = QuotaCommand::GrantUpTo {
+            region,
+            epoch,
+            pool,
+            granted: Tickets::from_u32(5),
+            seats: None,
+        };
         apply(&mut state, vec![grant]);
         assert_eq!(state.issuer().slice(&region, &pool).granted, Tickets::ZERO);
         assert_ne!(state.issuer().slice(&region, &other).granted, Tickets::ZERO);

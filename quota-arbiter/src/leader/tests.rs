@@ -40,7 +40,12 @@ fn granted(tickets: u32) -> SliceCounters {
 }
 
 fn report(rows: impl IntoIterator<Item = (PoolId, SliceCounters)>) -> RegionReport {
-    let row = |(pool, counters)| PoolReport { pool, counters, demand: QueueDemand::default() };
+    let row = |(pool, counters)| PoolReport {
+        pool,
+        counters,
+        demand: QueueDemand::default(),
+        returning: None,
+    };
     let (incarnation, epoch) = (Incarnation::default(), Epoch::new(1));
     RegionReport { region: east(), incarnation, epoch, pools: rows.into_iter().map(row).collect() }
 }
@@ -154,7 +159,13 @@ fn quiet_pools_are_neither_planned_nor_answered_until_a_new_leader_comes() {
     assert!(!arbiter.leader.has_changes(&east(), cursor));
 
     let (epoch, more) = (Epoch::new(1), Tickets::from_u32(450));
-    let grant = QuotaCommand::GrantUpTo { region: east(), epoch, pool: pool(1), granted: more };
+    let grant = QuotaCommand::GrantUpTo {
+        region: east(),
+        epoch,
+        pool: pool(1),
+        granted: more,
+        seats: None,
+    };
     arbiter.apply(EntryPayload::Quota(vec![grant]));
     assert!(arbiter.leader.has_changes(&east(), cursor));
     let next = arbiter.answer(cursor);
@@ -188,7 +199,8 @@ fn restored_arbiters_register_a_database_with_many_pools_that_their_backup_only_
         ReplicatedState::restored(&backup, Incarnation::default(), 7, vec![east()]).unwrap();
     assert_eq!(arbiter.state.usable_version(Incarnation::default(), 5), 0);
     let rows = (0..POOLS).map(|number| (pool(number), granted(400))).collect();
-    let registered = arbiter.register(2, Some(DatabaseState { epoch: Epoch::new(1), rows }));
+    let registered = arbiter
+        .register(2, Some(DatabaseState { epoch: Epoch::new(1), rows, owned: Default::default() }));
     assert!(matches!(registered, RegisterResponse::Registered(_)), "{registered:?}");
     arbiter.apply(EntryPayload::Quota(vec![QuotaCommand::FinishRecovery]));
     assert_eq!(arbiter.state.pool(&pool(77)).unwrap().unallocated, Tickets::from_u32(600));

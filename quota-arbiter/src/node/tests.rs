@@ -184,6 +184,7 @@ fn heartbeat(
             head_quantities: vec![Tickets::from_u32(2)],
             ..QueueDemand::default()
         },
+        returning: None,
     });
     let report = RegionReport {
         region: east(),

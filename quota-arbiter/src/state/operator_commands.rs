@@ -488,7 +488,7 @@ impl ReplicatedState {
     ) -> CommandOutcome {
         let granted = self.issuer.slice(&region, pool).granted + tickets;
         let epoch = self.issuer.current_registration(&region).epoch;
-        let command = QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted };
+        let command = QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted, seats: None };
         self.apply_quota_command(&command, changes)
     }
 

@@ -54,7 +54,7 @@ impl ReplicatedState {
         }
         for (pool, total) in self.concerts.get(concert).into_iter().flat_map(|order| order.totals())
         {
-            self.issuer.apply(&QuotaCommand::CreatePool { pool, total });
+            self.issuer.apply(&QuotaCommand::CreatePool { pool, total, seats: None });
         }
     }
 
@@ -89,7 +89,7 @@ impl ReplicatedState {
         let mut commands = Vec::new();
         for (pool, to) in tier_totals(*concert, definition) {
             let Some(known) = self.issuer.pools().get(&pool) else {
-                commands.push(QuotaCommand::CreatePool { pool, total: to });
+                commands.push(QuotaCommand::CreatePool { pool, total: to, seats: None });
                 continue;
             };
             let to = pool_total(definition, known.total, to);

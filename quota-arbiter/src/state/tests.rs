@@ -34,6 +34,7 @@ fn create(total: u32) -> OperatorCommand {
     OperatorCommand::Quota(QuotaCommand::CreatePool {
         pool: "demo/A".parse().unwrap(),
         total: Tickets::from_u32(total),
+        seats: None,
     })
 }
 

@@ -72,6 +72,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("common", &["common-api"]),
     ("edge", &["common", "common-api", "region-api"]),
     ("region-api", &["common-api"]),
+    ("quota-protocol", &["common-api"]),
     ("sale", &["common-api"]),
     ("arbiter-api", &["common-api", "region-api", "quota-protocol"]),
     ("queue", &["common", "region-api", "arbiter-api"]),

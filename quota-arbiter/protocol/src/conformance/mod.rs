@@ -100,12 +100,20 @@ fn adopt(epoch: u64, copy: u32, seed: Option<SliceCounters>) -> HolderAction {
         epoch: Epoch::new(epoch),
         identity: database(copy),
         seeds: seed.map(|seed| (pool(), seed)).into_iter().collect(),
+        seed_seats: Default::default(),
     })
 }
 
 fn deliver(epoch: u64, granted: u32, floor: SliceCounters) -> HolderAction {
     let granted = tickets(granted);
-    let slice = SliceGrant { pool: pool(), granted, floor, return_up_to: Tickets::ZERO };
+    let slice = SliceGrant {
+        pool: pool(),
+        granted,
+        floor,
+        return_up_to: Tickets::ZERO,
+        accepted: None,
+        seats: None,
+    };
     let (incarnation, epoch) = (Incarnation::new(1), Epoch::new(epoch));
     HolderAction::Deliver(GrantUpdate { incarnation, epoch, slices: vec![slice] })
 }

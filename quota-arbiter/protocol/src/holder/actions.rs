@@ -1,6 +1,7 @@
 //! Actions of a holder. Each is one transaction: it takes effect as a whole, or is refused and
 //! changes nothing. Holds, releases, sales, refunds and returns need no contact to the arbiters.
 
+use common_api::SeatSet;
 use thiserror::Error;
 
 use super::{HaltReason, Holder, SliceRow};
@@ -37,12 +38,20 @@ pub enum HolderAction {
         /// The order.
         order: OrderId,
     },
-    /// Returns available tickets to the arbiters. The next report tells them.
+    /// Returns available tickets to the arbiters. The next report tells them. Of a pool with seats,
+    /// it returns the worst free ones.
     Return {
         /// The pool.
         pool: PoolId,
         /// Number of tickets, at least one.
         tickets: Tickets,
+    },
+    /// Returns free seats to the arbiters, unless an earlier return is still open.
+    ReturnSeats {
+        /// The pool.
+        pool: PoolId,
+        /// The seats, at least one.
+        seats: SeatSet,
     },
     /// Stores new grants.
     Deliver(GrantUpdate),
@@ -93,6 +102,15 @@ pub enum ActionRefused {
     /// Too few tickets are available.
     #[error("only {0} tickets are available")]
     TooFew(Tickets),
+    /// Enough seats are free, but not next to each other.
+    #[error("too few adjacent seats are free")]
+    NoRun,
+    /// No answer has shown the last return as accepted.
+    #[error("an earlier return is still open")]
+    ReturnOpen,
+    /// Some of the seats are not free.
+    #[error("some of the seats are not free")]
+    SeatsNotFree,
 }
 
 /// Tickets of one pool for one buyer.
@@ -135,6 +153,7 @@ impl Holder {
             HolderAction::Sell { order } => self.sell(node, *order),
             HolderAction::Refund { order } => self.refund(node, *order),
             HolderAction::Return { pool, tickets } => self.return_tickets(node, pool, *tickets),
+            HolderAction::ReturnSeats { pool, seats } => self.return_seats(node, pool, seats),
             HolderAction::Deliver(update) => self.deliver(update),
             HolderAction::Observe(incarnation) => Ok(self.observe(*incarnation)),
             HolderAction::Adopt(accepted) => self.adopt(accepted),
@@ -183,15 +202,17 @@ impl Holder {
         if available < tickets {
             return Err(ActionRefused::TooFew(available));
         }
-        row.counters.held_in += tickets;
+        self.hold_seats(pool, order, tickets)?;
+        self.spendable_row(node, pool)?.counters.held_in += tickets;
         self.orders.insert(order, BuyerOrder { pool: *pool, tickets, state: OrderState::Held });
         Ok(ActionEffect::Changed)
     }
 
-    fn release(&mut self, node: Epoch, order: OrderId) -> Result<ActionEffect, ActionRefused> {
-        let (row, order) = self.order_in_state(node, order, OrderState::Held)?;
+    fn release(&mut self, node: Epoch, id: OrderId) -> Result<ActionEffect, ActionRefused> {
+        let (row, order) = self.order_in_state(node, id, OrderState::Held)?;
         row.counters.released += order.tickets;
         order.state = OrderState::Released;
+        self.free_seats_of(id);
         Ok(ActionEffect::Changed)
     }
 
@@ -202,15 +223,16 @@ impl Holder {
         Ok(ActionEffect::Changed)
     }
 
-    fn refund(&mut self, node: Epoch, order: OrderId) -> Result<ActionEffect, ActionRefused> {
+    fn refund(&mut self, node: Epoch, id: OrderId) -> Result<ActionEffect, ActionRefused> {
         let mut from = OrderState::Sold;
-        let state = self.orders.get(&order).map(|order| order.state);
+        let state = self.orders.get(&id).map(|order| order.state);
         if mutated!(RefundsOrderTwice) && state == Some(OrderState::Refunded) {
             from = OrderState::Refunded;
         }
-        let (row, order) = self.order_in_state(node, order, from)?;
+        let (row, order) = self.order_in_state(node, id, from)?;
         row.counters.refunded += order.tickets;
         order.state = OrderState::Refunded;
+        self.free_seats_of(id);
         Ok(ActionEffect::Changed)
     }
 
@@ -241,6 +263,7 @@ impl Holder {
         pool: &PoolId,
         tickets: Tickets,
     ) -> Result<ActionEffect, ActionRefused> {
+        let worst = self.seats(pool).map(|seats| seats.free.highest(tickets.get()));
         let row = self.spendable_row(node, pool)?;
         if tickets.is_zero() {
             return Err(ActionRefused::NothingAsked);
@@ -251,6 +274,9 @@ impl Holder {
         }
         if returnable < tickets {
             return Err(ActionRefused::TooFew(returnable));
+        }
+        if let Some(worst) = worst {
+            return self.return_seats(node, pool, &worst);
         }
         #[cfg(test)]
         if mutated!(ReportsReturnBeforeDebit) {

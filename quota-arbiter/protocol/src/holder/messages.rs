@@ -5,7 +5,9 @@
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::{ActionEffect, ActionRefused, HaltRecord, Holder, SliceRow, StoredRegistration};
+use super::{
+    ActionEffect, ActionRefused, HaltRecord, Holder, SliceRow, SliceSeats, StoredRegistration,
+};
 use crate::{
     counters::{CounterColumn, CounterDecrease, SliceCounters},
     ids::{DatabaseIdentity, Epoch, Incarnation, PoolId},
@@ -100,6 +102,7 @@ impl Holder {
     /// only once.
     pub fn registration_request(&self, current: &CurrentRegistration) -> DatabaseRegistration {
         let rows = || self.rows().iter().map(|(pool, row)| (*pool, row.counters)).collect();
+        let owned = || self.stored.seats.iter().map(|(id, own)| (*id, own.owned.clone())).collect();
         let mut incarnation = self.incarnation();
         if mutated!(FollowsOutdatedArbiters) {
             incarnation = current.incarnation;
@@ -110,9 +113,11 @@ impl Holder {
             identity: self.identity(),
             incarnation,
             epoch_as_read: if is_repeated { current.epoch.previous() } else { current.epoch },
-            database: self
-                .stored_registration()
-                .map(|stored| DatabaseState { epoch: stored.epoch, rows: rows() }),
+            database: self.stored_registration().map(|stored| DatabaseState {
+                epoch: stored.epoch,
+                rows: rows(),
+                owned: owned(),
+            }),
         }
     }
 
@@ -127,7 +132,8 @@ impl Holder {
             if let Some(undebited) = self.undebited.get(pool) {
                 counters.returned += *undebited;
             }
-            PoolReport { pool: *pool, counters, demand: demand(pool) }
+            let returning = self.seats(pool).and_then(SliceSeats::open_return).cloned();
+            PoolReport { pool: *pool, counters, demand: demand(pool), returning }
         });
         let pools = pools.collect();
         Some(RegionReport { region: self.region(), incarnation, epoch, pools })
@@ -151,7 +157,14 @@ impl Holder {
             }
         }
         let mut effect = ActionEffect::Unchanged;
-        for SliceGrant { pool, granted, .. } in &update.slices {
+        for slice @ SliceGrant { pool, granted, .. } in &update.slices {
+            if self.close_return(slice) {
+                effect = ActionEffect::Changed;
+            }
+            let has_seats = slice.accepted.is_some() || self.seats(pool).is_some();
+            if has_seats && !self.take_granted_seats(slice) {
+                continue;
+            }
             if granted.is_zero() && !self.rows().contains_key(pool) {
                 continue;
             }
@@ -206,6 +219,9 @@ impl Holder {
             for (pool, seed) in seeds {
                 let row = SliceRow { counters: *seed, epoch, registered_as, seeded: seed.sold };
                 self.stored.rows.entry(*pool).or_insert(row);
+                if let Some(sold) = accepted.seed_seats.get(pool) {
+                    self.stored.seats.entry(*pool).or_insert_with(|| SliceSeats::seed(sold));
+                }
             }
         }
         self.stored.incarnation = incarnation;
@@ -243,6 +259,7 @@ mod tests {
             epoch: Epoch::new(5),
             identity: database(2),
             seeds: Default::default(),
+            seed_seats: Default::default(),
         };
         assert_eq!(holder.adopt(&accepted), Ok(ActionEffect::Changed));
         holder

@@ -6,8 +6,10 @@
 
 mod actions;
 mod messages;
+mod seats;
 mod state;
 
 pub use actions::{ActionEffect, ActionRefused, BuyerOrder, HolderAction, OrderState};
 pub use messages::{HaltReason, RegistrationStep};
+pub use seats::SliceSeats;
 pub use state::{HaltRecord, Holder, SliceRow, StoredHolder, StoredRegistration};

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use common_api::SeatRun;
 use serde::{Deserialize, Serialize};
 
-use super::{BuyerOrder, HaltReason};
+use super::{BuyerOrder, HaltReason, SliceSeats};
 use crate::{
     counters::SliceCounters,
     ids::{DatabaseIdentity, Epoch, Incarnation, OrderId, PoolId, RegionId},
@@ -61,6 +62,8 @@ pub struct StoredHolder {
     pub halted: Option<HaltRecord>,
     /// The region's slices.
     pub rows: BTreeMap<PoolId, SliceRow>,
+    /// The seats of each row whose pool has seats.
+    pub seats: BTreeMap<PoolId, SliceSeats>,
 }
 
 /// A region's database, in memory.
@@ -68,6 +71,8 @@ pub struct StoredHolder {
 pub struct Holder {
     pub(super) stored: StoredHolder,
     pub(super) orders: BTreeMap<OrderId, BuyerOrder>,
+    /// The seats of the last hold of each order that has seats.
+    pub(super) order_seats: BTreeMap<OrderId, SeatRun>,
     /// For a mutant: returns that were reported, but not yet debited.
     #[cfg(test)]
     pub(super) undebited: BTreeMap<PoolId, Tickets>,
@@ -83,6 +88,7 @@ impl Holder {
             registration: None,
             halted: None,
             rows: BTreeMap::new(),
+            seats: BTreeMap::new(),
         })
     }
 
@@ -92,6 +98,7 @@ impl Holder {
         Self {
             stored,
             orders: BTreeMap::new(),
+            order_seats: BTreeMap::new(),
             #[cfg(test)]
             undebited: BTreeMap::new(),
         }

@@ -1,7 +1,9 @@
 //! Applies commands, and implements the operators' simple commands on pools and regions.
 
+use common_api::SeatSet;
+
 use super::{
-    Issuer, Pool, RegionRecord, RegionState,
+    Issuer, Pool, PoolSeats, RegionRecord, RegionState, SeatsRefused,
     command::{CommandOutcome, CommandRefused, QuotaCommand},
 };
 use crate::{
@@ -16,13 +18,15 @@ impl Issuer {
     /// Applies a committed command.
     pub fn apply(&mut self, command: &QuotaCommand) -> CommandOutcome {
         let result = match command {
-            QuotaCommand::CreatePool { pool, total } => self.create_pool(*pool, *total),
-            QuotaCommand::AddRegion { region } => Ok(self.add_region(*region)),
-            QuotaCommand::GrantUpTo { region, epoch, pool, granted } => {
-                self.grant_up_to(region, *epoch, pool, *granted)
+            QuotaCommand::CreatePool { pool, total, seats } => {
+                self.create_pool(*pool, *total, seats.as_ref())
             }
-            QuotaCommand::AcceptReturn { region, epoch, pool, returned } => {
-                self.accept_return(region, *epoch, pool, *returned)
+            QuotaCommand::AddRegion { region } => Ok(self.add_region(*region)),
+            QuotaCommand::GrantUpTo { region, epoch, pool, granted, seats } => {
+                self.grant_up_to(region, *epoch, pool, *granted, seats.as_ref())
+            }
+            QuotaCommand::AcceptReturn { region, epoch, pool, returned, seats } => {
+                self.accept_return(region, *epoch, pool, *returned, seats.as_ref())
             }
             QuotaCommand::RaiseFloors { updates } => Ok(self.raise_floors(updates)),
             QuotaCommand::Register(registration) => self.register(registration),
@@ -40,6 +44,7 @@ impl Issuer {
             }
             QuotaCommand::FinishRecovery => self.finish_recovery(),
             QuotaCommand::RemovePools { concert } => Ok(self.remove_pools(*concert)),
+            QuotaCommand::SetSeats { pools } => self.set_seats(pools),
         };
         result.unwrap_or_else(CommandOutcome::Refused)
     }
@@ -55,16 +60,22 @@ impl Issuer {
         self.pools.get_mut(id).ok_or(CommandRefused::NoSuchPool(*id))
     }
 
-    fn create_pool(&mut self, id: PoolId, total: Tickets) -> CommandResult {
+    fn create_pool(
+        &mut self,
+        id: PoolId,
+        total: Tickets,
+        seats: Option<&SeatSet>,
+    ) -> CommandResult {
         if self.is_removed(&id.concert) {
             return Err(CommandRefused::PoolsRemoved(id.concert));
         }
+        self.check_seats_of_new_pool(id, total, seats)?;
         match self.pools.get(&id) {
             Some(pool) if pool.total == total => return Ok(CommandOutcome::Unchanged),
             Some(pool) => return Err(CommandRefused::OtherTotal(pool.total)),
             None => {}
         }
-        self.pools.insert(id, Pool::new(total));
+        self.pools.insert(id, Pool { seats: seats.map(PoolSeats::new), ..Pool::new(total) });
         Ok(CommandOutcome::Done)
     }
 
@@ -96,6 +107,9 @@ impl Issuer {
         pool: &Pool,
         total: Tickets,
     ) -> Result<Tickets, CommandRefused> {
+        if pool.seats.is_some() && total != pool.total {
+            return Err(SeatsRefused::TotalFollowsSeats.into());
+        }
         let recovering = self.recovery.is_some();
         // The number of unallocated tickets is unknown then, so only a higher total is safe.
         if total < pool.total && (recovering || pool.forgotten.is_some()) {

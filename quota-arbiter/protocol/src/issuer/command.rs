@@ -1,10 +1,13 @@
 //! Commands to the issuer and their outcomes. The arbiters' log stores commands, so a command must
 //! never be removed or change its meaning.
 
+use std::collections::BTreeMap;
+
+use common_api::SeatSet;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::{RecoveryRefused, RegistrationRefused, WriteOffRefused};
+use super::{RecoveryRefused, RegistrationRefused, SeatsRefused, WriteOffRefused};
 use crate::{
     counters::SliceCounters,
     ids::{ConcertId, Epoch, Incarnation, PoolId, RegionId},
@@ -25,6 +28,9 @@ pub enum QuotaCommand {
         pool: PoolId,
         /// Its number of tickets.
         total: Tickets,
+        /// Its seats, if they are numbered: as many as `total`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        seats: Option<SeatSet>,
     },
     /// Adds a region.
     AddRegion {
@@ -41,6 +47,9 @@ pub enum QuotaCommand {
         pool: PoolId,
         /// New total of tickets ever granted to the region.
         granted: Tickets,
+        /// The added seats, if the pool has seats.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        seats: Option<SeatSet>,
     },
     /// Puts tickets that a region has returned back into the pool.
     AcceptReturn {
@@ -52,6 +61,9 @@ pub enum QuotaCommand {
         pool: PoolId,
         /// New total of tickets ever returned by the region.
         returned: Tickets,
+        /// The seats of this return, if the pool has seats.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        seats: Option<SeatSet>,
     },
     /// Records the highest counters that regions have reported.
     RaiseFloors {
@@ -124,6 +136,12 @@ pub enum QuotaCommand {
         /// The concert.
         concert: ConcertId,
     },
+    /// Changes the seats of pools of one concert, and so their totals: of all, or of none. A seat
+    /// leaves a pool only while it is unallocated, or during a recovery.
+    SetSeats {
+        /// All seats that each pool is to have.
+        pools: BTreeMap<PoolId, SeatSet>,
+    },
 }
 
 impl QuotaCommand {
@@ -145,6 +163,7 @@ impl QuotaCommand {
                 databases.flat_map(|database| database.rows.keys()).copied().collect()
             }
             Self::WriteOff { sales, .. } => sales.iter().map(|counted| counted.pool).collect(),
+            Self::SetSeats { pools } => pools.keys().copied().collect(),
             Self::CreatePool { .. }
             | Self::AddRegion { .. }
             | Self::Drain { .. }
@@ -180,6 +199,9 @@ pub struct CountedSales {
     pub sold: Tickets,
     /// Sold tickets that were refunded.
     pub refunded: Tickets,
+    /// The seats that are sold and not refunded, if the pool has seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatSet>,
 }
 
 /// Result of a command.
@@ -229,6 +251,12 @@ pub enum CommandIgnored {
     /// The pool is frozen, or the arbiters need a recovery.
     #[error("the pool is frozen, or the arbiters need a recovery")]
     Frozen,
+    /// The seats are not unallocated, or not as many as the grant adds.
+    #[error("the seats are not unallocated, or not as many as the grant adds")]
+    OtherSeats,
+    /// The region has started again after a write-off, and has not reported its seats yet.
+    #[error("the region has not reported since it started again")]
+    SeedNotReported,
 }
 
 /// Why a command is not allowed, and what to do about it.
@@ -271,6 +299,9 @@ pub enum CommandRefused {
     /// The recovery cannot begin or end.
     #[error(transparent)]
     Recovery(#[from] RecoveryRefused),
+    /// A pool cannot have these seats.
+    #[error(transparent)]
+    Seats(#[from] SeatsRefused),
 }
 
 impl From<CommandIgnored> for CommandOutcome {

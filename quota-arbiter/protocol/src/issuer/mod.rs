@@ -11,12 +11,15 @@ mod recovery;
 mod registration;
 mod registration_pages;
 mod removal;
+mod seat_recovery;
+mod seats;
 mod state;
 mod transfers;
 mod write_off;
 
 pub use recovery::RecoveryRefused;
 pub use registration::RegistrationRefused;
+pub use seats::{PoolSeats, SeatConflict, SeatsRefused};
 pub use state::{ForgottenGrant, Issuer, Pool, RegionRecord, RegionState, Slice};
 pub use transfers::ReportedChanges;
 pub use write_off::WriteOffRefused;

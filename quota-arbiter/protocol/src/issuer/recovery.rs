@@ -2,6 +2,7 @@
 //! Nothing is granted until every region has registered again, under a new incarnation, and has
 //! reported what it was granted and what it returned.
 
+use common_api::SeatSet;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -33,6 +34,16 @@ pub enum RecoveryRefused {
         out: Tickets,
         /// Tickets in the pool.
         total: Tickets,
+    },
+    /// A region holds seats that are not in the pool: they were moved there after the backup.
+    #[error("{region} holds the seats {seats} of {pool}, which lacks them; move them to this tier")]
+    SeatsOutsideTier {
+        /// The pool.
+        pool: PoolId,
+        /// The region.
+        region: RegionId,
+        /// The first of these seats.
+        seats: SeatSet,
     },
 }
 
@@ -75,7 +86,8 @@ impl Issuer {
     /// Sets a pool's total, also to a lower one, if the arbiters are in recovery; returns whether
     /// it did. For tickets that left the pool after the backup. The end of the recovery checks it.
     pub fn correct_total_in_recovery(&mut self, pool: &PoolId, total: Tickets) -> bool {
-        let pool = self.pools.get_mut(pool).filter(|_| self.recovery.is_some());
+        let pool =
+            self.pools.get_mut(pool).filter(|pool| self.recovery.is_some() && pool.seats.is_none());
         pool.map(|pool| pool.total = total).is_some()
     }
 
@@ -84,15 +96,23 @@ impl Issuer {
         if !waiting.is_empty() {
             return Err(RecoveryRefused::Waiting(waiting.iter().copied().collect()).into());
         }
+        let conflicts = self.check_recovered_seats()?;
         let mut unallocated = Vec::new();
-        for (id, pool) in &self.pools {
+        for (id, pool) in self.pools.iter().filter(|(_, pool)| pool.seats.is_none()) {
             let out = pool.slices.values().map(|slice| slice.granted - slice.accepted).sum();
             let total = pool.total;
             let too_small = RecoveryRefused::TotalTooSmall { pool: *id, out, total };
             unallocated.push(total.checked_sub(out).ok_or(too_small)?);
         }
-        for (pool, unallocated) in self.pools.values_mut().zip(unallocated) {
+        let without_seats = self.pools.values_mut().filter(|pool| pool.seats.is_none());
+        for (pool, unallocated) in without_seats.zip(unallocated) {
             pool.unallocated = unallocated;
+        }
+        for (id, pool) in &mut self.pools {
+            pool.recount_seats();
+            if let Some(conflict) = conflicts.get(&id.concert) {
+                pool.forgotten = Some(conflict.clone());
+            }
         }
         self.recovery = None;
         Ok(CommandOutcome::Done)
@@ -146,7 +166,7 @@ mod tests {
     fn grant(issuer: &mut Issuer, granted: u32) -> CommandOutcome {
         let epoch = issuer.current_registration(&east()).epoch;
         let (region, pool, granted) = (east(), pool(), tickets(granted));
-        issuer.apply(&QuotaCommand::GrantUpTo { region, epoch, pool, granted })
+        issuer.apply(&QuotaCommand::GrantUpTo { region, epoch, pool, granted, seats: None })
     }
 
     fn begin_recovery(issuer: &mut Issuer, incarnation: Incarnation) -> CommandOutcome {
@@ -163,7 +183,11 @@ mod tests {
     impl GrantAfterBackup {
         fn new() -> Self {
             let mut issuer = Issuer::default();
-            issuer.apply(&QuotaCommand::CreatePool { pool: pool(), total: tickets(10) });
+            issuer.apply(&QuotaCommand::CreatePool {
+                pool: pool(),
+                total: tickets(10),
+                seats: None,
+            });
             let identity = DatabaseIdentity { system: 1, timeline: 1, copy: 1 };
             let mut database = Holder::new(east(), identity);
             exchange_messages(&mut issuer, &mut database);
@@ -201,7 +225,13 @@ mod tests {
         let give_back = HolderAction::Return { pool: pool(), tickets: tickets(5) };
         database.apply(epoch, &give_back).unwrap();
         let returned = database.counters(&pool()).returned;
-        let accept = QuotaCommand::AcceptReturn { region: east(), epoch, pool: pool(), returned };
+        let accept = QuotaCommand::AcceptReturn {
+            region: east(),
+            epoch,
+            pool: pool(),
+            returned,
+            seats: None,
+        };
         assert_eq!(issuer.apply(&accept), CommandIgnored::Frozen.into());
         assert!(issuer.forgotten().is_some());
         assert_eq!(issuer.pools()[&pool()].unallocated, tickets(10));

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use common_api::SeatSet;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -118,6 +119,23 @@ pub enum RegistrationRefused {
     /// The database has tickets of a pool that the arbiters do not know.
     #[error("this database has a row of {0}, which the arbiters do not know; create its concert")]
     UnknownPool(PoolId),
+    /// The database has seats of a pool without seats, or tickets without seats of one with seats.
+    #[error(
+        "this database and the arbiters disagree on whether {0} has numbered seats; the arbiters \
+         need the definition of the concert that the region knows"
+    )]
+    OtherSeating(PoolId),
+    /// The database owns seats that are not in its region's slice.
+    #[error(
+        "this database has the seats {seats} of {pool}, which the arbiters did not grant to it; if \
+         they were restored from a backup, start them in recovery"
+    )]
+    SeatsNotGranted {
+        /// The pool.
+        pool: PoolId,
+        /// The first of these seats.
+        seats: SeatSet,
+    },
 }
 
 impl Issuer {
@@ -151,6 +169,7 @@ impl Issuer {
                 record.oldest_epoch = record.oldest_epoch.max(database.epoch);
                 record.start_epoch(record.epoch.max(database.epoch).next());
                 self.take_counters(region, database);
+                self.take_seats(region, database);
             }
         }
         record.identity = Some(*identity);
@@ -186,7 +205,9 @@ impl Issuer {
             }
         }
         let (incarnation, epoch) = (self.incarnation, record.epoch);
-        Some(RegistrationAccepted { incarnation, epoch, identity: *identity, seeds })
+        let seated = seeds.keys().filter_map(|id| Some((*id, self.pools.get(id)?.seats.as_ref()?)));
+        let seed_seats = seated.map(|(id, seats)| (id, seats.slice(region).clone())).collect();
+        Some(RegistrationAccepted { incarnation, epoch, identity: *identity, seeds, seed_seats })
     }
 
     /// Whether the arbiters are in recovery and do not know yet what the region was granted.
@@ -238,6 +259,7 @@ impl Issuer {
             // promoted just before, has lost nothing.
             let counters = database.rows.get(pool).copied().unwrap_or_default();
             self.check_counters(id, *pool, &counters)?;
+            self.check_owned_seats(id, *pool, &counters, database.owned.get(pool))?;
         }
         Ok(())
     }

@@ -76,10 +76,14 @@ mod tests {
         let pool: PoolId = "demo/A".parse().unwrap();
         let mut issuer = Issuer::default();
         for name in ["dem/A", "demo/0", "demo/A", "demo-2/A"] {
-            issuer.apply(&QuotaCommand::CreatePool { pool: name.parse().unwrap(), total: n(10) });
+            issuer.apply(&QuotaCommand::CreatePool {
+                pool: name.parse().unwrap(),
+                total: n(10),
+                seats: None,
+            });
         }
         issuer.apply(&register(1, 0, None));
-        issuer.apply(&QuotaCommand::GrantUpTo { region, epoch, pool, granted: n(6) });
+        issuer.apply(&QuotaCommand::GrantUpTo { region, epoch, pool, granted: n(6), seats: None });
         let remove = QuotaCommand::RemovePools { concert: pool.concert };
 
         let available = SliceCounters { granted: n(6), ..SliceCounters::ZERO };
@@ -88,7 +92,13 @@ mod tests {
         for counters in [available, held, sold] {
             assert_eq!(issuer.final_figures_missing(pool.concert), [region], "before {counters:?}");
             let returned = counters.returned;
-            issuer.apply(&QuotaCommand::AcceptReturn { region, epoch, pool, returned });
+            issuer.apply(&QuotaCommand::AcceptReturn {
+                region,
+                epoch,
+                pool,
+                returned,
+                seats: None,
+            });
             let updates = vec![FloorUpdate { region, epoch, pool, counters }];
             issuer.apply(&QuotaCommand::RaiseFloors { updates });
         }
@@ -97,10 +107,11 @@ mod tests {
         let left: Vec<_> = issuer.pools().keys().map(ToString::to_string).collect();
         assert_eq!(left, ["dem/A", "demo-2/A"]);
 
-        let again = issuer.apply(&QuotaCommand::CreatePool { pool, total: n(10) });
+        let again = issuer.apply(&QuotaCommand::CreatePool { pool, total: n(10), seats: None });
         assert_eq!(again, CommandOutcome::Refused(CommandRefused::PoolsRemoved(pool.concert)));
         // A promoted standby still has the concert's rows.
-        let standby = DatabaseState { epoch, rows: [(pool, sold)].into() };
+        let standby =
+            DatabaseState { epoch, rows: [(pool, sold)].into(), owned: Default::default() };
         let registered = issuer.apply(&register(2, 1, Some(standby)));
         assert!(matches!(registered, CommandOutcome::Registered(_)), "{registered:?}");
     }

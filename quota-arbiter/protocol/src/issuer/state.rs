@@ -1,11 +1,14 @@
 //! The replicated state and how to read it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::registration_pages::StagedRegistration;
+use super::{PoolSeats, SeatConflict, registration_pages::StagedRegistration};
 use crate::{
     counters::SliceCounters,
     ids::{ConcertId, DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId},
@@ -83,6 +86,9 @@ pub struct Pool {
     pub forgotten: Option<ForgottenGrant>,
     /// The regions' slices.
     pub slices: BTreeMap<RegionId, Slice>,
+    /// Which seats the counters stand for, if the seats are numbered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<PoolSeats>,
 }
 
 /// The part of a pool that one region may sell, as the issuer knows it.
@@ -100,11 +106,6 @@ pub struct Slice {
 /// Evidence that the arbiters have lost a grant: their disks were set back to an earlier state, for
 /// instance from a snapshot of a virtual machine, and nobody began a recovery.
 #[derive(Clone, Debug, Error, PartialEq, Eq, Serialize, Deserialize)]
-#[error(
-    "{region} has {database} tickets of {pool}, but the arbiters know only of {granted}: they have \
-     forgotten what they did, because their disks were set back. They grant no more tickets of \
-     this pool. Begin a recovery, in which every region registers again"
-)]
 #[serde(deny_unknown_fields)]
 pub struct ForgottenGrant {
     /// The region that reported the grant.
@@ -115,12 +116,48 @@ pub struct ForgottenGrant {
     pub database: Tickets,
     /// Tickets that the arbiters remember to have granted.
     pub granted: Tickets,
+    /// Present if the evidence is in the seats, not in the counters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<Box<SeatConflict>>,
+}
+
+impl fmt::Display for ForgottenGrant {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { region, pool, database, granted, seats } = self;
+        match seats {
+            Some(conflict) => write!(f, "{region}, {pool}: {conflict}"),
+            None => write!(
+                f,
+                "{region} has {database} tickets of {pool}, but the arbiters know only of \
+                 {granted}: they have forgotten what they did, because their disks were set back. \
+                 They grant no more tickets of this pool. Begin a recovery, in which every region \
+                 registers again"
+            ),
+        }
+    }
 }
 
 impl Pool {
     /// A pool whose tickets are all unallocated.
     pub fn new(total: Tickets) -> Self {
-        Self { total, unallocated: total, frozen: false, forgotten: None, slices: BTreeMap::new() }
+        Self {
+            total,
+            unallocated: total,
+            frozen: false,
+            forgotten: None,
+            slices: BTreeMap::new(),
+            seats: None,
+        }
+    }
+
+    /// A region's slice of this pool, which has the name `id`, as it is sent to the region.
+    pub fn slice_grant(&self, id: PoolId, region: &RegionId, return_up_to: Tickets) -> SliceGrant {
+        let Slice { granted, accepted, floor } =
+            self.slices.get(region).copied().unwrap_or_default();
+        let accepted = self.seats.is_some().then_some(accepted);
+        let unreported = self.seats.as_ref().filter(|_| floor.granted < granted);
+        let seats = unreported.map(|seats| seats.slice(region).clone());
+        SliceGrant { pool: id, granted, floor, return_up_to, accepted, seats }
     }
 }
 
@@ -221,10 +258,8 @@ impl Issuer {
         if record.state == RegionState::WrittenOff {
             return None;
         }
-        let slices = self.pools.keys().map(|pool| {
-            let Slice { granted, floor, .. } = self.slice(region, pool);
-            SliceGrant { pool: *pool, granted, floor, return_up_to: return_up_to(pool) }
-        });
+        let slices =
+            self.pools.iter().map(|(id, pool)| pool.slice_grant(*id, region, return_up_to(id)));
         let slices = slices.collect();
         Some(GrantUpdate { incarnation: self.incarnation, epoch: record.epoch, slices })
     }

@@ -1,9 +1,12 @@
 //! Moves tickets between the pool and the regions, and records what regions report.
 
+use common_api::SeatSet;
+
 use super::{
     ForgottenGrant, Issuer, RegionRecord, RegionState, Slice,
     apply::CommandResult,
     command::{CommandIgnored, CommandOutcome, CommandRefused, FloorUpdate, QuotaCommand},
+    seats::take_back_seats,
 };
 use crate::{
     ids::{Epoch, PoolId, RegionId},
@@ -33,7 +36,7 @@ impl Issuer {
         {
             return changes;
         }
-        for PoolReport { pool, counters, .. } in &report.pools {
+        for PoolReport { pool, counters, returning, .. } in &report.pools {
             if self.is_removed(&pool.concert) {
                 continue;
             }
@@ -43,8 +46,14 @@ impl Issuer {
                 continue;
             }
             if counters.returned > slice.accepted && !is_forgotten {
-                let returned = counters.returned;
-                changes.returns.push(QuotaCommand::AcceptReturn { region, epoch, pool, returned });
+                let (returned, seats) = (counters.returned, returning.clone());
+                changes.returns.push(QuotaCommand::AcceptReturn {
+                    region,
+                    epoch,
+                    pool,
+                    returned,
+                    seats,
+                });
             }
             if !record.has_reported || slice.floor.first_decrease(&counters).is_some() {
                 changes.floors.push(FloorUpdate { region, epoch, pool, counters });
@@ -68,6 +77,7 @@ impl Issuer {
         epoch: Epoch,
         pool: &PoolId,
         granted: Tickets,
+        seats: Option<&SeatSet>,
     ) -> CommandResult {
         if self.recovery.is_some() {
             return Ok(CommandIgnored::Frozen.into());
@@ -82,6 +92,7 @@ impl Issuer {
         if !takes_grants || record.identity.is_none() {
             return Ok(CommandIgnored::RegionTakesNoGrants.into());
         }
+        let needs_seeds = record.seeded && !record.has_reported;
         let pool = self.pool_mut(pool)?;
         if pool.frozen || pool.forgotten.is_some() {
             return Ok(CommandIgnored::Frozen.into());
@@ -98,6 +109,9 @@ impl Issuer {
         let Some(unallocated) = pool.unallocated.checked_sub(more) else {
             return Ok(CommandIgnored::PoolTooSmall.into());
         };
+        if let Err(ignored) = pool.grant_seats(region, more, seats, needs_seeds) {
+            return Ok(ignored.into());
+        }
         pool.unallocated = unallocated;
         pool.slices.entry(*region).or_default().granted = granted;
         Ok(CommandOutcome::Granted(more))
@@ -109,6 +123,7 @@ impl Issuer {
         epoch: Epoch,
         id: &PoolId,
         returned: Tickets,
+        seats: Option<&SeatSet>,
     ) -> CommandResult {
         // During a recovery, returns are read from registrations and from later reports.
         if self.recovery.is_some() {
@@ -123,8 +138,13 @@ impl Issuer {
         let pool = self.pool_mut(id)?;
         let granted = pool.slices.get(region).map(|slice| slice.granted).unwrap_or_default();
         if returned > granted {
-            let evidence =
-                ForgottenGrant { region: *region, pool: *id, database: returned, granted };
+            let evidence = ForgottenGrant {
+                region: *region,
+                pool: *id,
+                database: returned,
+                granted,
+                seats: None,
+            };
             pool.forgotten.get_or_insert(evidence);
         }
         if pool.forgotten.is_some() {
@@ -139,6 +159,12 @@ impl Issuer {
         }
         if more.is_zero() {
             return Ok(CommandIgnored::Reached.into());
+        }
+        if let Err(conflict) = take_back_seats(pool.seats.as_mut(), region, more, seats) {
+            let (region, seats) = (*region, Some(Box::new(conflict)));
+            pool.forgotten =
+                Some(ForgottenGrant { region, pool: *id, database: returned, granted, seats });
+            return Ok(CommandIgnored::Frozen.into());
         }
         slice.accepted += more;
         pool.unallocated += more;
@@ -157,7 +183,8 @@ impl Issuer {
             let Slice { granted, floor, .. } = pool.slices.entry(*region).or_default();
             if counters.granted > *granted {
                 let (database, granted) = (counters.granted, *granted);
-                let evidence = ForgottenGrant { region: *region, pool: *id, database, granted };
+                let evidence =
+                    ForgottenGrant { region: *region, pool: *id, database, granted, seats: None };
                 pool.forgotten.get_or_insert(evidence);
                 continue;
             }

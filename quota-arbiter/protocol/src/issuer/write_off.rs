@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use common_api::SeatSet;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -62,6 +63,30 @@ pub enum WriteOffRefused {
         /// Tickets granted to the region and not returned.
         had: Tickets,
     },
+    /// The list of seats does not match the numbers.
+    #[error(
+        "{sold} tickets of {pool} are sold and not refunded, but {named} seats are named; name \
+         the seat of each of these tickets"
+    )]
+    SeatCount {
+        /// The pool.
+        pool: PoolId,
+        /// Tickets sold and not refunded.
+        sold: Tickets,
+        /// Number of seats in the list.
+        named: u64,
+    },
+    /// The region cannot have sold these seats.
+    #[error(
+        "the seats {seats} of {pool} are given as sold, but the region cannot have had them; count \
+         again. If they came into this tier after the arbiters' backup, move them there first"
+    )]
+    SeatsNotOwned {
+        /// The pool.
+        pool: PoolId,
+        /// The first of these seats.
+        seats: SeatSet,
+    },
 }
 
 impl Issuer {
@@ -93,6 +118,7 @@ impl Issuer {
             }
             regained_sum += regained;
         }
+        self.keep_sold_seats(region, sales);
         let record = self.region_mut(region)?;
         record.start_epoch(record.epoch.next());
         // The region's next database starts empty, in the epoch after this one. So this refuses
@@ -125,7 +151,7 @@ impl Issuer {
         let needs_sales =
             |pool: &PoolId| grants_unknown || !self.slice(region, pool).granted.is_zero();
         let mut sold_by_pool = BTreeMap::new();
-        for CountedSales { pool, sold, refunded } in sales {
+        for CountedSales { pool, sold, refunded, seats } in sales {
             if self.is_removed(&pool.concert) {
                 continue;
             }
@@ -153,6 +179,7 @@ impl Issuer {
             if net > had && !grants_unknown {
                 return Err(WriteOffRefused::SoldTooMany { pool: *pool, sold: net, had });
             }
+            self.check_sold_seats(region, *pool, net, seats.as_ref())?;
             sold_by_pool.insert(*pool, net);
         }
         let given = |pool: &PoolId| sold_by_pool.contains_key(pool);

@@ -192,7 +192,13 @@ impl ModelState {
                 self.issuer.apply(&QuotaCommand::RaiseFloors { updates });
             }
             let returned = counters.returned;
-            self.issuer.apply(&QuotaCommand::AcceptReturn { region: id, epoch, pool, returned });
+            self.issuer.apply(&QuotaCommand::AcceptReturn {
+                region: id,
+                epoch,
+                pool,
+                returned,
+                seats: None,
+            });
         }
         Ok(())
     }

@@ -273,7 +273,7 @@ impl ModelState {
     pub(super) fn new(bounds: &ModelBounds) -> Self {
         let mut issuer = Issuer::default();
         let total = Tickets::from_u32(bounds.total);
-        issuer.apply(&QuotaCommand::CreatePool { pool: pool(), total });
+        issuer.apply(&QuotaCommand::CreatePool { pool: pool(), total, seats: None });
         let mut state = Self {
             issuer,
             regions: (0..bounds.regions.len()).map(|i| Rc::new(ModelRegion::new(i))).collect(),

@@ -30,7 +30,13 @@ impl ModelState {
             ModelStep::Grant => {
                 let granted = self.issuer.slice(&id, &pool()).granted + ONE;
                 let epoch = self.issuer.current_registration(&id).epoch;
-                self.apply(&QuotaCommand::GrantUpTo { region: id, epoch, pool: pool(), granted })
+                self.apply(&QuotaCommand::GrantUpTo {
+                    region: id,
+                    epoch,
+                    pool: pool(),
+                    granted,
+                    seats: None,
+                })
             }
             ModelStep::DeliverUpdate(number) => {
                 let update = self.regions[region].updates[usize::from(number)].clone();
@@ -39,8 +45,13 @@ impl ModelState {
             ModelStep::AcceptReturn(number) => {
                 let sent = self.regions[region].returns[usize::from(number)];
                 let SentReturn { incarnation, epoch, returned } = sent;
-                let command =
-                    QuotaCommand::AcceptReturn { region: id, epoch, pool: pool(), returned };
+                let command = QuotaCommand::AcceptReturn {
+                    region: id,
+                    epoch,
+                    pool: pool(),
+                    returned,
+                    seats: None,
+                };
                 // Arbiters ignore reports of another incarnation, and a proposal does not outlive
                 // their log.
                 incarnation == self.issuer.incarnation() && self.apply(&command)

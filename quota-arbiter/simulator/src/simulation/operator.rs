@@ -74,7 +74,10 @@ impl Simulation {
         self.operator.ignores_incarnations = mix(self.seed).is_multiple_of(2);
         for pool in self.pools.clone() {
             let total = self.total;
-            self.request(QuotaCommand::CreatePool { pool, total }, OperatorGoal::Change);
+            self.request(
+                QuotaCommand::CreatePool { pool, total, seats: None },
+                OperatorGoal::Change,
+            );
         }
     }
 

@@ -183,7 +183,7 @@ impl SimulatedRegion {
         for pool in queued_pools {
             if !report.pools.iter().any(|slice| slice.pool == pool) {
                 let (counters, demand) = (SliceCounters::ZERO, self.demand(&pool, now_ms));
-                report.pools.push(PoolReport { pool, counters, demand });
+                report.pools.push(PoolReport { pool, counters, demand, returning: None });
             }
         }
         Some(report)
@@ -229,7 +229,8 @@ impl SimulatedRegion {
                 // The few pools of a simulation need no pages.
                 RegisterResponse::ReadAgain
                 | RegisterResponse::NextPage
-                | RegisterResponse::MoreSeeds(_) => {
+                | RegisterResponse::MoreSeeds(_)
+                | RegisterResponse::MoreSeedsWithSeats { .. } => {
                     if let Some(node) = &mut self.node {
                         node.current = None;
                     }

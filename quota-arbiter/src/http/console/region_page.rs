@@ -187,7 +187,7 @@ fn write_off_request(region: &RegionId, form: &ConsoleForm) -> Result<WriteOffRe
         let refunded = tickets(form, &format!("{REFUNDED_FIELD}{pool}"))?;
         let sold = tickets(form, name)?;
         let pool: PoolId = pool.parse().map_err(|error| Refusal::invalid(name, error))?;
-        sales.push(CountedSales { pool, sold, refunded });
+        sales.push(CountedSales { pool, sold, refunded, seats: None });
     }
     let fenced = form.text("fenced").to_owned();
     let request_id = form.text("request_id").to_owned();

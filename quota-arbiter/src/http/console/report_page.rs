@@ -220,7 +220,11 @@ mod tests {
         let mut order = super::super::readiness_tests::order("a", "2020-01-01T00:00:00Z");
         order.settled_at = Some(Timestamp::from_ms(1));
         let (mut issuer, (pool, _)) = (Issuer::default(), order.totals().next().unwrap());
-        issuer.apply(&QuotaCommand::CreatePool { pool, total: Tickets::from_u32(7_000) });
+        issuer.apply(&QuotaCommand::CreatePool {
+            pool,
+            total: Tickets::from_u32(7_000),
+            seats: None,
+        });
         let settled = report(issuer, &order);
         for part in ["of 7,000 sold", "Tickets by tier", "Books settled"] {
             assert!(settled.contains(part), "{part}\n{settled}");

@@ -48,6 +48,7 @@ impl LargeSale {
             issuer.apply(&QuotaCommand::CreatePool {
                 pool: pool(order),
                 total: Tickets::from_u32(8_000),
+                seats: None,
             });
         }
         for region in (0..regions).map(|n| format!("region-number-{n}").parse().unwrap()) {
@@ -67,6 +68,7 @@ impl LargeSale {
                     epoch,
                     pool: pool(order),
                     granted,
+                    seats: None,
                 });
             }
             let queues = open.iter().take(REPORTED_QUEUES_MAX).map(|order| QueueVitals {

@@ -112,6 +112,7 @@ impl ReportedPools {
             pool,
             counters: self.counters(&pool),
             demand: self.demand(&pool).cloned().unwrap_or_default(),
+            returning: None,
         });
         (span, rows.collect())
     }
@@ -133,7 +134,7 @@ impl PendingSlices {
     pub(super) fn update(&mut self, answered: &[SliceGrant], reported: &ReportedPools) {
         // A floor is checked on arrival only: later its concert may be archived and without rows.
         let without_floor =
-            |slice: &SliceGrant| SliceGrant { floor: SliceCounters::ZERO, ..*slice };
+            |slice: &SliceGrant| SliceGrant { floor: SliceCounters::ZERO, ..slice.clone() };
         self.slices.extend(answered.iter().map(|slice| (slice.pool, without_floor(slice))));
         self.slices.retain(|pool, slice| {
             let own = reported.counters(pool);
@@ -219,7 +220,14 @@ mod tests {
 
     fn grant(pool: &str) -> SliceGrant {
         let (pool, granted) = (pool.parse().unwrap(), Tickets::from_u32(5));
-        SliceGrant { pool, granted, floor: SliceCounters::ZERO, return_up_to: Tickets::ZERO }
+        SliceGrant {
+            pool,
+            granted,
+            floor: SliceCounters::ZERO,
+            return_up_to: Tickets::ZERO,
+            accepted: None,
+            seats: None,
+        }
     }
 
     #[test]

@@ -562,7 +562,8 @@ impl<'a> SyncSession<'a> {
             }
             RegisterResponse::ReadAgain
             | RegisterResponse::NextPage
-            | RegisterResponse::MoreSeeds(_) => {
+            | RegisterResponse::MoreSeeds(_)
+            | RegisterResponse::MoreSeedsWithSeats { .. } => {
                 // Two databases of one region may upload at once and overwrite each other's pages.
                 // A random pause, up to four times as long as an upload, lets one of them finish.
                 let upload = began.elapsed() / sent * further_pages;

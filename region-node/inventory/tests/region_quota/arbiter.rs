@@ -144,7 +144,7 @@ impl TestArbiter {
         let mut state = self.state.lock();
         for tier in &definition.tiers {
             let (pool, total) = (pool(tier.tier.as_str()), tickets(tier.total));
-            state.issuer.apply(&QuotaCommand::CreatePool { pool, total });
+            state.issuer.apply(&QuotaCommand::CreatePool { pool, total, seats: None });
         }
         state.concerts = vec![ConcertOrder::new("demo".parse().unwrap(), definition.clone())];
         state.concerts_version += 1;
@@ -174,6 +174,7 @@ impl TestArbiter {
             epoch,
             pool: pool(tier),
             granted,
+            seats: None,
         });
         assert!(
             matches!(outcome, CommandOutcome::Granted(_) | CommandOutcome::Ignored(_)),

@@ -295,6 +295,7 @@ impl SqlHolder {
                     returned => returned,
                 }
             }
+            HolderAction::ReturnSeats { .. } => panic!("the pool has no seats"),
             HolderAction::Deliver(answer) => {
                 let own = holder::read(&self.sql.db).await.unwrap();
                 holder::deliver(&self.sql.db, &own, answer, None, &node).await
@@ -381,13 +382,20 @@ fn an_unregistered_database_sells_no_free_tickets() {
     let mut holder = SqlHolder::new(&runtime, "east".parse().unwrap(), identity(1));
     let (pool, order, epoch) = ("demo/A".parse().unwrap(), OrderId::new(1), Epoch::new(1));
     let (incarnation, tickets) = (Incarnation::new(1), Tickets::from_u32(2));
-    let registered =
-        RegistrationAccepted { incarnation, epoch, identity: identity(1), seeds: BTreeMap::new() };
+    let registered = RegistrationAccepted {
+        incarnation,
+        epoch,
+        identity: identity(1),
+        seeds: BTreeMap::new(),
+        seed_seats: Default::default(),
+    };
     let slice = SliceGrant {
         pool,
         granted: tickets,
         floor: SliceCounters::ZERO,
         return_up_to: Tickets::ZERO,
+        accepted: None,
+        seats: None,
     };
     let granted = HolderAction::Deliver(GrantUpdate { incarnation, epoch, slices: vec![slice] });
     for action in

@@ -164,6 +164,7 @@ fn holder_state(rows: &[Row]) -> Result<RegionHolderState, DbError> {
             registration,
             halted,
             rows: slices.map(read_slice).collect::<Result<_, _>>()?,
+            seats: BTreeMap::new(),
         },
         draining: region.get("draining"),
         last_contact_ms: region.number_or_null("last_contact_ms"),
