@@ -332,8 +332,9 @@ async fn build_app(
         services.buyer_limits.get_or_init(|| Arc::new(buyer_limits));
     }
     let region = config.region.clone();
-    let tickets =
-        TicketService::new(db.clone(), region, keys.clone()).with_backups(backups.clone());
+    let tickets = TicketService::new(db.clone(), region, keys.clone())
+        .with_backups(backups.clone())
+        .with_catalog(catalog.clone());
     let mailer = build_mailer(&config, secrets, &db, &tickets, &catalog, &keys)?;
     let seller_webhook = build_seller_webhook(&config, secrets, &db, &tickets)?;
     let tracer = JoinTracer::new(&config, db.clone(), client.clone()).map(|(tracer, follower)| {

@@ -6,6 +6,7 @@ mod pdf_text;
 pub mod price_texts;
 #[cfg(test)]
 mod sample;
+pub mod seat_texts;
 pub mod seller;
 pub mod texts;
 pub mod ticket_pdf;

@@ -23,6 +23,7 @@ macro_rules! language {
             include_str!(concat!("../texts/", $tag, "-invoices.ftl")),
             include_str!(concat!("../texts/", $tag, "-codes.ftl")),
             include_str!(concat!("../texts/", $tag, "-transfers.ftl")),
+            include_str!(concat!("../texts/", $tag, "-seats.ftl")),
         )
     };
 }

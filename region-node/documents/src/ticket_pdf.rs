@@ -16,8 +16,9 @@ use crate::concert_times::VenueClock;
 use crate::pdf_fonts::FontWeight::{Bold, Regular};
 use crate::pdf_text::ShapedText;
 use crate::price_texts::{proof_text, ticket_price, tier_and_category};
+use crate::seat_texts::SeatTexts;
 use crate::seller::Seller;
-use crate::texts::PageLanguage;
+use crate::texts::{HtmlText, PageLanguage};
 use crate::ticket_sheet::{OrderTexts, PAGE_HEIGHT, PAGE_WIDTH, TicketAdmission, TicketSheet};
 
 /// Tickets of one order, all or some.
@@ -73,10 +74,16 @@ impl TicketPdf {
             let number = language.fill("ticket-of", values).to_plain_text();
             let number = ShapedText::new(&number, Regular);
             let proof = proof_text(language, ticket.line.as_ref()).map(|it| it.to_plain_text());
+            let seat = SeatTexts::new(language, &ticket.seat);
+            let plain = |text: Option<&HtmlText>| text.map(HtmlText::to_plain_text);
+            let companions = plain(seat.as_ref().and_then(|seat| seat.spaces.first()));
+            let seat = plain(seat.as_ref().map(|seat| &seat.names));
             let sheet = TicketSheet {
                 number,
                 order,
                 tier: ShapedText::new(&self.tier_and_price(language, ticket), Bold),
+                seat: ShapedText::new(&seat.unwrap_or_default(), Bold),
+                companions: ShapedText::new(&companions.unwrap_or_default(), Regular),
                 proof: ShapedText::new(&proof.unwrap_or_default(), Regular),
                 admission: admission(language, ticket)?,
             };
@@ -133,8 +140,8 @@ fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission
 mod tests {
     use super::*;
     use crate::sample;
-    use region_api::TicketCode;
     use region_api::wire::OrderLine;
+    use region_api::{Seat, TicketCode, TicketSeat};
     use std::path::Path;
     use std::process::Command;
     use uuid::Uuid;
@@ -237,6 +244,27 @@ mod tests {
         assert!(adult.contains("Front seats, €210.00") && !adult.contains("School"), "{text}");
         assert!(child.contains("Front seats, <Child>, €30.00"), "{text}");
         assert!(child.contains("Show at the door: School & ID"), "{text}");
+    }
+
+    #[test]
+    fn each_ticket_names_its_seat_and_the_longest_names_leave_room_for_the_code() {
+        let place = |letter: &str| Seat {
+            section: letter.repeat(60),
+            row: letter.repeat(20),
+            seat: letter.repeat(20),
+        };
+        let mut tickets = ["A", "B"].map(|code| ticket(code, TicketStatus::Valid));
+        let short = Seat { section: "<b>Box".into(), row: "A".into(), seat: "7".into() };
+        tickets[0].seat = Some(TicketSeat { place: short, admits: None, companions: Vec::new() });
+        let companions = ["东", "南", "西"].map(place).to_vec();
+        tickets[1].seat = Some(TicketSeat { place: place("北"), admits: Some(4), companions });
+        let file = render("en", &sample::concert(), &tickets);
+        let text = read_text(&file);
+        let (first, second) = text.split_once("Ticket 2 of 2").unwrap();
+        assert!(first.contains("<b>Box, Row A, Seat 7") && !first.contains("admits"), "{text}");
+        let counts = ['东', '南', '西', '北'].map(|letter| second.matches(letter).count());
+        assert_eq!(counts, [100, 100, 100, 120], "{text}");
+        assert_eq!(scan(&file, "2"), ["B"]);
     }
 
     #[test]

@@ -47,6 +47,10 @@ pub(crate) struct TicketSheet<'a> {
     pub(crate) order: &'a OrderTexts,
     /// Tier and category, with the price that was paid.
     pub(crate) tier: ShapedText,
+    /// Section, row and seat.
+    pub(crate) seat: ShapedText,
+    /// How many people a wheelchair space admits, and where they sit.
+    pub(crate) companions: ShapedText,
     /// What the holder shows at the door.
     pub(crate) proof: ShapedText,
     pub(crate) admission: TicketAdmission,
@@ -119,7 +123,7 @@ impl<'a> TextBlock<'a> {
 
 impl TicketSheet<'_> {
     /// The texts of the upper part. None is cut: the highest shrinks until all fit.
-    fn upper_blocks(&self, height_max: f32) -> [TextBlock<'_>; 8] {
+    fn upper_blocks(&self, height_max: f32) -> [TextBlock<'_>; 10] {
         let OrderTexts { title, day, venue, buyer, .. } = self.order;
         let mut blocks = [
             TextBlock::new(&self.number, 20.0),
@@ -128,6 +132,8 @@ impl TicketSheet<'_> {
             TextBlock::fit(venue, 16.0..=22.0, 50.0),
             TextBlock::fit(&self.order.address, 12.0..=16.0, 44.0),
             TextBlock::fit(&self.tier, 16.0..=22.0, 44.0),
+            TextBlock::fit(&self.seat, 18.0..=28.0, 48.0),
+            TextBlock::fit(&self.companions, 12.0..=16.0, 44.0),
             TextBlock::fit(&self.proof, 14.0..=18.0, 34.0),
             TextBlock::fit(buyer, 16.0..=22.0, 34.0),
         ];

@@ -11,11 +11,13 @@ pub mod inherited_tickets;
 mod legacy;
 pub mod sql;
 pub mod ticket_copier;
+mod ticket_seats;
 pub mod transfers;
 mod undone_check_ins;
 
 use common::http::Refusal;
 use common::reloaded::Reloaded;
+use inventory::catalog::{CatalogError, ConcertCatalog};
 use inventory::peers::backup_regions::BackupRegions;
 use inventory::peers::copied_regions;
 use qrcode::QrCode;
@@ -57,6 +59,9 @@ pub enum TicketError {
     /// The database query failed (503 or 500).
     #[error(transparent)]
     Db(#[from] DbError),
+    /// The concert with the names of the seats could not be read (503).
+    #[error(transparent)]
+    Catalog(#[from] CatalogError),
     /// The QR code could not be drawn (500).
     #[error("no QR code: {0}")]
     Qr(#[from] qrcode::types::QrError),
@@ -71,6 +76,8 @@ pub struct TicketService {
     keys: Reloaded<NodeKeys>,
     /// `None` without other regions.
     backups: Option<Arc<BackupRegions>>,
+    /// Without it, tickets are shown without their seats.
+    catalog: Option<Arc<ConcertCatalog>>,
 }
 
 impl TicketService {
@@ -82,7 +89,7 @@ impl TicketService {
             let db = shared.clone();
             async move { tickets::load_each(&db, &asked).await }
         });
-        Self { db, reader, region, keys, backups: None }
+        Self { db, reader, region, keys, backups: None, catalog: None }
     }
 
     /// Also answers for lost regions whose tickets are copied here.
@@ -96,7 +103,7 @@ impl TicketService {
         ticket: Uuid,
         is_owner: impl Fn(UserHash) -> bool,
     ) -> Result<Ticket, TicketError> {
-        Ok(self.find(ticket, is_owner).await?.show())
+        self.show(&self.find(ticket, is_owner).await?).await
     }
 
     /// Finds a ticket for its buyer. `is_owner` compares the stored user hash with the caller,
@@ -283,6 +290,7 @@ impl TicketService {
         }
         // The check-in decides, also about a ticket whose order cannot be read.
         let sold = self.load(code.ticket).await.ok().flatten();
+        let seat = self.seat_for_door(sold.as_ref()).await;
         let line = sold.and_then(|sold| sold.line).unwrap_or_default();
         let used = match self.check_in_own(&code, scan).await? {
             CheckInResult::Unknown if self.has_copy(&code).await? => {
@@ -306,6 +314,7 @@ impl TicketService {
             first_use,
             first_used_at: Some(Timestamp::from_datetime(at)),
             holder,
+            seat,
             category: line.category,
             category_title: line.title,
             proof: line.proof,
@@ -443,6 +452,7 @@ impl From<TicketError> for Refusal {
                 Self::new(Code::Forbidden, "this ticket belongs to another user")
             }
             TicketError::Db(error) => error.into(),
+            TicketError::Catalog(error) => error.into(),
             TicketError::Qr(_) => Self::internal(error),
         }
     }

@@ -1,9 +1,10 @@
 //! The seat maps of a region. A map never changes, so the process keeps the last ones it has read.
 
-use crate::db::{Db, DbError};
+use crate::db::{Db, DbError, ReadColumns as _};
 use crate::limits::{CACHED_SEAT_MAPS_MAX_BYTES, UNUSED_SEAT_MAP_DAYS};
 use parking_lot::Mutex;
-use region_api::{SeatMap, SeatMapId};
+use region_api::{SeatMap, SeatMapId, SeatRun, TicketSeat};
+use tokio_postgres::Row;
 
 /// The most recently used map is the last.
 static CACHE: Mutex<Vec<SeatMap>> = Mutex::new(Vec::new());
@@ -53,6 +54,22 @@ pub async fn is_stored(db: &Db, id: SeatMapId) -> Result<bool, DbError> {
 /// The map that a stored concert names.
 pub async fn load(db: &Db, id: SeatMapId) -> Result<SeatMap, DbError> {
     find(db, id).await?.ok_or_else(|| DbError::Corrupt(format!("seat map {id} is missing")))
+}
+
+/// The map in the column `seat_map` of a row, which is NULL for a concert without seats.
+pub async fn load_named(db: &Db, row: &Row) -> Result<Option<SeatMap>, DbError> {
+    let Some(id) = row.get::<_, Option<&str>>("seat_map") else { return Ok(None) };
+    let id = id.parse().map_err(|error| DbError::Corrupt(format!("seat_map: {error}")))?;
+    load(db, id).await.map(Some)
+}
+
+/// The seats of a reservation; none in a tier without seats. Reads the columns `seat_map`,
+/// `first_seat`, `quantity` and `wheelchair`.
+pub async fn load_order_seats(db: &Db, row: &Row) -> Result<Vec<TicketSeat>, DbError> {
+    let Some(first) = row.seat("first_seat") else { return Ok(Vec::new()) };
+    let seats = SeatRun::new(first, row.small("quantity").into());
+    let map = load_named(db, row).await?;
+    Ok(map.map_or_else(Vec::new, |map| map.ticket_seats(seats, row.get("wheelchair"))))
 }
 
 /// A map, from memory if possible.

@@ -10,7 +10,7 @@ use region_api::wire::{
     Chance, Concert, ConcertState, ConcertTier, QueueSummary, ReservationReason, TierAvailability,
 };
 use region_api::{
-    CodeAccess, CodeTable, Entry, Money, RegionName, ReservationId, TierName, Timestamp,
+    CodeAccess, CodeTable, Entry, Money, RegionName, ReservationId, SeatMap, TierName, Timestamp,
 };
 use sale::early_rejection;
 use sale::gate::GatePlaces;
@@ -74,6 +74,7 @@ pub struct ConcertView {
     ranges: HashMap<u16, Vec<usize>>,
     waiting: u64,
     as_of: Timestamp,
+    seat_map: Option<SeatMap>,
     /// Built for the first request with a code.
     codes: OnceLock<CodeTable>,
     /// Whether a request has used this view since the catalog last asked.
@@ -106,7 +107,12 @@ impl ConcertView {
         let waiting = undecided.saturating_sub(rejected) + parts.snapshot.waitlist.count;
         let as_of = Timestamp::from_ms(parts.snapshot.now_ms);
         let (codes, used) = (OnceLock::new(), AtomicBool::new(false));
-        Self { parts, tiers, stock, ranges, waiting, as_of, codes, used }
+        Self { parts, tiers, stock, ranges, waiting, as_of, seat_map: None, codes, used }
+    }
+
+    /// The same view with the map that its concert names.
+    pub(super) fn with_seat_map(self, seat_map: Option<SeatMap>) -> Self {
+        Self { seat_map, ..self }
     }
 
     /// A view with only the definition and the stock, for lists.
@@ -152,6 +158,10 @@ impl ConcertView {
     /// Whether holds are visits to another shop.
     pub fn is_gate(&self) -> bool {
         self.parts.concert.definition.gate.is_some()
+    }
+    /// The map of a concert with seats.
+    pub fn seat_map(&self) -> Option<&SeatMap> {
+        self.seat_map.as_ref()
     }
     /// Name of the concert in Redis.
     pub fn queue(&self) -> ConcertQueue {

@@ -9,6 +9,7 @@
 pub mod buyer_reservations;
 mod concert_catalog;
 pub mod concert_lists;
+mod concert_seats;
 pub mod concert_view;
 pub mod known_buyers;
 mod loader;

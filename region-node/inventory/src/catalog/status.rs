@@ -16,7 +16,7 @@ statements! {
         "contact_pkey(concert_id, entry, user_hash)", "card_charge_pkey(concert_id, entry)",
     ] = "
 SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, r.reason, r.tier,
-       r.quantity, r.amount, r.lines, r.full_price, r.opened_prices,
+       r.quantity, r.amount, r.lines, r.full_price, r.opened_prices, r.first_seat,
        r.intent IS NOT NULL AS has_payment,
        (extract(epoch FROM r.hold_expires_at) * 1000)::bigint AS hold_expires_at_ms,
        CASE WHEN r.pay_opens_at > now()
@@ -125,6 +125,8 @@ pub struct ReservationRow {
     pub tier: Option<TierNo>,
     /// Number of tickets held or requested.
     pub quantity: u16,
+    /// The seat of the first ticket, if tickets with seats were held.
+    pub first_seat: Option<u32>,
     /// Price in minor currency units.
     pub amount: Option<u64>,
     /// The buyer's choice of prices.
@@ -159,6 +161,7 @@ impl ReservationRow {
             reason: row.get("reason"),
             tier: row.get::<_, Option<i16>>("tier").and_then(|tier| TierNo::try_from(tier).ok()),
             quantity: row.small("quantity"),
+            first_seat: row.seat("first_seat"),
             amount: row.number_or_null("amount"),
             prices: ChosenPrices::read(row)?,
             hold_expires_at_ms: row.number_or_null("hold_expires_at_ms"),

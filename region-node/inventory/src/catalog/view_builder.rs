@@ -5,12 +5,13 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use queue::positions::PositionTracker;
 use queue::{Queue, ShardState};
-use region_api::{Entry, RegionName};
+use region_api::{Entry, RegionName, SeatMap};
 use sale::waiting::DecisionRate;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use store::concerts::{self, ConcertRow, snapshot};
 use store::db::{Db, DbError};
+use store::seat_maps;
 
 use super::concert_view::{ConcertView, ConcertViewParts, ShardProgress};
 
@@ -32,6 +33,8 @@ struct RefreshMemory {
     cancelled: HashSet<Entry>,
     /// Where the next read of departures begins.
     cancelled_since_ms: u64,
+    /// Kept here, because the cache of maps may be too small for all cached concerts.
+    seat_map: Option<SeatMap>,
 }
 
 /// Builds views for both tasks of the catalog.
@@ -66,9 +69,10 @@ impl ViewBuilder {
         // Locked before anything is read, so that no view builds on a newer one. Both tasks lock in
         // the order of the ids.
         let (mut memories, mut since_ms) = (Vec::new(), Vec::new());
-        for &ConcertRow { concert_id, .. } in &rows {
+        for row @ &ConcertRow { concert_id, .. } in &rows {
             let memory = self.memory.lock().entry(concert_id).or_default().clone();
-            let memory = memory.lock_owned().await;
+            let mut memory = memory.lock_owned().await;
+            self.load_seat_map(row, &mut memory).await?;
             since_ms.push((concert_id, memory.cancelled_since_ms));
             memories.push(memory);
         }
@@ -83,6 +87,24 @@ impl ViewBuilder {
             }
         }
         Ok(join_all(views).await)
+    }
+
+    async fn load_seat_map(
+        &self,
+        concert: &ConcertRow,
+        memory: &mut RefreshMemory,
+    ) -> Result<(), DbError> {
+        match concert.definition.seat_map {
+            Some(id) if memory.seat_map.as_ref().is_some_and(|map| map.id() == id) => {}
+            Some(id) => {
+                let map = seat_maps::load(&self.db, id).await?;
+                memory.seat_map = Some(map.clone());
+                // Otherwise the first buyer's request would block its thread to draw a stadium.
+                tokio::task::spawn_blocking(move || map.sketch().is_some());
+            }
+            None => memory.seat_map = None,
+        }
+        Ok(())
     }
 
     async fn build(
@@ -113,6 +135,7 @@ impl ViewBuilder {
             cancelled: memory.cancelled.clone(),
             decided_per_s: memory.rate.per_s(),
         })
+        .with_seat_map(memory.seat_map.clone())
     }
 }
 

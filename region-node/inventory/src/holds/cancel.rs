@@ -211,6 +211,7 @@ fn read_departure(row: &Row) -> Result<ReservationRow, DbError> {
         reason: row.get("reason"),
         tier: None,
         quantity: row.small("quantity"),
+        first_seat: None,
         amount: None,
         prices: ChosenPrices::default(),
         hold_expires_at_ms: None,

@@ -7,11 +7,11 @@ use super::tickets::TicketReader;
 use crate::tickets::sql::inherited_tickets;
 use common::http::Refusal;
 use region_api::export::{ExportKind, ExportPage, ExportQuery};
-use region_api::{Code, ConcertName, RegionName, Timestamp, VenueZone};
+use region_api::{Code, ConcertName, RegionName, SeatMap, Timestamp, VenueZone};
 use serde_json::json;
 use store::concerts::concert_lock::record_operator_action;
 use store::db::{Db, DbError, query_opt};
-use store::holder;
+use store::{holder, seat_maps};
 use tokio_postgres::IsolationLevel;
 
 /// A request for one page.
@@ -79,6 +79,9 @@ pub async fn load_page(db: &Db, request: ExportRequest<'_>) -> Result<ExportPage
         require_collected(db).await?;
     }
 
+    // Before the transaction, which would otherwise wait for a second connection.
+    let seat_map = load_seat_map(db, concert).await?;
+
     let mut client = db.client().await?;
     let snapshot = client.build_transaction().isolation_level(IsolationLevel::RepeatableRead);
     let tx = snapshot.start().await?;
@@ -99,7 +102,8 @@ pub async fn load_page(db: &Db, request: ExportRequest<'_>) -> Result<ExportPage
         invoices: Vec::new(),
         next: None,
     };
-    let reader = TicketReader { tx: &tx, region, concert, concert_id: row.get("concert_id") };
+    let (concert_id, wheelchair_tiers) = (row.get("concert_id"), row.get("wheelchair_tiers"));
+    let reader = TicketReader { tx: &tx, region, concert, concert_id, seat_map, wheelchair_tiers };
     fill(&mut page, &reader, position, lines).await?;
 
     let lines = page.tickets.len() + page.invoices.len();
@@ -108,6 +112,12 @@ pub async fn load_page(db: &Db, request: ExportRequest<'_>) -> Result<ExportPage
     record_operator_action(&tx, operator, &action, &details).await?;
     tx.commit().await?;
     Ok(page)
+}
+
+async fn load_seat_map(db: &Db, concert: &ConcertName) -> Result<Option<SeatMap>, DbError> {
+    let select = "SELECT seat_map FROM concert WHERE concert = $1";
+    let row = db.query_opt(select, &[&concert.as_str()]).await?.ok_or(DbError::NoConcert)?;
+    seat_maps::load_named(db, &row).await
 }
 
 async fn require_collected(db: &Db) -> Result<(), ExportError> {

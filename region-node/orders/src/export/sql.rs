@@ -17,7 +17,7 @@ SELECT t.entry AS position, (SELECT region FROM region) AS region, t.ticket_id, 
        t.status, t.issued_at, t.used_at, t.refund_id IS NOT NULL AS refunded,
        t.owner_hash IS NOT NULL AS transferred, r.lines -> (t.number - 1) AS line, r.amount,
        r.quantity, r.intent, r.paid_by, r.arrival_ms, NULL::text AS reservation, n.name AS tier,
-       n.price_currency AS currency, c.name, c.email, d.invoice, d.documented
+       n.price_currency AS currency, c.name, c.email, d.invoice, d.documented, t.seat
 FROM page t
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = t.entry LIMIT 1
@@ -51,7 +51,7 @@ SELECT page.position, t.region, t.ticket_id, t.entry, t.number, t.status, t.issu
        t.refunded OR t.refund_owed IS NOT NULL AS refunded,
        t.owner_hash IS NOT NULL AS transferred, t.line, t.amount, t.quantity, t.intent, t.paid_by,
        NULL::bigint AS arrival_ms, t.reservation, t.tier, t.currency, NULL::text AS name,
-       NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented
+       NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented, t.seat
 FROM page
 CROSS JOIN LATERAL (SELECT * FROM ticket_copy t WHERE t.ticket_id = page.ticket_id LIMIT 1) t";
 
@@ -80,6 +80,8 @@ ORDER BY entry FETCH FIRST ($3) ROWS WITH TIES";
     /// `$1` is the concert's name.
     CONCERT finds ["invoice_due_pkey(concert_id)"] = "
 SELECT c.concert_id, c.time_zone, c.archived_at IS NOT NULL AS is_archived,
+       ARRAY(SELECT name FROM tier n WHERE n.concert_id = c.concert_id AND wheelchair)
+           AS wheelchair_tiers,
        (SELECT halt_reason FROM concert_lock l WHERE l.concert_id = c.concert_id) AS halt_reason,
        (SELECT due_id FROM invoice_due d WHERE d.concert_id = c.concert_id
         ORDER BY due_id LIMIT 1) IS NOT NULL AS has_due_invoices

@@ -7,7 +7,9 @@ use deadpool_postgres::Transaction;
 use region_api::export::{ExportedState, ExportedTicket, TicketMoney};
 use region_api::wire::reversal::{PaymentReversal, ReversalSums};
 use region_api::wire::{FULL_PRICE, OrderLine, VatRate, price_of_ticket};
-use region_api::{ConcertName, Currency, OrderNumber, RegionName, ReservationId, Timestamp};
+use region_api::{
+    ConcertName, Currency, OrderNumber, RegionName, ReservationId, SeatMap, Timestamp,
+};
 use sale::payment::RefundReason;
 use std::collections::{BTreeMap, BTreeSet};
 use store::db::{DbError, ReadColumns as _, query, to_i64};
@@ -23,6 +25,8 @@ pub(super) struct TicketReader<'a> {
     pub(super) region: &'a RegionName,
     pub(super) concert: &'a ConcertName,
     pub(super) concert_id: i32,
+    pub(super) seat_map: Option<SeatMap>,
+    pub(super) wheelchair_tiers: Vec<String>,
 }
 
 impl TicketReader<'_> {
@@ -164,7 +168,7 @@ impl TicketReader<'_> {
                 (false, _) => ExportedState::Valid,
             },
             tier: row.get("tier"),
-            seat: None,
+            seat: self.name_seat(row),
             category: Some(category.map_or(FULL_PRICE, |name| name.as_str()).to_owned()),
             money: TicketMoney { price, fee, ..TicketMoney::default() },
             currency: read_currency(row)?,
@@ -179,6 +183,12 @@ impl TicketReader<'_> {
             paid_by: row.get::<_, Option<&str>>("paid_by").unwrap_or(usual_way).to_owned(),
             payment,
         })
+    }
+
+    fn name_seat(&self, row: &Row) -> Option<String> {
+        let (map, number) = (self.seat_map.as_ref()?, row.seat("seat")?);
+        let is_wheelchair = self.wheelchair_tiers.contains(&row.get("tier"));
+        Some(map.ticket_seat(number, is_wheelchair)?.to_string())
     }
 
     fn payment_line(&self, row: &Row, money: TicketMoney) -> Result<ExportedTicket, DbError> {

@@ -6,12 +6,14 @@ use region_api::wire::{
     GrantSource, OrderHistory, OrderStep, ReservationReason, ReservationStatus,
 };
 use region_api::{
-    ConcertName, Currency, Money, OrderNumber, ReservationId, TierPreferences, Timestamp, UserHash,
+    ConcertName, Currency, Money, OrderNumber, ReservationId, TicketSeat, TierPreferences,
+    Timestamp, UserHash,
 };
 use sale::early_rejection::min_quantity;
 use store::concerts::snapshot::RejectedRange;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, to_i16, to_i64};
+use store::seat_maps;
 use tokio_postgres::Row;
 
 statements! {
@@ -24,7 +26,9 @@ WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = $1) AND entry
     PLACE finds ["reservation_pkey(concert_id, entry)", "waitlist_pkey(concert_id, entry)"] = "
 SELECT c.concert_id, r.entry, r.state::text, r.reason, g.cursor_seq, g.survived_seq, g.lost_at,
        t.traceparent, t.request_id, first.alias_of, w.user_hash = $3 AS waitlisted, r.amount,
-       (SELECT price_currency FROM tier n WHERE n.concert_id = c.concert_id AND n.tier = r.tier)
+       (SELECT price_currency FROM tier n WHERE n.concert_id = c.concert_id AND n.tier = r.tier),
+       (SELECT wheelchair FROM tier n WHERE n.concert_id = c.concert_id AND n.tier = r.tier)
+           IS TRUE AS wheelchair, c.seat_map, r.first_seat, r.quantity
 FROM concert c
 LEFT JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = c.concert_id AND r.entry = $2 LIMIT 1
@@ -188,6 +192,7 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
         history.reason = parse_reason(&place);
         let rows = db.query(STEPS.sql, &[&concert_id, &history.entry]).await?;
         history.steps.extend(rows.iter().map(read_step));
+        name_seats(&mut history.steps, &seat_maps::load_order_seats(db, &place).await?);
         // Only the grant can be earlier than the join; otherwise two clocks differ.
         if let [joined, next, ..] = &mut history.steps[..]
             && next.step == OrderStep::GRANTED
@@ -240,6 +245,14 @@ pub async fn load_by_number(
         identity: None,
     };
     if number.fits(&id) { load(db, &id).await } else { Ok(None) }
+}
+
+/// Adds the seats to the step of the hold.
+fn name_seats(steps: &mut [OrderStep], seats: &[TicketSeat]) {
+    let hold = steps.iter_mut().find(|step| step.step == "hold.made");
+    if let (Some(hold), Some(names)) = (hold, TicketSeat::describe_order(seats)) {
+        hold.text += &format!(": {names}");
+    }
 }
 
 fn is_waitlisted(place: &Row) -> bool {

@@ -1,6 +1,7 @@
 //! Texts of the mails to buyers. Pure.
 
 use documents::concert_times::VenueClock;
+use documents::seat_texts::SeatTexts;
 use documents::texts::{HtmlText, PageLanguage};
 use inventory::catalog::status::CardChargeState;
 use jiff::tz::TimeZone;
@@ -40,7 +41,7 @@ pub(crate) fn write_mail(
         concert_title.clone(),
         when,
         venue_lines(venue, &order.address),
-        list_prices(language, order),
+        list_prices(language, order) + &list_seats(event, order, language).unwrap_or_default(),
         String::new(),
         explanation.to_plain_text(),
         String::new(),
@@ -57,6 +58,27 @@ pub(crate) fn write_mail(
     let has_tickets = order.state == ReservationState::Sold
         && matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved);
     Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text, has_tickets })
+}
+
+/// The lines below the prices: the seats that go back, and those that the buyer has. Money that
+/// bought nothing has no seats.
+fn list_seats(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    language: &PageLanguage,
+) -> Option<String> {
+    let texts = |is_listed: &dyn Fn(&i16) -> bool| {
+        let seats = (1..).zip(&order.seats).filter(|(number, _)| is_listed(number));
+        SeatTexts::new(language, seats.map(|(_, seat)| seat))
+    };
+    let returned = match event {
+        NotificationEvent::PaymentReturned | NotificationEvent::RefundFailed => return None,
+        _ => texts(&|number| order.refunded_numbers.contains(number)),
+    };
+    let returned = returned.map(|it| language.fill("seats-returned", [("seats", it.names.into())]));
+    let kept = texts(&|number| !order.returned_seats.contains(number));
+    let kept = kept.into_iter().flat_map(|it| [it.names].into_iter().chain(it.spaces));
+    Some(kept.chain(returned).flat_map(|line| ["\n".to_owned(), line.to_plain_text()]).collect())
 }
 
 /// The venue, and below it its address if the concert has one.
@@ -199,7 +221,7 @@ mod tests {
     use super::*;
     use expect_test::{Expect, expect};
     use region_api::wire::{Contact, OrderLine};
-    use region_api::{Currency, Money, Timestamp};
+    use region_api::{Currency, Money, Seat, TicketSeat, Timestamp};
 
     fn euros(cents: i64) -> Money {
         Money { amount: cents, currency: Currency::new("EUR").unwrap() }
@@ -224,6 +246,8 @@ mod tests {
             state,
             quantity: 2,
             tickets: Vec::new(),
+            seats: Vec::new(),
+            returned_seats: Vec::new(),
             amount: euros(24_000),
             hold_expires_at: at("2027-01-15T09:10:00Z"),
             returned: Some(euros(12_000)),
@@ -331,6 +355,31 @@ mod tests {
         let list = "1 × Front seats, €210.00\n1 × Front seats, <Child>, €30.00\n\
                     Show at the door: ID & card\nTotal: €240.00\nIncludes a fee of €4.00\n";
         assert!(mail.text.contains(list), "{}", mail.text);
+    }
+
+    #[test]
+    fn a_mail_names_the_seats_that_the_buyer_has_and_those_that_go_back() {
+        use NotificationEvent::{ConcertMoved, OrderPaid, PaymentReturned, TicketsRefunded};
+        let seat = |name: &str| {
+            let place = Seat { section: "<Box>".into(), row: "A".into(), seat: name.into() };
+            TicketSeat { place, admits: None, companions: Vec::new() }
+        };
+        for (event, refunded_numbers, returned_seats, lines) in [
+            (OrderPaid, vec![], vec![], "<Box>, Row A, Seats 7, 8\n"),
+            (ConcertMoved, vec![], vec![1], "<Box>, Row A, Seat 8\n"),
+            (PaymentReturned, vec![], vec![], ""),
+            (
+                TicketsRefunded,
+                vec![2],
+                vec![2],
+                "<Box>, Row A, Seat 7\nReturned: <Box>, Row A, Seat 8\n",
+            ),
+        ] {
+            let (seats, sold) = (vec![seat("7"), seat("8")], order(ReservationState::Sold, "en"));
+            let order = ReservedOrder { seats, refunded_numbers, returned_seats, ..sold };
+            let text = write(event, &order).unwrap().text;
+            assert!(text.contains(&format!("Front seats, €240.00\n{lines}\n")), "{text}");
+        }
     }
 
     #[test]

@@ -20,7 +20,7 @@ use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use parking_lot::Mutex;
 use region_api::wire::{OrderLine, PaidBy, SoldTicket};
-use region_api::{ConcertName, Money, RegionName, TierName, Timestamp};
+use region_api::{ConcertName, Money, RegionName, TicketSeat, TierName, Timestamp};
 use reqwest::redirect::Policy;
 use serde::Serialize;
 use sha2::Sha256;
@@ -74,6 +74,9 @@ struct SellerMessageData<'a> {
     reservation: &'a str,
     /// All tickets of the order, those that were refunded, or the one that was checked in.
     tickets: &'a [Uuid],
+    /// The seat of each of `tickets`; missing in a tier without seats.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    seats: Vec<TicketSeat>,
     /// Price of the whole order, or of the refunded tickets.
     amount: Money,
     /// Category and price of each of `tickets`; missing if the order has no lines.
@@ -147,6 +150,7 @@ fn write_message(
     notification: &ClaimedNotification,
     sold: &SoldTicket,
     all: &[SoldTicket],
+    seats: Vec<TicketSeat>,
 ) -> serde_json::Result<String> {
     // The backup region may have checked the ticket in, and reported it later.
     let checked_in_at =
@@ -164,6 +168,7 @@ fn write_message(
             tier: &sold.tier,
             reservation: &sold.reservation,
             tickets: &all.iter().map(|ticket| ticket.ticket_id).collect::<Vec<_>>(),
+            seats,
             lines: all.iter().filter_map(|ticket| ticket.line.as_ref()).collect(),
             amount: Money { amount, currency: sold.currency },
             intent: sold.intent.as_deref(),
@@ -197,7 +202,11 @@ impl NotificationSender for SellerWebhookSender {
         let Some(sold) = all.first() else {
             return Ok(DeliveryResult::Failed("the order has no tickets".to_owned()));
         };
-        let body = match write_message(notification, sold, &all) {
+        let seats = match self.tickets.find_seats(&all).await {
+            Ok(seats) => seats,
+            Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
+        };
+        let body = match write_message(notification, sold, &all, seats) {
             Ok(body) => body,
             Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
         };

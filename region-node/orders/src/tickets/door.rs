@@ -59,6 +59,7 @@ impl TicketService {
                 Some(sold) => TicketCheckAnswer {
                     valid: true,
                     first_used_at: sold.used_at,
+                    seat: self.seat_for_door(Some(&sold)).await,
                     ..refusal(None, Some(code))
                 },
             });

@@ -3,10 +3,11 @@
 
 use inventory::catalog::status::CardChargeState;
 use region_api::wire::{Contact, OrderLine};
-use region_api::{Currency, Money, Timestamp, VenueZone};
+use region_api::{Currency, Money, TicketSeat, Timestamp, VenueZone};
 use sale::reservation_state::ReservationState;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
+use store::seat_maps;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
@@ -20,6 +21,11 @@ statements! {
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
        r.state::text, r.quantity, r.amount, r.lines, c.time_zone,
+       c.seat_map, r.first_seat, t.wheelchair IS TRUE AS wheelchair,
+       CASE WHEN r.first_seat IS NOT NULL THEN
+           (SELECT array_agg(i.number) FILTER (WHERE i.refund_id IS NOT NULL) FROM ticket i
+            WHERE i.concert_id = r.concert_id AND i.entry = r.entry)
+       END AS returned_seats,
        coalesce(c.address, '') AS address,
        CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
            AS hold_expires_at,
@@ -75,6 +81,10 @@ pub struct ReservedOrder {
     pub quantity: u16,
     /// Ids of the tickets, if they are sold.
     pub tickets: Vec<Uuid>,
+    /// The seat of each ticket; empty in a tier without seats.
+    pub seats: Vec<TicketSeat>,
+    /// Numbers of the tickets whose seats were returned in any refund, from 1.
+    pub returned_seats: Vec<i16>,
     /// Price of all tickets.
     pub amount: Money,
     /// The price of each ticket; empty if all cost the same, without fee or tax.
@@ -115,7 +125,7 @@ pub struct FormerDateAndVenue {
 }
 
 impl ReservedOrder {
-    fn read(row: &Row) -> Result<Self, DbError> {
+    fn read(row: &Row, seats: Vec<TicketSeat>) -> Result<Self, DbError> {
         let currency = Currency::new(row.get("price_currency"));
         let currency = currency.map_err(|error| DbError::Corrupt(error.to_string()))?;
         let time = |column| row.get::<_, Option<_>>(column).map(Timestamp::from_datetime);
@@ -141,6 +151,8 @@ impl ReservedOrder {
             state: row.state()?,
             quantity: row.small("quantity"),
             tickets: row.get("tickets"),
+            seats,
+            returned_seats: row.get::<_, Option<_>>("returned_seats").unwrap_or_default(),
             amount: money("amount").unwrap_or(Money { amount: 0, currency }),
             hold_expires_at: time("hold_expires_at"),
             returned: money("returned"),
@@ -166,5 +178,6 @@ pub async fn load(
     refund: Option<Uuid>,
 ) -> Result<Option<ReservedOrder>, DbError> {
     let row = db.query_opt(ORDER.sql, &[&concert_id, &entry, &refund]).await?;
-    row.as_ref().map(ReservedOrder::read).transpose()
+    let Some(row) = row else { return Ok(None) };
+    ReservedOrder::read(&row, seat_maps::load_order_seats(db, &row).await?).map(Some)
 }

@@ -1,0 +1,129 @@
+//! Names of seats, for pages, mails and PDF files.
+
+use region_api::{Seat, TicketSeat};
+
+use crate::texts::{HtmlText, PageLanguage, isolate};
+
+/// What a page or a mail says about the seats of one ticket or order.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SeatTexts {
+    /// Such as "Stalls, Row A, Seats 7, 8".
+    pub names: HtmlText,
+    /// For each wheelchair space: how many people it admits, and where they sit.
+    pub spaces: Vec<HtmlText>,
+}
+
+impl SeatTexts {
+    /// `None` without seats.
+    pub fn new<'a>(
+        language: &PageLanguage,
+        seats: impl IntoIterator<Item = &'a TicketSeat>,
+    ) -> Option<Self> {
+        let seats = Vec::from_iter(seats);
+        Some(Self {
+            names: name_seats(language, seats.iter().map(|seat| &seat.place))?,
+            spaces: seats.iter().filter_map(|seat| describe_space(language, seat)).collect(),
+        })
+    }
+}
+
+fn describe_space(language: &PageLanguage, seat: &TicketSeat) -> Option<HtmlText> {
+    let people = ("people", u64::from(seat.admits?).into());
+    let name = ("seat", (&seat.place.seat).into());
+    Some(match name_seats(language, &seat.companions) {
+        Some(seats) => language.fill("seat-space-with", [name, people, ("seats", seats.into())]),
+        None => language.fill("seat-space-alone", [name]),
+    })
+}
+
+/// Names each section and row once.
+fn name_seats<'a>(
+    language: &PageLanguage,
+    seats: impl IntoIterator<Item = &'a Seat>,
+) -> Option<HtmlText> {
+    let seats = Vec::from_iter(seats);
+    let rows = seats.chunk_by(|a, b| (&a.section, &a.row) == (&b.section, &b.row));
+    join(language, "seat-rows-gap", rows.filter_map(|seats| name_row(language, seats)))
+}
+
+fn name_row(language: &PageLanguage, seats: &[&Seat]) -> Option<HtmlText> {
+    let Seat { section, row, .. } = seats.first()?;
+    let as_typed = |name: &str| HtmlText::escape(&isolate(name));
+    let section = (!section.is_empty()).then(|| match is_code(section) {
+        true => language.fill("seat-in-section", [("section", section.into())]),
+        false => as_typed(section),
+    });
+    let row = (!row.is_empty()).then(|| language.fill("seat-in-row", [("row", row.into())]));
+    let names = join(language, "seat-names-gap", seats.iter().map(|seat| as_typed(&seat.seat)))?;
+    let names =
+        language.fill("seat-names", [("count", seats.len().into()), ("seats", names.into())]);
+    join(language, "seat-parts-gap", [section, row, Some(names)].into_iter().flatten())
+}
+
+/// Whether a section's name, such as `114` or `B2`, needs the word "Section" to be understood.
+fn is_code(section: &str) -> bool {
+    section.is_ascii() && section.bytes().filter(u8::is_ascii_alphabetic).count() <= 2
+}
+
+fn join(
+    language: &PageLanguage,
+    gap: &str,
+    parts: impl Iterator<Item = HtmlText>,
+) -> Option<HtmlText> {
+    let gap = language.say(gap).to_string();
+    parts.reduce(|left, right| HtmlText::joined(&left, &gap, &right))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn place(section: &str, row: &str, seat: &str) -> Seat {
+        Seat { section: section.into(), row: row.into(), seat: seat.into() }
+    }
+
+    fn in_all_languages(seats: &[TicketSeat]) -> Vec<SeatTexts> {
+        let texts = |language| SeatTexts::new(language, seats);
+        PageLanguage::all().iter().filter_map(texts).collect()
+    }
+
+    #[test]
+    fn seats_are_named_with_the_parts_that_their_hall_has() {
+        for (section, row, names, expected) in [
+            ("Stalls", "A", "7 8", ["Stalls, Row A, Seats 7, 8", "Stalls，A 排，7、8 座"]),
+            ("114", "2", "1", ["Section 114, Row 2, Seat 1", "114 区，2 排，1 座"]),
+            ("", "", "<i>", ["Seat &lt;i&gt;", "&lt;i&gt; 座"]),
+            (
+                "<b>Box",
+                "&",
+                "1",
+                ["&lt;b&gt;Box, Row &amp;, Seat 1", "&lt;b&gt;Box，&amp; 排，1 座"],
+            ),
+        ] {
+            let seat = |name| {
+                let place = place(section, row, name);
+                TicketSeat { place, admits: None, companions: Vec::new() }
+            };
+            let texts = in_all_languages(&names.split(' ').map(seat).collect::<Vec<_>>());
+            assert_eq!(Vec::from_iter(texts.iter().map(|it| it.names.to_string())), expected);
+            assert!(texts.iter().all(|it| it.spaces.is_empty()));
+        }
+        assert_eq!(in_all_languages(&[]), []);
+    }
+
+    #[test]
+    fn a_wheelchair_space_names_its_companions_also_in_other_rows() {
+        let companions = vec![place("", "C", "2"), place("", "D", "1")];
+        let space = TicketSeat { place: place("", "C", "1"), admits: Some(3), companions };
+        let alone = TicketSeat { admits: Some(1), companions: Vec::new(), ..space.clone() };
+        let english = in_all_languages(&[space, alone]).remove(0);
+        assert_eq!(
+            Vec::from_iter(english.spaces.iter().map(HtmlText::to_plain_text)),
+            [
+                "Seat 1 is a wheelchair space. Its ticket admits 3 people. \
+                 Companions: Row C, Seat 2; Row D, Seat 1",
+                "Seat 1 is a wheelchair space. Its ticket admits 1 person.",
+            ]
+        );
+    }
+}

@@ -1,0 +1,26 @@
+//! The names of a concert's seats, from the map in its view. Reads no database.
+
+use region_api::wire::{SoldTicket, Ticket};
+use region_api::{SeatRun, TicketSeat};
+
+use super::concert_view::ConcertView;
+
+impl ConcertView {
+    /// The seats of an order of this tier, by the numbers of its tickets.
+    pub fn ticket_seats(&self, tier: u8, seats: SeatRun) -> Vec<TicketSeat> {
+        let tier = self.parts().concert.definition.tiers.get(usize::from(tier));
+        let is_wheelchair = tier.is_some_and(|tier| tier.wheelchair);
+        self.seat_map().map_or_else(Vec::new, |map| map.ticket_seats(seats, is_wheelchair))
+    }
+
+    /// The seat of a ticket of this concert, whichever region has sold it.
+    pub fn seat_of(&self, sold: &SoldTicket) -> Option<TicketSeat> {
+        let seat = SeatRun::new(sold.seat?, 1);
+        self.ticket_seats(self.tier_no(&sold.tier)?, seat).pop()
+    }
+
+    /// Like [`SoldTicket::show`], with the seat.
+    pub fn show_ticket(&self, sold: &SoldTicket) -> Ticket {
+        Ticket { seat: self.seat_of(sold), ..sold.show() }
+    }
+}

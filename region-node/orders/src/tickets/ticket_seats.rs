@@ -1,0 +1,40 @@
+//! Gives tickets the names of their seats. A ticket without a seat needs no look at its concert.
+
+use inventory::catalog::ConcertCatalog;
+use region_api::TicketSeat;
+use region_api::wire::{SoldTicket, Ticket};
+use std::sync::Arc;
+
+use super::{TicketError, TicketService};
+
+impl TicketService {
+    /// Also names seats, with the maps of these concerts.
+    #[must_use]
+    pub fn with_catalog(self, catalog: Arc<ConcertCatalog>) -> Self {
+        Self { catalog: Some(catalog), ..self }
+    }
+
+    /// Like [`SoldTicket::show`], with the seat.
+    pub async fn show(&self, sold: &SoldTicket) -> Result<Ticket, TicketError> {
+        Ok(Ticket { seat: self.find_seat(sold).await?, ..sold.show() })
+    }
+
+    /// The seats of the tickets of one order; empty in a tier without seats.
+    pub async fn find_seats(&self, order: &[SoldTicket]) -> Result<Vec<TicketSeat>, TicketError> {
+        let mut seats = Vec::new();
+        for sold in order {
+            seats.extend(self.find_seat(sold).await?);
+        }
+        Ok(seats)
+    }
+
+    /// For doors, which admit the holder also if the concert cannot be read.
+    pub(super) async fn seat_for_door(&self, sold: Option<&SoldTicket>) -> Option<TicketSeat> {
+        self.find_seat(sold?).await.ok().flatten()
+    }
+
+    async fn find_seat(&self, sold: &SoldTicket) -> Result<Option<TicketSeat>, TicketError> {
+        let (Some(catalog), Some(_)) = (&self.catalog, sold.seat) else { return Ok(None) };
+        Ok(catalog.find(sold.concert.as_str()).await?.and_then(|view| view.seat_of(sold)))
+    }
+}
