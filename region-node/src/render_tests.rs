@@ -110,6 +110,7 @@ fn new_facts<'a>(concert: &'a Concert, reservation: &'a Reservation) -> Reservat
         reservation,
         wished: Vec::new(),
         any_quantity: false,
+        hall: None,
         order_number: "EAST-0-1-7".into(),
         joined_at: now(),
         is_back_from_payment: false,

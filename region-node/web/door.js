@@ -153,7 +153,7 @@ async function check(code) {
   const online = await report(ticket.id) && await askRegion(`check?scan=${scan}`, { code });
   showConnection(!!online);
   if (online && !online.valid) return { answer: toRefusal(online) };
-  if (online && !online.first_use) return { answer: 'used', at: online.first_used_at };
+  if (online && !online.first_use) return { answer: 'used', at: online.first_used_at, seat: online.seat };
   if (!online && ticket.isUnproven) return { answer: 'forged' };
   const holder = list.transferred?.[ticket.id]?.holder ?? ticket.holder;
   if (!online && holder !== ticket.holder) return { answer: 'transferred' };
@@ -161,9 +161,9 @@ async function check(code) {
   if (!online && list.void.includes(ticket.id)) return { answer: 'void' };
   if (!online && list.used.includes(ticket.id)) return { answer: 'used' };
   remember(ticket.id, { at: new Date().toISOString(), ...online ? {} : { code, scan } });
-  // The code has no price category, so only the region knows it.
+  // The code has no price category and no seat, so only the region knows them.
   const tier = [ticket.tier, online?.category_title].filter(Boolean).join(', ');
-  return { answer: 'valid', tier, proof: online?.proof };
+  return { answer: 'valid', tier, proof: online?.proof, seat: online?.seat };
 }
 
 async function useList(text) {
@@ -232,12 +232,29 @@ function showProgress(isWaiting) {
   for (const progress of document.querySelectorAll('progress')) progress.hidden = !isWaiting;
 }
 
-function showAnswer({ answer, at, tier, proof }) {
+/**
+ * @param {{ section: string, row: string, seat: string, admits?: number, companions?: object[] }} place
+ * @returns {Node} the lines about a ticket's seat
+ */
+function describeSeat({ section, row, seat, admits, companions }) {
+  const content = find('place').content.cloneNode(true);
+  const toName = other => [other.section === section ? '' : other.section, other.row, other.seat].filter(Boolean);
+  const beside = companions?.map(other => toName(other).join('\u00a0')).join(', ');
+  for (const [name, text] of Object.entries({ section, row, seat, admits, companions: beside })) {
+    const line = content.querySelector(`.${name}`);
+    if (text) line.lastElementChild.textContent = text; else line.remove();
+  }
+  return content;
+}
+
+function showAnswer({ answer, at, tier, proof, seat }) {
   const template = find(answer), content = template.content.cloneNode(true);
   const when = content.querySelector('.when');
   if (at) showTime(when, at); else when?.remove();
   if (tier) content.querySelector('.tier').textContent = tier;
   if (proof) content.querySelector('.proof b').textContent = proof; else content.querySelector('.proof')?.remove();
+  const place = content.querySelector('.place');
+  if (seat) place.append(describeSeat(seat)); else place?.remove();
   if (!settings.isPersonal) content.querySelector('.personal')?.remove();
   find('answer').replaceChildren(content);
   find('answer').dataset.colour = template.dataset.colour;

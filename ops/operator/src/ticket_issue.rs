@@ -87,6 +87,8 @@ impl IssueArgs {
 struct IssuedTickets {
     order: OrderNumber,
     amount: Money,
+    /// Their names, in a tier with seats.
+    seats: Option<String>,
     pdf: Vec<u8>,
 }
 
@@ -100,7 +102,7 @@ pub(crate) async fn run(context: &CommandContext, args: IssueArgs) -> Result<()>
     // Before the request, because the command may be killed while it waits.
     let repeat = format!("--region {} --request-id {}", region.region, request.request_id);
     output::note(format_args!("If this is interrupted, repeat the command with {repeat}"));
-    let IssuedTickets { order, amount, pdf } = send(region, &args.concert, &request).await?;
+    let IssuedTickets { order, amount, seats, pdf } = send(region, &args.concert, &request).await?;
 
     let file = args.output.unwrap_or_else(|| format!("{}-{order}.pdf", args.concert).into());
     let written = draft.write_all(&pdf).and_then(|()| draft.as_file().sync_all());
@@ -115,10 +117,14 @@ pub(crate) async fn run(context: &CommandContext, args: IssueArgs) -> Result<()>
 
     let IssueRequest { request_id, quantity, paid_by, .. } = request;
     if context.json {
-        return output::json(&json!({
+        let mut result = json!({
             "order": order.to_string(), "tickets": quantity, "amount": amount, "paid_by": paid_by,
             "request_id": request_id, "region": region.region, "file": file,
-        }));
+        });
+        if let Some(seats) = seats {
+            result["seats"] = seats.into();
+        }
+        return output::json(&result);
     }
     let price = match paid_by {
         PaidBy::Guest => "free".to_owned(),
@@ -126,6 +132,9 @@ pub(crate) async fn run(context: &CommandContext, args: IssueArgs) -> Result<()>
     };
     let (tier, file) = (&args.tier, file.display());
     output::line(format_args!("✓ order {order}: {quantity} × {tier}, {price}; written to {file}"));
+    if let Some(seats) = seats {
+        output::line(format_args!("  {seats}"));
+    }
     Ok(())
 }
 
@@ -172,5 +181,9 @@ async fn send(
     let amount = header(IssueRequest::AMOUNT_HEADER)?.parse()?;
     let currency = Currency::new(header(IssueRequest::CURRENCY_HEADER)?)?;
     let order = header(IssueRequest::ORDER_HEADER)?.parse()?;
-    Ok(IssuedTickets { order, amount: Money { amount, currency }, pdf: body.to_vec() })
+    // The text has no `=`, `&` or `+`, so it is the name of a form's only field.
+    let seats = headers.get(IssueRequest::SEATS_HEADER).map(|value| value.as_bytes());
+    let seats = url::form_urlencoded::parse(seats.unwrap_or_default()).next();
+    let seats = seats.map(|(names, _)| names.into_owned());
+    Ok(IssuedTickets { order, amount: Money { amount, currency }, seats, pdf: body.to_vec() })
 }

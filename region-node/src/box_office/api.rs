@@ -7,8 +7,9 @@ use bytes::Bytes;
 use common::http::Refusal;
 use documents::texts::PageLanguage;
 use documents::ticket_pdf::TicketPdf;
-use region_api::wire::{IssueRequest, SoldTicket};
-use region_api::{Money, OrderNumber};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use region_api::wire::IssueRequest;
+use region_api::{Money, OrderNumber, TicketSeat};
 use std::sync::Arc;
 
 use super::action::{self, IssuedOrder};
@@ -39,7 +40,7 @@ pub(crate) async fn issue_tickets(
         concert: view.whole_concert(app.catalog.now_ms()),
         seller: app.seller.clone(),
         buyer: Some(request.name.trim().to_owned()).filter(|name| !name.is_empty()),
-        tickets: tickets.iter().map(SoldTicket::show).collect(),
+        tickets: tickets.iter().map(|sold| view.show_ticket(sold)).collect(),
         first_number: 1,
         quantity: first.quantity,
         amount,
@@ -52,7 +53,11 @@ pub(crate) async fn issue_tickets(
         (IssueRequest::AMOUNT_HEADER, amount.amount.to_string()),
         (IssueRequest::CURRENCY_HEADER, amount.currency.as_str().to_owned()),
     ];
-    Ok((headers, pdf.render().await.map_err(Refusal::internal)?).into_response())
+    let seats: Vec<_> = pdf.tickets.iter().filter_map(|ticket| ticket.seat.clone()).collect();
+    let seats = TicketSeat::describe_order(&seats).map(|names| {
+        [(IssueRequest::SEATS_HEADER, utf8_percent_encode(&names, NON_ALPHANUMERIC).to_string())]
+    });
+    Ok((headers, seats, pdf.render().await.map_err(Refusal::internal)?).into_response())
 }
 
 fn find_language(tag: Option<&str>) -> Result<&'static PageLanguage, Refusal> {

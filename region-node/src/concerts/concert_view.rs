@@ -40,6 +40,7 @@ pub(crate) struct ConcertFacts {
     /// The seller's message to everybody who waits.
     pub(crate) notice: Option<String>,
     pub(crate) terms: TicketTerms,
+    pub(crate) has_seats: bool,
     /// Link that signs in, if the concert needs that and the visitor may not have done it.
     pub(crate) sign_in: Option<String>,
 }
@@ -67,6 +68,7 @@ impl ConcertFacts {
             calendar: day.is_some().then(|| format!("{path}/calendar.ics")),
             notice: concert.notice.clone(),
             terms: TicketTerms::of(request, concert),
+            has_seats: concert.tiers.iter().any(|tier| tier.seated),
             path,
         }
     }
@@ -80,6 +82,8 @@ pub(crate) struct ListRow {
     pub(crate) link: Option<String>,
     pub(crate) title: HtmlText,
     pub(crate) venue: HtmlText,
+    /// The seats that the visitor has.
+    pub(crate) seats: Option<HtmlText>,
     pub(crate) status: HtmlText,
 }
 
@@ -145,6 +149,7 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
         link: Some(request.link(&format!("/concerts/{}", concert.concert))),
         title: HtmlText::escape(&concert.title),
         venue: HtmlText::escape(&concert.venue),
+        seats: None,
         status: of_draw.or(of_presale).unwrap_or(status),
     }
 }

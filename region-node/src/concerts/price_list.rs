@@ -28,7 +28,7 @@ pub(crate) fn category_rules(
     not_alone.into_iter().chain(proof).reduce(|first, next| HtmlText::joined(&first, " · ", &next))
 }
 
-/// The lines below the price of a tier: its fee, and its categories.
+/// The lines below the price of a tier: its kind of seats, its fee, and its categories.
 pub(super) fn tier_details(language: &PageLanguage, tier: &ConcertTier) -> Vec<HtmlText> {
     let fee = tier.fee.filter(|fee| *fee > 0).map(|amount| {
         let fee = language.money(Money { amount, ..tier.price });
@@ -42,7 +42,9 @@ pub(super) fn tier_details(language: &PageLanguage, tier: &ConcertTier) -> Vec<H
             None => named,
         }
     });
-    fee.into_iter().chain(categories).collect()
+    let kind = if tier.wheelchair { "seats-wheelchair" } else { "seats-numbered" };
+    let seats = tier.seated.then(|| language.say(kind));
+    seats.into_iter().chain(fee).chain(categories).collect()
 }
 
 /// The note below all prices of a concert.

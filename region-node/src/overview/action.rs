@@ -14,7 +14,7 @@ use inventory::catalog::concert_view::ConcertView;
 use inventory::draws::entries;
 use orders::history::buyer_overview;
 use region_api::wire::{BuyerOverview, Reservation, ReservationStatus, SoldTicket, Ticket};
-use region_api::{RegionName, ReservationId, Session, Timestamp, UserHash, user_hashes};
+use region_api::{RegionName, ReservationId, Session, UserHash, user_hashes};
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -131,7 +131,7 @@ pub(crate) async fn read_here(app: &AppState, session: &Session) -> Result<Buyer
     add_copied(app, session, &mut overview).await?;
     let users = user_hashes_of(app, session);
     let received = app.tickets.list_received(&users, limits::OVERVIEW_TICKETS_MAX).await?;
-    overview.tickets.extend(received.iter().map(SoldTicket::show));
+    add_tickets(app, &received, &mut overview).await?;
     Ok(overview)
 }
 
@@ -147,13 +147,23 @@ async fn add_copied(
     session: &Session,
     overview: &mut BuyerOverview,
 ) -> Result<(), Refusal> {
-    let now = Timestamp::from_ms(app.catalog.now_ms());
     for copied in CopiedReservation::of_buyer(app, &user_hashes_of(app, session)).await? {
-        let shown = copied.show(now);
+        let shown = copied.show(app).await?;
         if shown.status == ReservationStatus::Sold {
-            overview.tickets.extend(copied.0.iter().map(|ticket| ticket.show()));
+            add_tickets(app, &copied.0, overview).await?;
         }
         overview.reservations.push(shown);
+    }
+    Ok(())
+}
+
+async fn add_tickets(
+    app: &AppState,
+    tickets: &[SoldTicket],
+    overview: &mut BuyerOverview,
+) -> Result<(), Refusal> {
+    for sold in tickets {
+        overview.tickets.push(app.tickets.show(sold).await?);
     }
     Ok(())
 }
@@ -220,7 +230,7 @@ async fn read_places(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use region_api::ConcertName;
+    use region_api::{ConcertName, Timestamp};
 
     fn name(region: &str) -> RegionName {
         RegionName::new(region).unwrap()

@@ -1,11 +1,13 @@
 //! What `/me` says about tickets that were transferred, by the visitor or to the visitor.
 
+use documents::seat_texts::SeatTexts;
 use documents::texts::HtmlText;
 use region_api::wire::{Reservation, Ticket, TicketStatus};
 
 use crate::app::AppState;
 use crate::concerts::concert_view::{ListRow, RowDate};
 use crate::pages::frame::PageRequest;
+use crate::tickets::seat_view::name_kept_seats;
 use crate::tickets::ticket_view::{count_given_away, ticket_link};
 
 /// The row of an order, which does not count the tickets that other people have now.
@@ -23,7 +25,9 @@ pub(super) fn note_given_away(
     let kept = usize::from(order.quantity).saturating_sub(order.refunded_tickets.len() + given);
     let (state, id) = if kept == 0 { ("ended", "mine-given") } else { ("sold", "mine-some-given") };
     let status = request.language().fill(id, [("quantity", kept.into()), ("given", given.into())]);
-    ListRow { state, status, ..row }
+    let given_away = tickets.iter().filter(|ticket| ticket.is_given_away()).map(|it| it.ticket);
+    let seats = name_kept_seats(request.language(), order, &Vec::from_iter(given_away));
+    ListRow { state, seats, status, ..row }
 }
 
 /// A row for each ticket from another person's order, by the date of its concert.
@@ -47,6 +51,7 @@ pub(super) async fn received_rows(
             link: Some(ticket_link(request, ticket, "")),
             title: HtmlText::escape(concert.map_or(ticket.concert.as_str(), |it| &it.title)),
             venue: HtmlText::escape(concert.map_or("", |concert| &concert.venue)),
+            seats: SeatTexts::new(request.language(), &ticket.seat).map(|seats| seats.names),
             status: request.language().say(status),
         });
     }

@@ -5,6 +5,7 @@ use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
+use documents::seat_texts::SeatTexts;
 use documents::texts::HtmlText;
 use http::request::Parts;
 use orders::payments::refunds::returns::has_returnable;
@@ -27,6 +28,7 @@ use crate::reservation::reservation_lookup;
 struct TicketChoice {
     id: Uuid,
     number: HtmlText,
+    seat: Option<HtmlText>,
     /// Its category and price, if the order has categories.
     price: Option<HtmlText>,
 }
@@ -98,6 +100,7 @@ fn render_form(
         id: ticket.ticket,
         number: language
             .fill("ticket-of", [("number", number.into()), ("quantity", quantity.into())]),
+        seat: SeatTexts::new(language, &ticket.seat).map(|seat| seat.names),
         price: reservation.ticket_price(number - 1).filter(|_| has_categories).map(|price| {
             let title = ticket.line.as_ref().and_then(|line| line.title.as_ref());
             let title = title.map_or_else(|| language.say("price-full").into(), Into::into);

@@ -22,6 +22,7 @@ fn tickets_have_codes_as_long_as_they_are_valid_and_show_the_price_that_was_paid
         reservation: "abc",
         tickets: statuses.iter().map(|status| ticket(*status)).collect(),
         refunded: Vec::new(),
+        hall: None,
         first_number: 1,
         quantity: 2,
         amount: Some(euros(24_000)),

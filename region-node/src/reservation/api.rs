@@ -10,7 +10,6 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
-use region_api::Timestamp;
 use region_api::wire::Reservation;
 use std::sync::Arc;
 
@@ -50,8 +49,7 @@ async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Ref
     let owned = match find_to_read(app, session, token, text, parts).await? {
         ReadableReservation::Here(owned) => owned,
         ReadableReservation::Copied(copied) => {
-            let now = Timestamp::from_ms(app.catalog.now_ms());
-            return Ok(json_response(StatusCode::OK, &copied.show(now)));
+            return Ok(json_response(StatusCode::OK, &Box::pin(copied.show(app)).await?));
         }
         ReadableReservation::Answered(answer) => return Ok(answer),
     };

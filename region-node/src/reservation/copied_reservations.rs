@@ -46,12 +46,13 @@ impl CopiedReservation {
     }
 
     /// Builds the API response.
-    pub(crate) fn show(&self, as_of: Timestamp) -> Reservation {
+    pub(crate) async fn show(&self, app: &AppState) -> Result<Reservation, Refusal> {
         let Self(tickets) = self;
+        let seats = app.tickets.find_seats(tickets).await?;
         let first = &tickets[0];
         let is_void = tickets.iter().all(|ticket| ticket.status == TicketStatus::Void);
         let refunded = tickets.iter().filter(|ticket| ticket.refunded);
-        Reservation {
+        Ok(Reservation {
             reservation: first.reservation.clone(),
             concert: first.concert.clone(),
             status: if is_void { ReservationStatus::Refunded } else { ReservationStatus::Sold },
@@ -72,10 +73,10 @@ impl CopiedReservation {
             pass_url: None,
             tickets: tickets.iter().map(|ticket| ticket.ticket_id).collect(),
             refunded_tickets: refunded.map(|ticket| ticket.ticket_id).collect(),
-            seats: Vec::new(),
+            seats,
             notice: None,
             region: first.region.clone(),
-            as_of,
-        }
+            as_of: Timestamp::from_ms(app.catalog.now_ms()),
+        })
     }
 }

@@ -4,6 +4,7 @@
 
 use askama::Template;
 use common::http::Refusal;
+use documents::seat_texts::SeatTexts;
 use documents::texts::HtmlText;
 use inventory::catalog::status::CardChargeState;
 use inventory::more_time::offer::{MORE_TIME_FROM_S, MoreTimeOffer};
@@ -17,6 +18,7 @@ use crate::concerts::concert_view::{ConcertFacts, Countdown};
 use crate::pages::billing_form::BillingDraft;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 use crate::pages::price_form::PriceNotice;
+use crate::tickets::seat_view::SeatPicture;
 
 /// Remaining time at which a screen reader warns, seconds.
 const WARNINGS_S: [(u64, u64); 3] = [(300, 120), (120, 60), (60, 0)];
@@ -146,6 +148,8 @@ struct HeldPage<'a> {
     has_won_draw: bool,
     timer: Option<Countdown>,
     why: Option<HtmlText>,
+    seats: Option<SeatTexts>,
+    picture: Option<SeatPicture<'a>>,
     choice: Option<PriceChoiceView>,
     price_notice: PriceNotice,
     price_rows: Vec<PriceRow>,
@@ -210,6 +214,8 @@ pub(super) fn render_held(
             .is_some_and(|it| facts.joined_at < it.entry_closes_at),
         timer: stage.is_payable().then(|| Countdown::new(language, expires_at, facts.now)),
         why,
+        seats: SeatTexts::new(language, &reservation.seats),
+        picture: facts.hall.and_then(|it| it.draw(language, reservation.seats.iter().map(Some))),
         choice,
         price_notice,
         price_rows: price_rows(language, facts.concert, reservation),

@@ -23,6 +23,7 @@ use crate::concerts::lookup;
 use crate::pages::frame::{
     PageFrame, PageRequest, key_in, private_page, query_value, redirect, render,
 };
+use crate::pages::order_page::order_page;
 use crate::sessions::visitor::PageVisitor;
 use crate::tickets::page::{render_order, ticket_file};
 
@@ -150,5 +151,6 @@ async fn show_tickets(
             return ticket_file(app, request, ticket).await;
         }
     }
-    Ok(private_page(app, StatusCode::OK, render_order(app, request, &tickets).await?))
+    let html = render_order(app, request, &tickets).await?;
+    Ok(order_page(app, parts, html, !order.seats.is_empty()))
 }

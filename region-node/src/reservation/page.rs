@@ -25,11 +25,13 @@ use crate::app::AppState;
 use crate::concerts::page::offers;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, private_page, query_value, redirect};
+use crate::pages::order_page::order_page;
 use crate::pages::price_form::PriceNotice;
 use crate::requests::caller;
 use crate::requests::handler_helpers::PathParam;
 use crate::sessions::visitor::{PageVisitor, check_same_site};
 use crate::tickets::page::render_sold_tickets;
+use crate::tickets::seat_view::SeatsInHall;
 use crate::tickets::ticket_view::{TicketOrder, render_tickets};
 
 /// The answer to a form about a reservation that was lost with its region.
@@ -92,11 +94,10 @@ pub(crate) async fn show_reservation(
     let (session, token) = (&visitor.session, &visitor.token);
     let answer = match home::find_to_read(&app, session, token, &text, &parts).await? {
         ReadableReservation::Here(owned) => show(&app, &parts, &visitor, &owned, text).await?,
-        ReadableReservation::Copied(CopiedReservation(tickets)) => private_page(
-            &app,
-            StatusCode::OK,
-            Box::pin(render_sold_tickets(&app, &parts, &tickets)).await?,
-        ),
+        ReadableReservation::Copied(CopiedReservation(tickets)) => {
+            let html = Box::pin(render_sold_tickets(&app, &parts, &tickets)).await?;
+            order_page(&app, &parts, html, tickets.iter().any(|ticket| ticket.seat.is_some()))
+        }
         ReadableReservation::Answered(answer) => answer,
     };
     Ok(visitor.remember(answer))
@@ -122,6 +123,7 @@ async fn show(
     let reservation = reservation_lookup::show_at_level(app, view, id, text, &lookup, overload);
     let now_ms = app.catalog.now_ms();
     let (now, concert) = (Timestamp::from_ms(now_ms), view.whole_concert(now_ms));
+    let hall = SeatsInHall::new(view.seat_map(), lookup.first_seat());
     let html = if reservation.status != ReservationStatus::Sold {
         let wished = |&no: &u8| {
             let tier = concert.tiers.get(usize::from(no))?;
@@ -130,6 +132,7 @@ async fn show(
         let facts = ReservationFacts {
             wished: id.tiers.iter().filter_map(wished).collect(),
             any_quantity: id.any_quantity,
+            hall,
             order_number: order_number(id),
             joined_at: Timestamp::from_ms(id.arrival_ms),
             card_charge: lookup.card_charge(),
@@ -156,6 +159,7 @@ async fn show(
             reservation: &reservation.reservation,
             tickets: Box::pin(load_tickets(app, visitor, &reservation.tickets)).await?,
             refunded: reservation.refunded_tickets.clone(),
+            hall,
             first_number: 1,
             quantity: reservation.quantity,
             amount: reservation.amount,
@@ -165,7 +169,7 @@ async fn show(
         };
         render_tickets(&page, &order, now)?
     };
-    Ok(private_page(app, StatusCode::OK, html))
+    Ok(order_page(app, parts, html, !reservation.seats.is_empty()))
 }
 
 /// Renders a join for a concert with a draw, in a state that other concerts do not have.

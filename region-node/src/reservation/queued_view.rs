@@ -132,6 +132,7 @@ struct WishKey {
     has_chosen_language: bool,
     tiers: Vec<TierName>,
     quantity: u16,
+    any_quantity: bool,
     is_unlikely: bool,
 }
 
@@ -142,6 +143,7 @@ struct WishTexts {
     shop_zone: TimeZone,
     concert: ConcertFacts,
     asked_for: HtmlText,
+    adjacent_seats: Option<HtmlText>,
     requested_tiers: Vec<RequestedTierRow>,
     prices_are_for: HtmlText,
     hold_promise: HtmlText,
@@ -162,6 +164,7 @@ impl WishTexts {
             has_chosen_language: request.chosen_language().is_some(),
             tiers: facts.wished.iter().map(|wished| wished.tier.tier.clone()).collect(),
             quantity: facts.reservation.quantity,
+            any_quantity: facts.any_quantity,
             is_unlikely,
         };
         let zone = request.venue_clock(facts.concert).shop_zone;
@@ -175,10 +178,14 @@ impl WishTexts {
         let concert = ConcertFacts::new(request, facts.concert);
         let hold_minutes = (facts.concert.hold_ms / 60_000).max(1);
         let hold = [("quantity", quantity.into()), ("minutes", hold_minutes.into())];
+        let waiting = if facts.any_quantity { "seats-waiting-any" } else { "seats-waiting" };
+        let seated_tier = facts.tiers_for_a_group().next();
         Self {
             source: facts.concert.clone(),
             shop_zone: request.venue_clock(facts.concert).shop_zone.clone(),
             asked_for: language.fill("asked-for", [("quantity", quantity.into())]),
+            adjacent_seats: seated_tier
+                .map(|_| language.fill(waiting, [("quantity", quantity.into())])),
             requested_tiers: requested_tiers(request, facts),
             prices_are_for: language.fill("price-of-all", [("quantity", quantity.into())]),
             hold_promise: language.fill("next-step-2", hold),

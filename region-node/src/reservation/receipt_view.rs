@@ -4,6 +4,7 @@
 //! Pure.
 
 use common::http::Refusal;
+use documents::seat_texts::SeatTexts;
 use documents::texts::HtmlText;
 use region_api::wire::{Concert, InvoiceList, Reservation, ReservationStatus};
 use region_api::{OrderNumber, ReservationId, Timestamp};
@@ -29,6 +30,7 @@ struct ReceiptPage<'a> {
     page: PageFrame<'a>,
     concert: ConcertFacts,
     number: String,
+    seats: Option<SeatTexts>,
     price_rows: Vec<PriceRow>,
     total: HtmlText,
     paid: HtmlText,
@@ -61,6 +63,7 @@ pub(crate) fn render_receipt(
         page: PageFrame::new(request, language.say("receipt"), &order.concert.title, "sold", now),
         concert: ConcertFacts::new(request, order.concert),
         number: order_number(order.id),
+        seats: SeatTexts::new(language, &reservation.seats),
         price_rows: price_rows(language, order.concert, reservation),
         total: total.unwrap_or_else(|| HtmlText::escape("")),
         paid: language.fill(paid, [("time", time.into())]),

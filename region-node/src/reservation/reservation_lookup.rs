@@ -7,7 +7,7 @@ use inventory::catalog::concert_view::{CachedStatus, ConcertView};
 use inventory::catalog::status::{CardChargeState, ReservationRow, StoredReservation};
 use orders::prices::offer::HoldPrices;
 use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationStatus};
-use region_api::{Entry, Money, ReservationId, Timestamp};
+use region_api::{Entry, Money, ReservationId, SeatRun, Timestamp};
 use sale::overload::OverloadLevel;
 use sale::reservation_state::ReservationState;
 use sale::waiting;
@@ -96,6 +96,13 @@ impl ReservationLookup {
         let Self::Row(found) = self else { return None };
         let StoredReservation::Decided(row) = &**found else { return None };
         Some(row.entry)
+    }
+
+    /// The seat of the first ticket, if tickets with seats were ever on hold.
+    pub(crate) fn first_seat(&self) -> Option<u32> {
+        let Self::Row(found) = self else { return None };
+        let StoredReservation::Decided(row) = &**found else { return None };
+        row.first_seat
     }
 
     /// Whether tickets were ever on hold for this reservation.
@@ -305,6 +312,12 @@ fn show_row(view: &ConcertView, row: &ReservationRow, shown: &mut Reservation) {
             Some("processing") => Some(LastPayment::Processing),
             _ => None,
         };
+    }
+    // The row of an ended hold keeps its seats, for a late payment.
+    if let (Some(first), Some(tier)) = (row.first_seat, row.tier)
+        && (shown.status == ReservationStatus::Held || !row.tickets.is_empty())
+    {
+        shown.seats = view.ticket_seats(tier, SeatRun::new(first, row.quantity.into()));
     }
     shown.tickets.clone_from(&row.tickets);
     shown.refunded_tickets.clone_from(&row.refunded_tickets);

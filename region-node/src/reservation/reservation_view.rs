@@ -19,6 +19,7 @@ use super::visit_view::{VisitStep, render_visit};
 use crate::concerts::concert_view::{ConcertFacts, ListRow, RowDate, tickets_left};
 use crate::pages::frame::{PageFrame, PageRequest, render};
 use crate::pages::price_form::PriceNotice;
+use crate::tickets::seat_view::{SeatsInHall, name_kept_seats};
 
 /// Refresh interval at the head of the queue, and while a payment is being confirmed. Few people
 /// are there at a time.
@@ -34,6 +35,8 @@ pub(crate) struct ReservationFacts<'a> {
     pub(crate) wished: Vec<WishedTier<'a>>,
     /// The buyer also takes fewer tickets.
     pub(crate) any_quantity: bool,
+    /// Where the held tickets are, if they have seats.
+    pub(crate) hall: Option<SeatsInHall<'a>>,
     /// Number by which support finds the reservation.
     pub(crate) order_number: String,
     /// Time of the join.
@@ -52,6 +55,20 @@ pub(crate) struct ReservationFacts<'a> {
     pub(crate) other_concerts: Vec<ListRow>,
     /// The database's clock.
     pub(crate) now: Timestamp,
+}
+
+impl ReservationFacts<'_> {
+    /// The requested tiers in which the buyer needs several adjacent seats.
+    pub(super) fn tiers_for_a_group(&self) -> impl Iterator<Item = &ConcertTier> {
+        let tiers = self.wished.iter().map(|wished| wished.tier);
+        tiers.filter(|tier| tier.seated && self.reservation.quantity > 1)
+    }
+
+    /// Whether a rejected buyer might have got tickets if the seats could have been apart.
+    fn lacked_adjacent_seats(&self) -> bool {
+        let mut tiers = self.tiers_for_a_group();
+        !self.any_quantity && tiers.any(|tier| tier.availability != TierAvailability::SoldOut)
+    }
 }
 
 /// A tier that a buyer asked for.
@@ -180,7 +197,9 @@ fn ticket_reach(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Opti
     };
     let own = ReachTime { label: language.say("reach-you"), time: time(joined_at) };
     // Later buyers can only have got tickets because they asked for fewer.
-    let why = if last > joined_at { "reach-fewer" } else { "reach-order" };
+    let has_seats = facts.tiers_for_a_group().next().is_some();
+    let fewer = if has_seats { "seats-reach-fewer" } else { "reach-fewer" };
+    let why = if last > joined_at { fewer } else { "reach-order" };
     Some(TicketReach {
         times: served.iter().map(of_tier).chain([own]).collect(),
         why: language.say(why),
@@ -219,10 +238,7 @@ fn explain_end(
         }
         (_, Some(ReservationReason::LatePayment)) => money_back("ended-late"),
         (ReservationStatus::Refunded, _) => money_back("ended-refunded"),
-        (_, Some(ReservationReason::SoldOut)) => {
-            let link = [("concert", concert_link.into())];
-            free("ended-sold-out", language.fill("ended-sold-out-why", link))
-        }
+        (_, Some(ReservationReason::SoldOut)) => explain_sold_out(request, facts, concert_link),
         (_, Some(ReservationReason::Limit)) => {
             let (why, most) = match facts.concert.max_per_identity {
                 Some(most) if most < facts.concert.max_per_person => ("ended-limit-identity", most),
@@ -242,6 +258,21 @@ fn explain_end(
         _ if amount.is_some() => (say("ended-given-back"), vec![say("not-charged")]),
         _ => (say("ended-left"), vec![say("not-charged")]),
     }
+}
+
+fn explain_sold_out(
+    request: &PageRequest<'_>,
+    facts: &ReservationFacts<'_>,
+    concert_link: &str,
+) -> (HtmlText, Vec<HtmlText>) {
+    let (heading, why) = match facts.lacked_adjacent_seats() {
+        true => ("seats-none-together", "seats-none-together-why"),
+        false => ("ended-sold-out", "ended-sold-out-why"),
+    };
+    let language = request.language();
+    let heading = language.fill(heading, [("quantity", facts.reservation.quantity.into())]);
+    let why = language.fill(why, [("concert", concert_link.into())]);
+    (heading, vec![language.say("not-charged"), why])
 }
 
 /// Whether a reservation has entered the concert's draw, and that is not done.
@@ -295,6 +326,7 @@ pub(crate) fn reservation_row(
             concert.map_or(reservation.concert.as_str(), |concert| &concert.title),
         ),
         venue: HtmlText::escape(concert.map_or("", |concert| &concert.venue)),
+        seats: name_kept_seats(language, reservation, &[]),
         status,
     }
 }

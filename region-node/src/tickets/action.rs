@@ -52,7 +52,7 @@ pub(super) async fn show_ticket(
     as_picture: bool,
 ) -> Result<Response, Refusal> {
     let owner = |hash: UserHash| session.owns(&app.keys.load(), hash);
-    let ticket = app.tickets.find_for_holder(number, owner).await?.show();
+    let ticket = app.tickets.show(&app.tickets.find_for_holder(number, owner).await?).await?;
     guests::check_concert(&app.keys.load(), token, &ticket.concert)?;
 
     if as_picture && ticket.is_given_away() {

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 use super::action;
+use super::seat_view::SeatsInHall;
 use super::ticket_view::{TicketOrder, render_tickets};
 use crate::app::AppState;
 use crate::concerts::lookup;
@@ -73,12 +74,13 @@ pub(crate) async fn render_order(
     sold: &[SoldTicket],
 ) -> Result<String, Refusal> {
     let first = sold.first().ok_or_else(|| Refusal::not_found("ticket"))?;
-    let concert = lookup::find_concert(app, first.concert.as_str()).await?;
-    let concert = concert.whole_concert(app.catalog.now_ms());
+    let view = lookup::find_concert(app, first.concert.as_str()).await?;
+    let concert = view.whole_concert(app.catalog.now_ms());
     let order = TicketOrder {
         concert: &concert,
         reservation: &first.reservation,
-        tickets: sold.iter().map(|ticket| ticket.show()).collect(),
+        tickets: sold.iter().map(|ticket| view.show_ticket(ticket)).collect(),
+        hall: SeatsInHall::new(view.seat_map(), first.seat),
         refunded: sold.iter().filter(|sold| sold.refunded).map(|sold| sold.ticket_id).collect(),
         first_number: first.number.into(),
         quantity: first.quantity,
@@ -102,7 +104,7 @@ pub(crate) async fn ticket_file(
         concert: view.whole_concert(app.catalog.now_ms()),
         seller: app.seller.clone(),
         buyer: None,
-        tickets: vec![sold.show()],
+        tickets: vec![view.show_ticket(sold)],
         first_number: sold.number.into(),
         quantity: sold.quantity,
         amount: Money { amount: sold.amount, currency: sold.currency },

@@ -5,6 +5,7 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::price_texts::{proof_text, ticket_price, tier_and_category};
+use documents::seat_texts::SeatTexts;
 use documents::texts::HtmlText;
 use orders::payments::refunds::returns::has_returnable;
 use qrcode::{Color, QrCode};
@@ -14,6 +15,7 @@ use region_api::{Money, Timestamp};
 use std::fmt::Write as _;
 use uuid::Uuid;
 
+use super::seat_view::{SeatPicture, SeatsInHall};
 use crate::concerts::concert_view::ConcertFacts;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 
@@ -29,6 +31,8 @@ pub(crate) struct TicketOrder<'a> {
     pub(crate) reservation: &'a str,
     /// All tickets of the order, or only the one to show.
     pub(crate) tickets: Vec<Ticket>,
+    /// Where they are, if they have seats.
+    pub(crate) hall: Option<SeatsInHall<'a>>,
     /// The refunded tickets.
     pub(crate) refunded: Vec<Uuid>,
     /// Position of the first of `tickets` within the order, from 1.
@@ -56,6 +60,7 @@ struct TicketView {
     number: HtmlText,
     tier: String,
     price: HtmlText,
+    seats: Option<SeatTexts>,
     proof: Option<HtmlText>,
     other_page: String,
     other_page_text: HtmlText,
@@ -72,6 +77,7 @@ struct TicketsPage<'a> {
     concert: ConcertFacts,
     how_to_use: HtmlText,
     tickets: Vec<TicketView>,
+    picture: Option<SeatPicture<'a>>,
     paid: HtmlText,
     /// Receipt and return need the buyer's session.
     is_buyer: bool,
@@ -133,6 +139,7 @@ pub(crate) fn render_tickets(
                 view(request, order, ticket, order.first_number + index, is_whole_order)
             })
             .collect(),
+        picture: draw_seats(request, order),
         paid,
         is_buyer: request.order_link().is_none() && !is_received,
         is_received,
@@ -143,6 +150,13 @@ pub(crate) fn render_tickets(
         refund_link: (!is_received && has_returnable(order.concert, &order.tickets, now))
             .then(|| request.link(&format!("/r/{}/refund", order.reservation))),
     })
+}
+
+/// Marks the seats of the tickets that the visitor still has.
+fn draw_seats<'a>(request: &PageRequest<'_>, order: &TicketOrder<'a>) -> Option<SeatPicture<'a>> {
+    let tickets = order.tickets.iter();
+    let kept = tickets.map(|it| it.seat.as_ref().filter(|_| it.status != TicketStatus::Void));
+    order.hall?.draw(request.language(), kept)
 }
 
 fn refunded_price(order: &TicketOrder<'_>) -> Option<Money> {
@@ -230,6 +244,7 @@ fn view(
             tier.map_or(ticket.tier.as_str(), |it| &it.title),
             ticket.line.as_ref(),
         ),
+        seats: SeatTexts::new(language, &ticket.seat),
         proof: proof_text(language, ticket.line.as_ref()),
         price: price.map_or_else(|| HtmlText::escape(""), |price| language.money(price)),
         other_page,

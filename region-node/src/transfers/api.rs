@@ -133,7 +133,7 @@ pub(crate) async fn accept_ticket(
         let user = prepare_acceptance(&app, session, &ticket).await?;
         ticket.accept(key, user, &is_caller, &*app.services).await?;
         let sold = app.tickets.find_for_holder(ticket.sold.ticket_id, is_caller).await?;
-        Ok(json_response(StatusCode::OK, &sold.show()))
+        Ok(json_response(StatusCode::OK, &app.tickets.show(&sold).await?))
     })
     .await
 }

@@ -9,12 +9,13 @@ use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
+use documents::seat_texts::SeatTexts;
 use documents::texts::HtmlText;
 use http::header::REFERRER_POLICY;
 use http::request::Parts;
 use http::{HeaderValue, StatusCode};
 use orders::tickets::transfers::{TransferError, TransferObstacle, TransferableTicket};
-use region_api::wire::{Concert, SoldTicket};
+use region_api::wire::{Concert, SoldTicket, Ticket};
 use region_api::{Timestamp, TransferKey};
 use std::sync::Arc;
 
@@ -58,15 +59,17 @@ struct TicketFacts {
     tier: String,
     /// Title of a price category, which may need a proof at the door.
     category: Option<String>,
+    seats: Option<SeatTexts>,
 }
 
 impl TicketFacts {
-    fn new(request: &PageRequest<'_>, concert: &Concert, sold: &SoldTicket) -> Self {
+    fn new(request: &PageRequest<'_>, concert: &Concert, sold: &Ticket) -> Self {
         let tier = concert.tiers.iter().find(|tier| tier.tier == sold.tier);
         Self {
             concert: ConcertFacts::new(request, concert),
             tier: tier.map_or_else(|| sold.tier.to_string(), |tier| tier.title.clone()),
             category: sold.line.as_ref().and_then(|line| line.title.clone()),
+            seats: SeatTexts::new(request.language(), &sold.seat),
         }
     }
 }
@@ -80,7 +83,8 @@ async fn show_step(
     back: Option<String>,
 ) -> Result<Response, Refusal> {
     let now = Timestamp::from_ms(app.catalog.now_ms());
-    let concert = lookup::find_concert(app, sold.concert.as_str()).await?.whole_concert(now.ms());
+    let view = lookup::find_concert(app, sold.concert.as_str()).await?;
+    let concert = view.whole_concert(now.ms());
     let (heading, state) = match step {
         TransferStep::Offer(_) => ("transfer", "sold"),
         TransferStep::Withdraw(_) => ("transfer-open", "sold"),
@@ -89,7 +93,7 @@ async fn show_step(
     };
     let html = render(&TransferPage {
         page: PageFrame::new(request, request.language().say(heading), &concert.title, state, now),
-        ticket: Some(TicketFacts::new(request, &concert, sold)),
+        ticket: Some(TicketFacts::new(request, &concert, &view.show_ticket(sold))),
         step,
         back,
     })?;
