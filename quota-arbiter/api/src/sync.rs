@@ -5,8 +5,9 @@
 use std::collections::BTreeMap;
 
 use quota_protocol::{
-    Incarnation, PoolId, RegionId, Tickets,
-    sold_out::PoolAvailability,
+    Incarnation, Issuer, PoolId, RegionId, Tickets,
+    issuer::Pool,
+    sold_out::{self, PoolAvailability},
     wire::{RegisterResponse, SyncRequest, SyncResponse},
 };
 use serde::{Deserialize, Serialize};
@@ -124,15 +125,28 @@ pub struct PoolStock {
     pub unsold_at_most: Tickets,
     /// Whether no ticket can become available again, except by refunds.
     pub sold_out: bool,
+    /// With numbered seats, once no region has an unsold one: the most adjacent seats left.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub longest_run: Option<u32>,
+}
+
+impl PoolStock {
+    /// The stock of a pool, by the latest reports.
+    pub fn of(issuer: &Issuer, pool: &Pool) -> Self {
+        let longest_run = sold_out::longest_run(issuer, pool);
+        Self { longest_run, ..sold_out::availability_of(issuer, pool).into() }
+    }
 }
 
 impl From<PoolAvailability> for PoolStock {
     fn from(availability: PoolAvailability) -> Self {
         match availability {
             PoolAvailability::MayBecomeAvailable { at_most } => {
-                Self { unsold_at_most: at_most, sold_out: false }
+                Self { unsold_at_most: at_most, sold_out: false, longest_run: None }
             }
-            PoolAvailability::SoldOut => Self { unsold_at_most: Tickets::ZERO, sold_out: true },
+            PoolAvailability::SoldOut => {
+                Self { unsold_at_most: Tickets::ZERO, sold_out: true, longest_run: None }
+            }
         }
     }
 }

@@ -46,6 +46,20 @@ pub fn availability_of(issuer: &Issuer, pool: &Pool) -> PoolAvailability {
     PoolAvailability::MayBecomeAvailable { at_most }
 }
 
+/// The most adjacent seats that a buyer can still get, except by refunds. `None` if the pool has no
+/// seats, or while a region may have an unsold one: the arbiters do not know which seats of a slice
+/// are sold, and a hold that ends may join two runs.
+pub fn longest_run(issuer: &Issuer, pool: &Pool) -> Option<u32> {
+    let seats = pool.seats.as_ref()?;
+    let is_written_off = |region| {
+        issuer.regions().get(region).is_some_and(|record| record.state == RegionState::WrittenOff)
+    };
+    let mut slices = pool.slices.iter();
+    let all_in_pool = slices.all(|(region, slice)| slice.is_used_up() || is_written_off(region));
+    let is_known = issuer.recovering().is_none() && pool.forgotten.is_none();
+    (all_in_pool && is_known).then(|| seats.unallocated.longest_run())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

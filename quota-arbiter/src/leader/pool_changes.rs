@@ -8,7 +8,7 @@ use arbiter_api::{
     limits::POOLS_PER_PAGE_MAX,
 };
 use quota_protocol::{
-    ConcertId, Issuer, PoolId, RegionId, issuer::RegionState, message::SliceGrant, sold_out,
+    ConcertId, Issuer, PoolId, RegionId, issuer::RegionState, message::SliceGrant,
     wire::SyncResponse,
 };
 use region_api::Timestamp;
@@ -191,9 +191,10 @@ impl QuotaLeader {
         }
         let of_concerts = concerts.iter().flat_map(|order| issuer.pools_of(order.concert));
         let of_concerts = of_concerts.map(|(pool, _)| *pool);
-        let stock = pools.into_iter().chain(of_concerts).filter_map(|id| {
-            Some((id, sold_out::availability_of(issuer, &*state.pool(&id)?).into()))
-        });
+        let stock = pools
+            .into_iter()
+            .chain(of_concerts)
+            .filter_map(|id| Some((id, PoolStock::of(issuer, &*state.pool(&id)?))));
         ChangedPools { answer, stock: stock.collect(), span }
     }
 }

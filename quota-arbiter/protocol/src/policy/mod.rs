@@ -10,6 +10,7 @@
 mod endgame;
 mod gate;
 mod planner;
+mod seat_returns;
 mod targets;
 #[cfg(test)]
 mod tests;
@@ -17,4 +18,5 @@ mod view;
 
 pub use gate::{GatePlan, plan_gate};
 pub use planner::{PlannerMemory, plan_moves};
+pub use seat_returns::seats_to_return;
 pub use view::{PlannedMove, PoolView, RebalancingPolicy, RegionStock};
