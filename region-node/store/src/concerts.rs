@@ -13,6 +13,7 @@ pub mod concert_list;
 pub mod concert_lock;
 pub mod draws;
 mod sale_changes;
+pub(crate) mod seated_quota;
 mod seating;
 pub mod settlement;
 pub mod snapshot;
@@ -32,6 +33,7 @@ use region_api::wire::{ConcertDefinition, DrawMember, DrawState, TierDefinition}
 use region_api::{
     Code, ConcertName, Currency, InvalidField, Money, SeatSet, TierName, Timestamp, VenueZone,
 };
+use seated_quota::SeatedQuota;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 use std::fmt::Display;
@@ -493,7 +495,7 @@ async fn upsert_tier(
 
 /// Changes a tier's total and writes the ledger row. Requires the concert lock.
 async fn move_total(
-    tx: &Transaction<'_>,
+    tx: &deadpool_postgres::Transaction<'_>,
     concert_id: i32,
     commit_seq: i64,
     number: i16,
@@ -502,7 +504,8 @@ async fn move_total(
 ) -> Result<(), PutConcertError> {
     // Only a new tier: the seats of the others change with `move_seats`.
     if let Some(seats) = &tier.seats {
-        return Ok(seating::grant(tx, concert_id, commit_seq, number, seats.clone()).await?);
+        let quota = SeatedQuota { tx, concert_id, tier: number, commit_seq };
+        return Ok(quota.grant(seats.clone(), None).await.map(drop)?);
     }
     let select = "SELECT granted - returned AS total,
                          granted - returned - held_in + released + refunded AS available

@@ -4,6 +4,7 @@ use crate::db::{Db, DbError, ReadColumns as _};
 use crate::limits::{CACHED_SEAT_MAPS_MAX_BYTES, UNUSED_SEAT_MAP_DAYS};
 use parking_lot::Mutex;
 use region_api::{SeatMap, SeatMapId, SeatRun, TicketSeat};
+use std::collections::BTreeSet;
 use tokio_postgres::Row;
 
 /// The most recently used map is the last.
@@ -49,6 +50,21 @@ pub async fn delete_unused(db: &Db) -> Result<u64, DbError> {
 pub async fn is_stored(db: &Db, id: SeatMapId) -> Result<bool, DbError> {
     let select = "SELECT FROM seat_map WHERE seat_map = $1";
     Ok(db.query_opt(select, &[&id.to_string()]).await?.is_some())
+}
+
+/// Those of these maps that this database does not have.
+pub async fn missing(
+    db: &Db,
+    mut ids: BTreeSet<SeatMapId>,
+) -> Result<BTreeSet<SeatMapId>, DbError> {
+    if !ids.is_empty() {
+        let names: Vec<String> = ids.iter().map(SeatMapId::to_string).collect();
+        let select = "SELECT seat_map FROM seat_map WHERE seat_map = ANY ($1)";
+        let rows = db.query(select, &[&names]).await?;
+        let stored: BTreeSet<&str> = rows.iter().map(|row| row.get(0)).collect();
+        ids.retain(|id| !stored.contains(id.to_string().as_str()));
+    }
+    Ok(ids)
 }
 
 /// The map that a stored concert names.

@@ -6,6 +6,7 @@
 //! Invariants: the quota row of a seated tier always has sets, and only free seats leave it.
 
 use super::concert_lock::{self, FencingSource};
+use super::seated_quota::SeatedQuota;
 use super::{
     ConcertRow, PutConcertError, SELECT, concert_row, load, raise_version, settlement, upsert_tier,
 };
@@ -13,27 +14,9 @@ use crate::db::{Db, DbError, ReadColumns as _, SeatColumn};
 use crate::seat_maps;
 use region_api::body::Checked as _;
 use region_api::wire::{ConcertDefinition, SeatMove, TierDefinition};
-use region_api::{ConcertName, InvalidField, SeatMap, SeatSet, Timestamp};
+use region_api::{ConcertName, InvalidField, SeatMap, Timestamp};
 use serde_json::json;
 use tokio_postgres::Transaction;
-
-const RETURN_SEATS: &str = "
-WITH sets AS (
-    UPDATE quota SET returned = returned + seat_count($4), owned_seats = owned_seats - $4,
-        free_seats = free_seats - $4
-    WHERE concert_id = $1 AND tier = $2
-)
-INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets, seats)
-VALUES ($1, $3, 'return', $2, seat_count($4), $4)";
-
-const GRANT_SEATS: &str = "
-WITH sets AS (
-    UPDATE quota SET granted = granted + seat_count($4), owned_seats = owned_seats + $4,
-        free_seats = free_seats + $4
-    WHERE concert_id = $1 AND tier = $2
-)
-INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets, seats)
-VALUES ($1, $3, 'grant', $2, seat_count($4), $4)";
 
 /// Refuses a definition of a standalone region whose seats do not fit its map, or have changed.
 pub(super) async fn check_change(
@@ -69,20 +52,6 @@ pub(super) async fn prepare_quota(
         ON CONFLICT DO NOTHING";
     let sets = tier.seats.as_ref().map(|_| SeatColumn::default());
     tx.execute(prepare, &[&concert_id, &number, &sets]).await?;
-    Ok(())
-}
-
-/// Adds seats to a tier of a standalone region, with a ledger row. Requires the concert lock.
-pub(super) async fn grant(
-    tx: &Transaction<'_>,
-    concert_id: i32,
-    commit_seq: i64,
-    number: i16,
-    seats: SeatSet,
-) -> Result<(), DbError> {
-    if !seats.is_empty() {
-        tx.execute(GRANT_SEATS, &[&concert_id, &number, &commit_seq, &SeatColumn(seats)]).await?;
-    }
     Ok(())
 }
 
@@ -149,7 +118,7 @@ fn checked_move(
 /// Writes all returns before the first grant, so that no seat is in two tiers at any row of the
 /// ledger. Requires the concert lock.
 async fn move_quota(
-    tx: &Transaction<'_>,
+    tx: &deadpool_postgres::Transaction<'_>,
     before: &ConcertRow,
     changed: &ConcertDefinition,
     map: &SeatMap,
@@ -161,7 +130,7 @@ async fn move_quota(
     let mut arriving = Vec::new();
     for (row, tier) in tx.query(select, &[&concert_id]).await?.iter().zip(&changed.tiers) {
         let Some(wanted) = &tier.seats else { continue };
-        let number: i16 = row.get("tier");
+        let quota = SeatedQuota { tx, concert_id, tier: row.get("tier"), commit_seq };
         let owned = row.seats("owned_seats")?.unwrap_or_default();
         let leaving = owned.difference(wanted);
         let in_use = leaving.difference(&row.seats("free_seats")?.unwrap_or_default());
@@ -169,13 +138,12 @@ async fn move_quota(
             return Err(PutConcertError::SeatsInUse(map.describe(&in_use)));
         }
         if !leaving.is_empty() {
-            let leaving = SeatColumn(leaving);
-            tx.execute(RETURN_SEATS, &[&concert_id, &number, &commit_seq, &leaving]).await?;
+            quota.give_up(leaving).await?;
         }
-        arriving.push((number, wanted.difference(&owned)));
+        arriving.push((quota, wanted.difference(&owned)));
     }
-    for (number, seats) in arriving {
-        grant(tx, concert_id, commit_seq, number, seats).await?;
+    for (quota, seats) in arriving {
+        quota.grant(seats, None).await?;
     }
     Ok(())
 }

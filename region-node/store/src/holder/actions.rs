@@ -10,15 +10,21 @@
 //! - A transaction that waited for a concert lock fails if the database was registered again or
 //!   halted in the meantime.
 
+use super::seats;
 use super::stored_state::{self, RegionHolderState, read_in};
 use crate::concerts::concert_lock::{self, FencingSource, FencingToken};
+use crate::concerts::seated_quota::SeatedQuota;
 use crate::concerts::settlement::find_archived;
-use crate::db::{Db, DbError, db_fail_point, execute, query_one, query_opt, to_i64, to_u64};
+use crate::db::{
+    Db, DbError, ReadColumns as _, SeatColumn, db_fail_point, execute, query_one, query_opt,
+    to_i64, to_u64,
+};
 use deadpool_postgres::{GenericClient, Transaction};
 use quota_protocol::holder::HaltReason;
+use quota_protocol::message::SliceGrant;
 use quota_protocol::{
     ActionEffect, ActionRefused, GrantUpdate, HolderAction, Incarnation, PoolId,
-    RegistrationAccepted, Tickets,
+    RegistrationAccepted, SeatSet, Tickets,
 };
 use region_api::wire::GrantSource;
 use std::collections::BTreeMap;
@@ -70,6 +76,13 @@ impl From<ActionEffect> for ActionResult {
     }
 }
 
+/// What an update may change in one concert, by the numbers of its tiers.
+#[derive(Default)]
+struct ConcertGrants<'a> {
+    counted: Vec<(i16, Tickets)>,
+    seated: Vec<(i16, &'a SliceGrant)>,
+}
+
 /// Applies grants. They only increase. If a counter is below its floor, the database is halted.
 /// Grants for unknown pools are skipped, and the caller tries them again later. `state` is a recent
 /// read of the update's concerts.
@@ -82,26 +95,33 @@ pub async fn deliver(
 ) -> Result<ActionResult, HolderError> {
     let update = &without_archived(db, state, update).await?;
     let mut holder = state.holder();
-    match holder.apply(update.epoch, &HolderAction::Deliver(update.clone()))? {
-        ActionEffect::Halted(reason) => return Ok(halt(db, &reason).await?.into()),
-        ActionEffect::Unchanged => return Ok(ActionEffect::Unchanged.into()),
-        ActionEffect::Changed => {}
+    let effect = holder.apply(update.epoch, &HolderAction::Deliver(update.clone()))?;
+    if let ActionEffect::Halted(reason) = effect {
+        return Ok(halt(db, &reason).await?.into());
     }
-    let mut increases: BTreeMap<i32, Vec<(i16, Tickets)>> = BTreeMap::new();
-    let client = db.client().await?;
-    for (pool, row) in holder.rows() {
+    let mut increases: BTreeMap<i32, ConcertGrants<'_>> = BTreeMap::new();
+    for slice @ SliceGrant { pool, .. } in &update.slices {
         let before =
             state.stored.rows.get(pool).map(|row| row.counters.granted).unwrap_or_default();
-        if row.counters.granted > before {
-            match find_tier(&client, pool).await? {
-                Some((concert_id, tier)) => {
-                    increases.entry(concert_id).or_default().push((tier, row.counters.granted))
-                }
-                None => tracing::debug!(%pool, "quota.granted_pool_unknown"),
-            }
+        // `state` may lack the sets, so `holder` cannot decide on seats.
+        let has_seats = slice.accepted.is_some();
+        let is_due = match has_seats {
+            true => seats::may_change(state, slice),
+            false => before < slice.granted && before < holder.counters(pool).granted,
+        };
+        if !is_due {
+            continue;
+        }
+        let Some((concert_id, tier)) = find_tier(&db.client().await?, pool).await? else {
+            tracing::debug!(%pool, "quota.granted_pool_unknown");
+            continue;
+        };
+        let grants = increases.entry(concert_id).or_default();
+        match has_seats {
+            true => grants.seated.push((tier, slice)),
+            false => grants.counted.push((tier, slice.granted)),
         }
     }
-    drop(client);
     let mut result = ActionResult::from(ActionEffect::Unchanged);
     let mut last_error = None;
     for (concert_id, tiers) in increases {
@@ -147,7 +167,8 @@ async fn without_archived(
 /// places before has used that time.
 const RAISE_GRANT: &str = "
 WITH before AS (
-    SELECT granted FROM quota WHERE concert_id = $1 AND tier = $2 AND granted < $3 FOR NO KEY UPDATE
+    SELECT granted FROM quota
+    WHERE concert_id = $1 AND tier = $2 AND granted < $3 AND owned_seats IS NULL FOR NO KEY UPDATE
 ), raised AS (
     UPDATE quota q SET granted = $3, admitted_until =
         now() - (now() - q.admitted_until) * ((q.granted - q.returned)::float8 / ($3 - q.returned))
@@ -161,7 +182,7 @@ SELECT $1, $4, 'grant', $2, ($3 - before.granted)::integer, $5 FROM before";
 async fn raise_grants(
     db: &Db,
     concert_id: i32,
-    tiers: &[(i16, Tickets)],
+    tiers: &ConcertGrants<'_>,
     update: &GrantUpdate,
     source: Option<GrantSource>,
     token: FencingToken,
@@ -178,14 +199,16 @@ async fn raise_grants(
     }
     let token = FencingToken { epoch: Some(update.epoch.get()), ..token };
     let locked = concert_lock::lock(&tx, concert_id, token).await?;
+    let has_moved_seats =
+        seats::deliver(&tx, concert_id, locked.commit_seq, &tiers.seated, update, source).await?;
     let (mut raised, source) = (0, source.map(|source| serde_json::json!(source)));
-    for (tier, granted) in tiers {
+    for (tier, granted) in &tiers.counted {
         let granted = to_i64(granted.get());
         raised +=
             execute(&tx, RAISE_GRANT, &[&concert_id, tier, &granted, &locked.commit_seq, &source])
                 .await?;
     }
-    if raised == 0 {
+    if raised == 0 && !has_moved_seats {
         return Ok(None);
     }
     db_fail_point!("quota.deliver.before_commit");
@@ -195,14 +218,14 @@ async fn raise_grants(
 }
 
 const AVAILABLE: &str = "
-SELECT granted, granted - returned - held_in + released + refunded AS available FROM quota
-WHERE concert_id = $1 AND tier = $2 FOR NO KEY UPDATE";
+SELECT granted, granted - returned - held_in + released + refunded AS available, free_seats
+FROM quota WHERE concert_id = $1 AND tier = $2 FOR NO KEY UPDATE";
 
 const RETURN_TICKETS: &str = "
 WITH counter AS (UPDATE quota SET returned = returned + $3 WHERE concert_id = $1 AND tier = $2)
 INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets) VALUES ($1, $4, 'return', $2, $5)";
 
-/// Returns exactly `tickets` tickets of a pool, or fails.
+/// Returns exactly `tickets` tickets of a pool, or fails. Of seats, the worst ones go.
 pub async fn return_tickets(
     db: &Db,
     pool: &PoolId,
@@ -227,12 +250,18 @@ pub async fn return_tickets(
     }
     let ledger_tickets = i32::try_from(requested)
         .map_err(|_| DbError::Corrupt("a return of more than 2^31 tickets".into()))?;
-    execute(
-        &tx,
-        RETURN_TICKETS,
-        &[&concert_id, &tier, &requested, &locked.commit_seq, &ledger_tickets],
-    )
-    .await?;
+    let commit_seq = locked.commit_seq;
+    if let Some(free) = row.seats("free_seats")? {
+        let quota = SeatedQuota { tx: &tx, concert_id, tier, commit_seq };
+        seats::give_up(&quota, pool, free.highest(tickets.get())).await?;
+    } else {
+        execute(
+            &tx,
+            RETURN_TICKETS,
+            &[&concert_id, &tier, &requested, &commit_seq, &ledger_tickets],
+        )
+        .await?;
+    }
     db_fail_point!("quota.return.before_commit");
     tx.commit().await?;
     db_fail_point!("quota.return.after_commit");
@@ -281,7 +310,8 @@ pub async fn adopt(
         for (pool, row) in
             holder.rows().iter().filter(|(pool, _)| !state.stored.rows.contains_key(pool))
         {
-            insert_seed(&tx, pool, row.counters.granted, row.seeded, &commit_seqs).await?;
+            let seats = holder.seats(pool).map(|seats| seats.owned.clone());
+            insert_seed(&tx, pool, row.counters.granted, row.seeded, seats, &commit_seqs).await?;
         }
     }
     // The rollback guard keeps a file per concert. One that never had tickets here needs none.
@@ -300,12 +330,13 @@ pub async fn adopt(
 }
 
 /// Creates the first row of a pool after a write-off: `sold` tickets were sold by lost databases,
-/// the rest was returned.
+/// the rest was returned. Only the `seats` that stay sold are known, so the ledger names no others.
 async fn insert_seed(
     tx: &Transaction<'_>,
     pool: &PoolId,
     granted: Tickets,
     sold: Tickets,
+    seats: Option<SeatSet>,
     commit_seqs: &BTreeMap<i32, i64>,
 ) -> Result<(), HolderError> {
     let unknown = || HolderError::UnknownPool(*pool);
@@ -315,15 +346,17 @@ async fn insert_seed(
     tx.execute(
         "WITH seeded AS (
             UPDATE quota SET granted = $3, returned = $3::bigint - $4::bigint, held_in = $4,
-                sold = $4, seeded = $4
+                sold = $4, seeded = $4, owned_seats = coalesce($6, owned_seats),
+                free_seats = coalesce($6 - $6, free_seats)
             WHERE concert_id = $1 AND tier = $2 AND granted = 0 RETURNING tier
         )
-        INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets)
-        SELECT $1, $5, l.kind::ledger_kind, $2, l.tickets::integer
-        FROM seeded, (VALUES ('grant', $3::bigint), ('return', $3::bigint - $4::bigint))
-            l (kind, tickets)
+        INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets, seats)
+        SELECT $1, $5, l.kind::ledger_kind, $2, l.tickets::integer, l.seats
+        FROM seeded, (
+            VALUES ('grant', $3::bigint, $6), ('return', $3::bigint - $4::bigint, $6 - $6)
+        ) l (kind, tickets, seats)
         WHERE l.tickets > 0",
-        &[&concert_id, &tier, &granted, &sold, commit_seq],
+        &[&concert_id, &tier, &granted, &sold, commit_seq, &seats.map(SeatColumn)],
     )
     .await?;
     Ok(())
@@ -358,7 +391,7 @@ async fn lock_all_concerts(tx: &Transaction<'_>) -> Result<(), DbError> {
 }
 
 /// Returns the concert id and the tier number of a pool, if it exists here.
-async fn find_tier(
+pub(super) async fn find_tier(
     client: &impl GenericClient,
     pool: &PoolId,
 ) -> Result<Option<(i32, i16)>, DbError> {

@@ -8,6 +8,7 @@
 //!
 //! - `stored_state` reads the registration and the counters.
 //! - `actions` changes them: grants, returns, registration and halt.
+//! - `seats` has their part for pools with numbered seats.
 //! - `copied_data` stores the rest of an answer, such as new concerts and the stock of all regions.
 //!
 //! Invariants: tickets move only under the concert lock. A quota row without grants does not exist
@@ -16,6 +17,7 @@
 mod actions;
 pub mod arbiter_lease;
 mod copied_data;
+mod seats;
 mod stored_state;
 
 pub use actions::{ActionResult, HolderError, adopt, deliver, halt, observe, return_tickets};
@@ -24,6 +26,7 @@ pub use copied_data::{
     store_backup_regions, store_concerts_cursor, store_draining, store_global_stock,
     store_operator_actions, store_write_offs,
 };
+pub use seats::{free_seats, return_seats};
 pub(crate) use stored_state::STATEMENTS;
 pub use stored_state::{
     RegionHolderState, check_region_mode, last_ledger_id, moved_concerts, note_contact, pool_id,

@@ -10,10 +10,12 @@ use crate::db::statements::statements;
 use crate::db::{Db, DbError, ReadColumns as _, query, to_i64, to_u64};
 use arbiter_api::sync::BackupAssignments;
 use deadpool_postgres::GenericClient;
-use quota_protocol::holder::{HaltReason, HaltRecord, SliceRow, StoredHolder, StoredRegistration};
+use quota_protocol::holder::{
+    HaltReason, HaltRecord, SliceRow, SliceSeats, StoredHolder, StoredRegistration,
+};
 use quota_protocol::{
-    ConcertId, DatabaseIdentity, Epoch, Holder, Incarnation, PoolId, RegionId, SliceCounters,
-    Tickets, TierId,
+    ConcertId, DatabaseIdentity, Epoch, Holder, Incarnation, PoolId, RegionId, SeatSet,
+    SliceCounters, Tickets, TierId,
 };
 use region_api::{ConcertName, TierName};
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,8 +24,11 @@ use tokio_postgres::Row;
 /// The stored state of the protocol, with its times.
 #[derive(Debug, Clone)]
 pub struct RegionHolderState {
-    /// Input of `quota_protocol::Holder`. Has only the rows that were asked for.
+    /// Input of `quota_protocol::Holder`. Has only the rows that were asked for, and their seats
+    /// only from [`read`].
     pub stored: StoredHolder,
+    /// For each row with seats, those of its open return; empty if none is open.
+    pub returning: BTreeMap<PoolId, SeatSet>,
     /// Why this database was halted, as an instruction for the operator.
     pub halted_text: Option<String>,
     /// An operator has drained the region: it serves its queue and takes no joins.
@@ -65,10 +70,13 @@ const REGISTRATION: &str = concat!(select_region!(), ", NULL::text AS concert FR
 
 statements! {
     /// One row per quota row with a grant, each with the columns of the region. Without such rows,
-    /// one row without a concert. The parameter names the concerts; `NULL` means all.
+    /// one row without a concert. `$1` names the concerts, and `$2` the pools whose owned and
+    /// free seats are read; `NULL` means all.
     STORED finds ["sale_to_roll_up_pkey(concert_id)"] = concat!(select_region!(), ",
        q.concert, q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
-       q.seeded,
+       q.seeded, q.has_seats, q.returning_seats,
+       CASE WHEN q.reads_seats THEN q.owned_seats END AS owned_seats,
+       CASE WHEN q.reads_seats THEN q.free_seats END AS free_seats,
        q.epoch AS quota_epoch, q.registered_identity AS quota_identity
 FROM region r LEFT JOIN (
   SELECT found.* FROM unnest(coalesce($1::text[], ARRAY(
@@ -77,7 +85,9 @@ FROM region r LEFT JOIN (
   ))) wanted (concert) CROSS JOIN LATERAL (
     SELECT c.concert, t.name AS tier, q.granted, q.returned, q.held_in, q.released,
            q.sold + coalesce(s.tickets, 0)::bigint AS sold, q.refunded, q.seeded, l.epoch,
-           l.registered_identity
+           l.registered_identity, q.owned_seats IS NOT NULL AS has_seats, q.owned_seats,
+           q.free_seats, q.returning_seats,
+           $2::text[] IS NULL OR c.concert || '/' || t.name = ANY ($2) AS reads_seats
     FROM quota q JOIN concert c USING (concert_id) JOIN tier t USING (concert_id, tier)
     JOIN concert_lock l USING (concert_id)
     CROSS JOIN LATERAL (
@@ -104,13 +114,13 @@ pub async fn read(db: &Db) -> Result<RegionHolderState, DbError> {
     read_in(&db.client().await?).await
 }
 
-/// Like [`read`], with the rows of some concerts only.
+/// Like [`read`], with the rows of some concerts only, and without their owned and free seats.
 pub async fn read_concerts(
     db: &Db,
     concerts: &BTreeSet<ConcertId>,
 ) -> Result<RegionHolderState, DbError> {
     let names: Vec<&str> = concerts.iter().map(ConcertId::as_str).collect();
-    holder_state(&db.query(STORED.sql, &[&names]).await?)
+    holder_state(&db.query(STORED.sql, &[&names, &Vec::<&str>::new()]).await?)
 }
 
 /// Like [`read`], without any rows.
@@ -131,7 +141,19 @@ pub async fn moved_concerts(db: &Db, after: u64) -> Result<BTreeMap<ConcertId, u
 }
 
 pub(super) async fn read_in(client: &impl GenericClient) -> Result<RegionHolderState, DbError> {
-    holder_state(&query(client, STORED.sql, &[&None::<Vec<&str>>]).await?)
+    let all = None::<Vec<&str>>;
+    holder_state(&query(client, STORED.sql, &[&all, &all]).await?)
+}
+
+/// Reads the rows of these pools' concerts, with all seats of these pools.
+pub(super) async fn read_pools_in(
+    client: &impl GenericClient,
+    pools: &[PoolId],
+) -> Result<RegionHolderState, DbError> {
+    let mut concerts: Vec<&str> = pools.iter().map(|pool| pool.concert.as_str()).collect();
+    concerts.dedup();
+    let pools: Vec<String> = pools.iter().map(PoolId::to_string).collect();
+    holder_state(&query(client, STORED.sql, &[&concerts, &pools]).await?)
 }
 
 fn holder_state(rows: &[Row]) -> Result<RegionHolderState, DbError> {
@@ -155,7 +177,16 @@ fn holder_state(rows: &[Row]) -> Result<RegionHolderState, DbError> {
         }),
     };
     let is_halted = halted.as_ref().is_some_and(|halted| halted.identity == identity);
+    let (mut returning, mut seats) = (BTreeMap::new(), BTreeMap::new());
+    for row in slices.clone().filter(|row| row.get("has_seats")) {
+        let (pool, open) = (read_pool(row)?, row.seats("returning_seats")?.unwrap_or_default());
+        if let Some((owned, free)) = row.seats("owned_seats")?.zip(row.seats("free_seats")?) {
+            seats.insert(pool, SliceSeats { owned, free, returning: open.clone() });
+        }
+        returning.insert(pool, open);
+    }
     Ok(RegionHolderState {
+        returning,
         halted_text: if is_halted { region.get("halt_text") } else { None },
         stored: StoredHolder {
             region: parse::<RegionId>(region.get("region"))?,
@@ -164,7 +195,7 @@ fn holder_state(rows: &[Row]) -> Result<RegionHolderState, DbError> {
             registration,
             halted,
             rows: slices.map(read_slice).collect::<Result<_, _>>()?,
-            seats: BTreeMap::new(),
+            seats,
         },
         draining: region.get("draining"),
         last_contact_ms: region.number_or_null("last_contact_ms"),
@@ -199,7 +230,11 @@ fn read_slice(row: &Row) -> Result<(PoolId, SliceRow), DbError> {
         registered_as: parse(registered)?,
         seeded: count("seeded")?,
     };
-    Ok((PoolId { concert: parse(row.get("concert"))?, tier: parse(row.get("tier"))? }, slice))
+    Ok((read_pool(row)?, slice))
+}
+
+fn read_pool(row: &Row) -> Result<PoolId, DbError> {
+    Ok(PoolId { concert: parse(row.get("concert"))?, tier: parse(row.get("tier"))? })
 }
 
 /// Reads a column of JSON, as text.
