@@ -9,13 +9,14 @@ use arbiter_api::limits::{REGION_BODY_MAX_BYTES, VITALS_WAIT_MS};
 use arbiter_api::vitals::{VitalsBody, VitalsReply};
 use arbiter_api::{RegisterReply, SyncBody, SyncReply};
 use axum::body::{Body, to_bytes};
+use bytes::Bytes;
 use common::config::ConfigError;
 use common::errors::error_chain;
 use common::secrets::read_secret;
-use http::StatusCode;
 use http::header::{CONTENT_TYPE, LOCATION};
+use http::{Method, StatusCode};
 use quota_protocol::wire::RegisterRequest;
-use region_api::RegionName;
+use region_api::{RegionName, SeatMapId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -46,7 +47,7 @@ pub enum ArbiterClientError {
 }
 
 /// Contents of the certificate files.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 struct CertificateFiles {
     ca: Vec<u8>,
     /// Certificate and key of this region, concatenated.
@@ -54,6 +55,7 @@ struct CertificateFiles {
 }
 
 /// Sends one request at a time. The sync task and the vitals task each own one.
+#[derive(Clone)]
 pub struct ArbiterClient {
     config: ArbiterClientConfig,
     region: RegionName,
@@ -133,6 +135,16 @@ impl ArbiterClient {
         self.post("register", body, limits::RESPONSE_TIMEOUT).await
     }
 
+    /// Fetches the exact JSON of a seat map.
+    pub(super) async fn seat_map_json(
+        &mut self,
+        id: SeatMapId,
+    ) -> Result<Bytes, ArbiterClientError> {
+        let (path, timeout) = (format!("/v1/seat-maps/{id}"), limits::SEAT_MAP_TIMEOUT);
+        self.send(&ArbiterRequest { method: Method::GET, path, body: Bytes::new(), timeout }, Ok)
+            .await
+    }
+
     async fn post<T: DeserializeOwned>(
         &mut self,
         endpoint: &str,
@@ -140,14 +152,23 @@ impl ArbiterClient {
         timeout: Duration,
     ) -> Result<T, ArbiterClientError> {
         let path = format!("/v1/regions/{}/{endpoint}", self.region);
-        let bytes = bytes::Bytes::from(
+        let body = Bytes::from(
             serde_json::to_vec(body)
                 .map_err(|error| ArbiterClientError::Unavailable(error.to_string()))?,
         );
+        let request = ArbiterRequest { method: Method::POST, path, body, timeout };
+        self.send(&request, |body| serde_json::from_slice(&body)).await
+    }
+
+    async fn send<T>(
+        &mut self,
+        request: &ArbiterRequest,
+        read: fn(Bytes) -> serde_json::Result<T>,
+    ) -> Result<T, ArbiterClientError> {
         let others = self.config.urls.iter().filter(|url| Some(*url) != self.leader.as_ref());
         let mut last_error = "no arbiter is configured".to_owned();
         for base in self.leader.iter().chain(others).cloned().collect::<Vec<_>>() {
-            match self.send_to(base, &path, &bytes, timeout).await {
+            match self.send_to(base, request, read).await {
                 Ok((leader, body)) => {
                     self.leader = Some(leader);
                     return Ok(body);
@@ -161,12 +182,11 @@ impl ArbiterClient {
     }
 
     /// Sends a request to one arbiter and follows its redirects to the leader.
-    async fn send_to<T: DeserializeOwned>(
+    async fn send_to<T>(
         &self,
         base: Url,
-        path: &str,
-        request_body: &bytes::Bytes,
-        timeout: Duration,
+        ArbiterRequest { method, path, body: request_body, timeout }: &ArbiterRequest,
+        read: fn(Bytes) -> serde_json::Result<T>,
     ) -> Result<(Url, T), RequestFailure> {
         let mut base = base;
         for _ in 0..limits::REDIRECTS_MAX {
@@ -174,9 +194,9 @@ impl ArbiterClient {
             let url = base.join(path).map_err(|error| try_next(error.to_string()))?;
             let request = self
                 .client
-                .post(url.clone())
+                .request(method.clone(), url.clone())
                 .header(CONTENT_TYPE, "application/json")
-                .timeout(timeout);
+                .timeout(*timeout);
             let response = request
                 .body(request_body.clone())
                 .send()
@@ -200,8 +220,8 @@ impl ArbiterClient {
             let body = to_bytes(body, REGION_BODY_MAX_BYTES).await;
             let body = body.map_err(|error| try_next(error_chain(&error)))?;
             if status.is_success() {
-                let body = serde_json::from_slice(&body)
-                    .map_err(|error| try_next(format!("invalid response: {error}")))?;
+                let body =
+                    read(body).map_err(|error| try_next(format!("invalid response: {error}")))?;
                 return Ok((base, body));
             }
             let detail = String::from_utf8_lossy(&body).chars().take(500).collect();
@@ -216,6 +236,13 @@ impl ArbiterClient {
         }
         Err(RequestFailure::TryNext(format!("{base}: too many redirects")))
     }
+}
+
+struct ArbiterRequest {
+    method: Method,
+    path: String,
+    body: Bytes,
+    timeout: Duration,
 }
 
 enum RequestFailure {

@@ -164,6 +164,7 @@ async fn apply_sale(
         }
     } else {
         let row = concerts::set_details(&services.db, concert, &order.definition, operator).await?;
+        concerts::set_seats(&services.db, &row, &order.definition, operator).await?;
         if row.definition.tiers.len() < order.definition.tiers.len() {
             concerts::add_missing_tiers(&services.db, concert, &order.definition, operator).await?;
         }

@@ -46,6 +46,10 @@ pub(super) const JOINS_SEEN_AFTER: Duration = Duration::from_secs(10);
 
 /// Time for changed concerts in one exchange. The grants in the same answer wait meanwhile.
 pub(super) const CONCERTS_TIME_MAX: Duration = Duration::from_millis(200);
+/// Time limit for a seat map: the largest one at 1 Mbit/s. Nothing else waits for it.
+pub(super) const SEAT_MAP_TIMEOUT: Duration = Duration::from_secs(20);
+/// Pause before a seat map is asked for again, with all concerts that changed after its own.
+pub(super) const SEAT_MAP_RETRY_PAUSE: Duration = Duration::from_secs(2);
 /// Largest page of concerts whose queues are created at once. Each shard costs a write to disk in
 /// PostgreSQL and in Redis, so imported concerts get theirs when they need them.
 pub(super) const QUEUES_PER_PAGE_MAX: usize = 8;

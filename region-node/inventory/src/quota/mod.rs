@@ -12,7 +12,8 @@
 //! The sync task also uses these modules, which can be read separately:
 //!
 //! - `demand` measures the queues for a report.
-//! - `concerts` copies the definitions of concerts from an answer.
+//! - `concert_feed` takes the concerts of an answer and fetches their seat maps; `concerts` stores
+//!   each one.
 //! - `arbiter_client` finds the leader and sends requests over HTTPS.
 //! - `limits` has the intervals and sizes.
 //!
@@ -21,6 +22,7 @@
 //! permits sales.
 
 pub mod arbiter_client;
+mod concert_feed;
 mod concerts;
 mod demand;
 pub(crate) mod gate_returns;

@@ -16,11 +16,12 @@ use crate::fencing::services::RegionServices;
 use arbiter_api::{ChangeCursor, ChangeSpan};
 use metrics::counter;
 use quota_protocol::message::{QueueDemand, SliceGrant};
-use quota_protocol::{ActionRefused, ConcertId, GrantUpdate, RegionReport, Tickets};
+use quota_protocol::policy::seats_to_return;
+use quota_protocol::{ActionRefused, ConcertId, GrantUpdate, PoolId, RegionReport, Tickets};
 use std::collections::BTreeSet;
 use std::time::Instant;
 use store::db::{Db, DbError};
-use store::holder::{self, HolderError, RegionHolderState};
+use store::holder::{self, ActionResult, HolderError, RegionHolderState};
 
 /// Both directions of the exchange. Drop it if the database or its registration may have changed.
 pub(super) struct PoolExchange {
@@ -31,6 +32,8 @@ pub(super) struct PoolExchange {
     /// Concerts whose tickets the latest exchange moved. Their counters are read again, because
     /// another node may have stored the same grants first.
     last_turn: BTreeSet<ConcertId>,
+    /// Pools whose seats the arbiters ask for, and whose turn it is.
+    asked_for_seats: BTreeSet<PoolId>,
     /// The gates among the concerts of all answers so far.
     gates: BTreeSet<ConcertId>,
     /// The latest answer whose floors were checked.
@@ -43,12 +46,16 @@ impl PoolExchange {
     /// Reads all counters.
     pub(super) async fn start(db: &Db) -> Result<Self, DbError> {
         let ledger = LedgerWatch::start(db).await?;
+        let state = holder::read(db).await?;
+        let mut reported = ReportedPools::new(rand::random(), &state.stored.rows);
+        reported.store_returning(&state.returning);
         Ok(Self {
             ledger,
             demand_meter: DemandMeter::default(),
-            reported: ReportedPools::new(rand::random(), &holder::read(db).await?.stored.rows),
+            reported,
             pending: PendingSlices::default(),
             last_turn: BTreeSet::new(),
+            asked_for_seats: BTreeSet::new(),
             gates: BTreeSet::new(),
             answered: None,
             is_moving: false,
@@ -63,14 +70,24 @@ impl PoolExchange {
     ) -> Result<RegionHolderState, DbError> {
         let mut concerts = self.ledger.concerts_to_read(&services.db, &self.reported).await?;
         concerts.append(&mut self.last_turn);
-        let state = holder::read_concerts(&services.db, &concerts).await?;
+        let state = self.read_counters(&services.db, &concerts).await?;
+        let demands = self.demand_meter.measure(services, catalog, &self.reported).await?;
+        self.reported.store_demands(demands);
+        Ok(state)
+    }
+
+    async fn read_counters(
+        &mut self,
+        db: &Db,
+        concerts: &BTreeSet<ConcertId>,
+    ) -> Result<RegionHolderState, DbError> {
+        let state = holder::read_concerts(db, concerts).await?;
         let granted = state.stored.rows.iter().map(|(pool, row)| {
             row.counters.granted.saturating_sub(self.reported.counters(pool).granted).get()
         });
         counter!("boxoffice_quota_granted_tickets_total").increment(granted.sum());
-        self.reported.store_counters(&concerts, &state.stored.rows);
-        let demands = self.demand_meter.measure(services, catalog, &self.reported).await?;
-        self.reported.store_demands(demands);
+        self.reported.store_counters(concerts, &state.stored.rows);
+        self.reported.store_returning(&state.returning);
         Ok(state)
     }
 
@@ -108,19 +125,25 @@ impl PoolExchange {
 
     /// Chooses the work for an answer to the current registration. Returns the current rows of the
     /// affected concerts, and an update with all floors of the answer and the grants and returns
-    /// that are next in line. `registration` was read after the answer had arrived.
+    /// that are next in line. `registration` was read after the answer had arrived. The grants of
+    /// the concerts in `postponed` stay pending.
     pub(super) async fn next_moves(
         &mut self,
         db: &Db,
         registration: RegionHolderState,
         mut update: GrantUpdate,
+        postponed: &BTreeSet<ConcertId>,
     ) -> Result<(RegionHolderState, GrantUpdate), DbError> {
         self.gates.extend(gate_returns::store(db, &update.slices).await?);
         self.pending.update(&update.slices, &self.reported);
         for slice in &mut update.slices {
             (slice.granted, slice.return_up_to) = (Tickets::ZERO, Tickets::ZERO);
+            (slice.accepted, slice.seats) = (None, None);
         }
-        let turn = self.pending.next_turn(&self.reported);
+        let mut turn = self.pending.next_turn(&self.reported);
+        turn.retain(|slice| !postponed.contains(&slice.pool.concert));
+        let asked = turn.iter().filter(|slice| self.is_request_for_seats(slice));
+        self.asked_for_seats = asked.map(|slice| slice.pool).collect();
         self.last_turn = turn.iter().map(|slice| slice.pool.concert).collect();
         update.slices.extend(turn);
         if update.slices.is_empty() {
@@ -136,8 +159,8 @@ impl PoolExchange {
         self.is_moving = has_moved;
     }
 
-    /// Returns the requested tickets that the region can spare, and whether there were any. A
-    /// return is committed before it is reported.
+    /// Returns the requested tickets without seats that the region can spare, and whether there
+    /// were any. A return is committed before it is reported.
     pub(super) async fn return_tickets(
         &self,
         services: &RegionServices,
@@ -150,27 +173,73 @@ impl PoolExchange {
             if tickets.is_zero() {
                 continue;
             }
-            match holder::return_tickets(&services.db, &slice.pool, tickets, services).await {
-                Ok(result) => {
-                    for (concert_id, commit_seq) in result.commits {
-                        services.note_commit_seq(concert_id, commit_seq);
-                    }
-                    counter!("boxoffice_quota_returned_tickets_total").increment(tickets.get());
-                    has_returned = true;
-                }
-                // A buyer got the tickets first, or the concert is halted.
-                Err(
-                    HolderError::Refused(ActionRefused::TooFew(_))
-                    | HolderError::Db(DbError::Halted { .. }),
-                ) => {}
-                Err(error) => return Err(error),
-            }
+            let result = holder::return_tickets(&services.db, &slice.pool, tickets, services).await;
+            has_returned |= note_return(services, result, tickets.get())?;
         }
         Ok(has_returned)
     }
 
+    /// Whether an answer asks for seats. They are returned before the next report.
+    pub(super) fn asks_for_seats(&self, update: &GrantUpdate) -> bool {
+        update.slices.iter().any(|slice| self.is_request_for_seats(slice))
+    }
+
+    fn is_request_for_seats(&self, slice: &SliceGrant) -> bool {
+        slice.accepted.is_some()
+            && slice.return_up_to > self.reported.counters(&slice.pool).returned
+    }
+
+    /// Returns spare seats: those that the arbiters ask for, and those that are of no use to the
+    /// buyers who wait here. Call it between [`Self::read_changes`] and the report, so that the
+    /// demand is fresh and the return is reported at once.
+    pub(super) async fn return_seats(
+        &mut self,
+        services: &RegionServices,
+        state: &RegionHolderState,
+    ) -> Result<(), HolderError> {
+        let mut pools = std::mem::take(&mut self.asked_for_seats);
+        pools.extend(self.reported.pools_with_queue());
+        pools.retain(|pool| self.may_return_seats(state, pool));
+
+        let (mut changed, nothing) = (BTreeSet::new(), QueueDemand::default());
+        for pool in &pools {
+            let up_to = self.pending.get(pool).map(|slice| slice.return_up_to).unwrap_or_default();
+            let requested = up_to.saturating_sub(self.reported.counters(pool).returned);
+            let free = holder::free_seats(&services.db, pool).await?;
+            let demand = self.reported.demand(pool).unwrap_or(&nothing);
+            let seats = seats_to_return(&free, requested, demand);
+            if seats.is_empty() {
+                continue;
+            }
+            let result = holder::return_seats(&services.db, pool, &seats, services).await;
+            if note_return(services, result, seats.count())? {
+                changed.insert(pool.concert);
+            }
+        }
+        if !changed.is_empty() {
+            self.read_counters(&services.db, &changed).await?;
+        }
+        Ok(())
+    }
+
+    fn may_return_seats(&self, state: &RegionHolderState, pool: &PoolId) -> bool {
+        let own = self.reported.counters(pool);
+        // A grant is taken first: after a new return it would fail the test of `accepted`.
+        let awaits_grant = self.pending.get(pool).is_some_and(|slice| slice.granted > own.granted);
+        let keeps_all = state.draining && self.demand_meter.is_incomplete(pool);
+        self.reported.has_seats(pool)
+            && self.reported.open_return(pool).is_none()
+            && !own.available().is_zero()
+            && !awaits_grant
+            && !keeps_all
+            && state.stored.registration.is_some_and(|it| it.registered_as == state.stored.identity)
+    }
+
     fn spare_tickets(&self, state: &RegionHolderState, slice: &SliceGrant) -> Tickets {
         let Some(row) = state.stored.rows.get(&slice.pool) else { return Tickets::ZERO };
+        if state.returning.contains_key(&slice.pool) {
+            return Tickets::ZERO;
+        }
         let requested = slice.return_up_to.saturating_sub(row.counters.returned);
         // The arbiters have considered the queue of a gate.
         if self.gates.contains(&slice.pool.concert) {
@@ -184,6 +253,30 @@ impl PoolExchange {
         let demand = self.reported.demand(&slice.pool).unwrap_or(&nothing);
         let returnable = returnable_tickets(row.counters.available().get(), demand);
         requested.min(Tickets::new(returnable).unwrap_or_default())
+    }
+}
+
+/// Notes the result of a return, and tells whether it was committed.
+fn note_return(
+    services: &RegionServices,
+    result: Result<ActionResult, HolderError>,
+    tickets: u64,
+) -> Result<bool, HolderError> {
+    use ActionRefused::{ReturnOpen, SeatsNotFree, TooFew};
+    match result {
+        Ok(result) => {
+            for (concert_id, commit_seq) in result.commits {
+                services.note_commit_seq(concert_id, commit_seq);
+            }
+            counter!("boxoffice_quota_returned_tickets_total").increment(tickets);
+            Ok(true)
+        }
+        // A buyer or another node was first, or the concert is halted.
+        Err(
+            HolderError::Refused(TooFew(_) | SeatsNotFree | ReturnOpen)
+            | HolderError::Db(DbError::Halted { .. }),
+        ) => Ok(false),
+        Err(error) => Err(error),
     }
 }
 

@@ -13,7 +13,8 @@ use arbiter_api::limits::POOLS_PER_PAGE_MAX;
 use arbiter_api::{ChangeCursor, ChangeLog, ChangeSpan};
 use quota_protocol::holder::SliceRow;
 use quota_protocol::message::{PoolReport, QueueDemand, SliceGrant};
-use quota_protocol::{ConcertId, PoolId, SliceCounters, TierId};
+use quota_protocol::page_size::PageSize;
+use quota_protocol::{ConcertId, PoolId, SeatSet, SliceCounters, TierId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
@@ -23,6 +24,8 @@ pub(super) struct ReportedPools {
     counters: BTreeMap<ConcertId, Vec<(TierId, SliceCounters)>>,
     /// The counters that the latest read has replaced.
     replaced: BTreeMap<PoolId, SliceCounters>,
+    /// For each of these pools that has seats, those of its open return; empty if none is open.
+    returning: BTreeMap<PoolId, SeatSet>,
     /// Only pools with demand. Those without a grant have no counters, but may have a queue.
     demands: BTreeMap<PoolId, QueueDemand>,
     changes: ChangeLog<PoolId>,
@@ -36,6 +39,7 @@ impl ReportedPools {
         let mut reported = Self {
             counters: BTreeMap::new(),
             replaced: BTreeMap::new(),
+            returning: BTreeMap::new(),
             demands: BTreeMap::new(),
             changes: ChangeLog::new(source),
             acknowledged: None,
@@ -57,6 +61,9 @@ impl ReportedPools {
             let tiers = self.counters.remove(&concert).unwrap_or_default().into_iter();
             before.extend(tiers.map(|(tier, counters)| (PoolId { concert, tier }, counters)));
         }
+        for pool in before.keys().filter(|pool| !rows.contains_key(pool)) {
+            self.returning.remove(pool);
+        }
         for (pool, row) in rows {
             self.counters.entry(pool.concert).or_default().push((pool.tier, row.counters));
             before.entry(*pool).or_default();
@@ -66,6 +73,12 @@ impl ReportedPools {
             self.changes.note(*pool);
         }
         self.replaced = before;
+    }
+
+    /// Takes the open returns that were read together with the latest counters. A new return has
+    /// changed its counters, and the end of one needs no report.
+    pub(super) fn store_returning(&mut self, returning: &BTreeMap<PoolId, SeatSet>) {
+        self.returning.extend(returning.clone());
     }
 
     /// Replaces the demand for all pools. A pool that is missing has none.
@@ -93,6 +106,21 @@ impl ReportedPools {
         self.demands.get(pool)
     }
 
+    /// Whether a pool has a grant with numbered seats.
+    pub(super) fn has_seats(&self, pool: &PoolId) -> bool {
+        self.returning.contains_key(pool)
+    }
+
+    pub(super) fn open_return(&self, pool: &PoolId) -> Option<&SeatSet> {
+        self.returning.get(pool).filter(|seats| !seats.is_empty())
+    }
+
+    /// The pools for which buyers wait.
+    pub(super) fn pools_with_queue(&self) -> impl Iterator<Item = PoolId> + '_ {
+        let waiting = self.demands.iter().filter(|(_, demand)| !demand.head_quantities.is_empty());
+        waiting.map(|(pool, _)| *pool)
+    }
+
     /// At most `count` concerts with tickets, in the order of their names.
     pub(super) fn concerts_after(&self, after: Option<ConcertId>, count: usize) -> Vec<ConcertId> {
         let after = after.map_or(Bound::Unbounded, Bound::Excluded);
@@ -103,16 +131,21 @@ impl ReportedPools {
     /// The next page of rows that the leader does not have. Every page also has the pools with
     /// demand: they changed most recently, and would otherwise wait for the last page.
     pub(super) fn next_page(&self) -> (ChangeSpan, Vec<PoolReport>) {
-        let (span, pools) = self.changes.page(self.acknowledged, POOLS_PER_PAGE_MAX);
+        let mut size = PageSize::default();
+        let mut fits = |pool: &PoolId| size.admits(self.open_return(pool));
+        let (mut span, mut pools) = self.changes.page(self.acknowledged, POOLS_PER_PAGE_MAX);
+        if let Some(fitting) = pools.iter().position(|pool| !fits(pool)) {
+            (span, pools) = self.changes.page(self.acknowledged, fitting);
+        }
         let mut pools: BTreeSet<PoolId> = pools.into_iter().collect();
         if !span.is_last {
-            pools.extend(self.demands.keys().take(POOLS_PER_PAGE_MAX));
+            pools.extend(self.demands.keys().take(POOLS_PER_PAGE_MAX).filter(|pool| fits(pool)));
         }
         let rows = pools.into_iter().map(|pool| PoolReport {
             pool,
             counters: self.counters(&pool),
             demand: self.demand(&pool).cloned().unwrap_or_default(),
-            returning: None,
+            returning: self.open_return(&pool).cloned(),
         });
         (span, rows.collect())
     }
@@ -138,8 +171,17 @@ impl PendingSlices {
         self.slices.extend(answered.iter().map(|slice| (slice.pool, without_floor(slice))));
         self.slices.retain(|pool, slice| {
             let own = reported.counters(pool);
-            slice.granted > own.granted || slice.return_up_to > own.returned
+            // Another node may have begun a return that these counters do not show yet.
+            let ends_return = slice.accepted.is_some_and(|accepted| {
+                accepted > own.returned
+                    || (accepted == own.returned && reported.open_return(pool).is_some())
+            });
+            slice.granted > own.granted || slice.return_up_to > own.returned || ends_return
         });
+    }
+
+    pub(super) fn get(&self, pool: &PoolId) -> Option<&SliceGrant> {
+        self.slices.get(pool)
     }
 
     /// The slices to work on in this exchange.

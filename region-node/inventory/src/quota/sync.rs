@@ -14,7 +14,7 @@
 //! applied.
 
 use arbiter_api::limits::{POOLS_PER_PAGE_MAX, WAIT_MS_MAX};
-use arbiter_api::{ChangeSpan, ConcertOrder, PoolStock, SyncBody, SyncReply};
+use arbiter_api::{ChangeSpan, PoolStock, SyncBody, SyncReply};
 use metrics::{counter, gauge};
 use quota_protocol::holder::{HaltReason, RegistrationStep};
 use quota_protocol::message::CurrentRegistration;
@@ -33,7 +33,7 @@ use store::holder::{
 use tokio_util::sync::CancellationToken;
 
 use super::arbiter_client::{ArbiterClient, ArbiterClientConfig, ArbiterClientError};
-use super::concerts;
+use super::concert_feed::ConcertFeed;
 use super::limits::{
     ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN, CONTACT_STORE_INTERVAL, HEARTBEAT_MAX,
     HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REPORTS_PER_HEARTBEAT_MAX,
@@ -170,6 +170,7 @@ struct SyncSession<'a> {
     client: ArbiterClient,
     /// `None` until the first report after a check of the registration.
     pools: Option<PoolExchange>,
+    concerts: ConcertFeed,
     /// The registration has seeds for concerts that have not arrived yet.
     lacks_seeded_concerts: bool,
     /// The latest answer had concerts, so more may follow.
@@ -205,6 +206,7 @@ impl<'a> SyncSession<'a> {
             lock,
             client,
             pools: None,
+            concerts: ConcertFeed::default(),
             lacks_seeded_concerts: false,
             has_more_concerts: false,
             draining: None,
@@ -279,12 +281,13 @@ impl<'a> SyncSession<'a> {
         let sync = SyncRequest::new(stored.region, stored.identity, incarnation, report);
         let provider_calls = self.services.payment_pace.waiting_calls();
         let waiting_buyers = Some(self.context.catalog.waiting());
+        let concerts = self.concerts.cursor(state.concerts_cursor);
         SyncBody {
             sync,
             report_span: None,
             answer_cursor: None,
-            concerts_incarnation: state.concerts_cursor.incarnation,
-            concerts_version: state.concerts_cursor.version,
+            concerts_incarnation: concerts.incarnation,
+            concerts_version: concerts.version,
             wait_ms,
             look: false,
             provider_calls,
@@ -296,6 +299,7 @@ impl<'a> SyncSession<'a> {
     /// if this region requests a new report.
     async fn report(&mut self, pools: &mut PoolExchange) -> Result<NextExchange, SyncError> {
         let state = pools.read_changes(self.services, &self.context.catalog).await?;
+        pools.return_seats(self.services, &state).await?;
         let Some((report, span)) = pools.next_report(&state) else {
             self.must_check_registration = true;
             return Ok(NextExchange::AtOnce);
@@ -359,7 +363,9 @@ impl<'a> SyncSession<'a> {
         }
         self.note_contact().await?;
         let db = &self.db;
-        let (state, grants) = pools.next_moves(db, state, answered).await?;
+        let is_asked = pools.asks_for_seats(&answered);
+        let (state, grants) =
+            pools.next_moves(db, state, answered, self.concerts.skipped()).await?;
         let result = match holder::deliver(db, &state, &grants, Some(source), self.services).await {
             Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
                 self.log_halt(&reason).await?;
@@ -377,7 +383,7 @@ impl<'a> SyncSession<'a> {
         changed |= pools.return_tickets(self.services, &state, &grants).await?;
         pools.finish_moves(span, changed);
         let has_more = changed || self.has_more_concerts || !is_reported || !span.is_last;
-        Ok(if has_more { NextExchange::AtOnce } else { NextExchange::Soon })
+        Ok(if has_more || is_asked { NextExchange::AtOnce } else { NextExchange::Soon })
     }
 
     /// Stores what a region only copies from the arbiters, such as concerts and write-offs. That is
@@ -415,24 +421,16 @@ impl<'a> SyncSession<'a> {
             let (concerts, pools) = (orders.len(), reply.stock.len());
             tracing::info!(concerts, pools, "quota.page_received");
         }
-        let version = self.store_concerts(&orders).await?.unwrap_or(reply.concerts_version);
+        let version = self.concerts.store_page(self.context, &self.client, orders).await?;
+        let version = version.unwrap_or(reply.concerts_version);
         holder::store_operator_actions(&self.db, &reply.operator_actions).await?;
         self.store_stock(&reply.stock, reply.answer_span).await?;
         // The cursor is stored last: after that, neither concerts nor their stock are sent again.
         let cursor = ConcertsCursor { incarnation: registration.incarnation, version };
-        if cursor != sent.concerts_cursor || self.has_more_concerts {
-            holder::store_concerts_cursor(&self.db, cursor).await?;
-        }
+        self.concerts
+            .advance(&self.db, sent.concerts_cursor, cursor, self.has_more_concerts)
+            .await?;
         Ok((registration, grants))
-    }
-
-    /// Stores a page of concerts. If time runs out before its end, returns the version reached.
-    async fn store_concerts(&self, orders: &[ConcertOrder]) -> Result<Option<u64>, SyncError> {
-        if orders.is_empty() {
-            return Ok(None);
-        }
-        let applied = concerts::apply_orders(self.services, self.context.shards, orders).await?;
-        Ok(orders[..applied].last().map(|last| last.version).filter(|_| applied < orders.len()))
     }
 
     async fn store_stock(
