@@ -38,6 +38,12 @@ pub const ENTRY_SIZE_MAX_BYTES: usize = 1024 * 1024;
 /// Room in a write-off for the sales of each tier that exists: the longest names and numbers.
 pub const WRITE_OFF_TIER_SIZE_BYTES: usize = 200;
 
+/// The same for each seat: a number of six digits and a comma.
+pub const WRITE_OFF_SEAT_SIZE_BYTES: usize = 7;
+
+/// A command with seats in the program's log. The sets of a stadium would fill a megabyte.
+pub const LOGGED_SEATS_COMMAND_MAX_CHARS: usize = 4_000;
+
 /// Rows in one entry that raises floors. With about 300 bytes each they stay below
 /// [`ENTRY_SIZE_MAX_BYTES`].
 pub const FLOORS_PER_ENTRY_MAX: usize = 2_000;

@@ -12,8 +12,8 @@ use arbiter_api::{KeyFingerprint, TicketPlace, channels::ChannelCall};
 use quota_protocol::{ChannelId, ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::keys::KeyId;
 use region_api::{
-    Timestamp,
-    wire::{ConcertDefinition, settlement::SettlementRequest},
+    SeatMap, Timestamp,
+    wire::{ConcertDefinition, SeatMove, settlement::SettlementRequest},
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use thiserror::Error;
@@ -24,7 +24,7 @@ use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
 use crate::store::DiskId;
 
 /// The latest version that this program writes and reads.
-pub const VERSION: u32 = 5;
+pub const VERSION: u32 = 6;
 
 /// Something that older servers cannot read. The leader refuses it until all show their support.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,12 +37,16 @@ pub enum LogFeature {
     Channel,
     /// A definition with a description, price categories, codes or another field of format 5.
     Catalogue,
+    /// A definition with a seat map, or a move of seats.
+    Seats,
+    /// A seat map, or a quota command with seats. No node has to read these.
+    SeatMap,
 }
 
 impl LogFeature {
     /// The feature that a format of definitions has added.
     pub fn of_format(format: u32) -> Option<Self> {
-        [Self::Catalogue, Self::Gate, Self::Draw]
+        [Self::Seats, Self::Catalogue, Self::Gate, Self::Draw]
             .into_iter()
             .find(|feature| format >= feature.version())
     }
@@ -53,12 +57,13 @@ impl LogFeature {
             Self::Draw => 3,
             Self::Gate | Self::Channel => 4,
             Self::Catalogue => 5,
+            Self::Seats | Self::SeatMap => 6,
         }
     }
 
     /// Whether the regions' nodes must know it too. Of a channel they see only another total.
     pub fn reaches_nodes(self) -> bool {
-        self != Self::Channel
+        !matches!(self, Self::Channel | Self::SeatMap)
     }
 
     /// Its name in messages.
@@ -68,13 +73,15 @@ impl LogFeature {
             Self::Gate => "gate",
             Self::Channel => "channel",
             Self::Catalogue => "catalogue field",
+            Self::Seats => "numbered seat",
+            Self::SeatMap => "seat map",
         }
     }
 
     /// The end of a refusal, for a feature whose name does not tell what to leave out.
     pub fn explanation(self) -> &'static str {
         match self {
-            Self::Draw | Self::Gate | Self::Channel => "",
+            Self::Draw | Self::Gate | Self::Channel | Self::Seats | Self::SeatMap => "",
             Self::Catalogue => {
                 ". Catalogue fields are description, address, picture_url, public_opens_at, codes, \
                  vat_rate, transferable, refundable_until, refundable_if_wanted, and fee, prices \
@@ -132,12 +139,19 @@ pub struct OperatorRequest {
 impl OperatorRequest {
     /// The latest feature that this request uses.
     pub fn feature(&self) -> Option<LogFeature> {
-        match self.order {
+        match &self.order {
             OperatorCommand::SetChannel(_) | OperatorCommand::ConfirmChannel { .. } => {
                 Some(LogFeature::Channel)
             }
+            OperatorCommand::PutSeatMap { .. } => Some(LogFeature::SeatMap),
+            OperatorCommand::Quota(command) if has_seats(command) => Some(LogFeature::SeatMap),
             _ => LogFeature::of_format(self.definition_format()),
         }
+    }
+
+    /// Whether it has a seat map or sets of seats.
+    pub fn has_seats(&self) -> bool {
+        matches!(self.feature(), Some(LogFeature::Seats | LogFeature::SeatMap))
     }
 
     /// The earliest format that holds the concert definitions in this request, and their change.
@@ -154,8 +168,32 @@ impl OperatorRequest {
             OperatorCommand::CorrectCurrencies { replaces, definition, .. } => {
                 format(replaces).max(format(definition)).max(2)
             }
+            OperatorCommand::MoveSeats { .. } => LogFeature::Seats.version(),
             _ => 1,
         }
+    }
+}
+
+fn has_seats(command: &QuotaCommand) -> bool {
+    match command {
+        QuotaCommand::CreatePool { seats, .. }
+        | QuotaCommand::GrantUpTo { seats, .. }
+        | QuotaCommand::AcceptReturn { seats, .. } => seats.is_some(),
+        QuotaCommand::SetSeats { .. } => true,
+        QuotaCommand::Register(page) | QuotaCommand::RegisterPage { page, .. } => {
+            page.database.as_ref().is_some_and(|database| !database.owned.is_empty())
+        }
+        QuotaCommand::WriteOff { sales, .. } => sales.iter().any(|it| it.seats.is_some()),
+        QuotaCommand::AddRegion { .. }
+        | QuotaCommand::RaiseFloors { .. }
+        | QuotaCommand::SetTotal { .. }
+        | QuotaCommand::Drain { .. }
+        | QuotaCommand::Resume { .. }
+        | QuotaCommand::Freeze { .. }
+        | QuotaCommand::Thaw { .. }
+        | QuotaCommand::BeginRecovery { .. }
+        | QuotaCommand::FinishRecovery
+        | QuotaCommand::RemovePools { .. } => false,
     }
 }
 
@@ -262,6 +300,19 @@ pub enum OperatorCommand {
         /// The channel.
         channel: ChannelId,
     },
+    /// Stores a seat map. Since version 6.
+    PutSeatMap {
+        /// The map, which the leader has checked.
+        #[serde(deserialize_with = "SeatMap::deserialize_stored")]
+        map: SeatMap,
+    },
+    /// Moves unallocated seats to a tier, or takes them out of sale. Since version 6.
+    MoveSeats {
+        /// The concert.
+        concert: ConcertId,
+        /// The seats, and where they go.
+        moved: SeatMove,
+    },
     /// Records an arbiter's addresses, before it becomes a member.
     PutMember {
         /// Its raft id.
@@ -360,7 +411,17 @@ pub enum EntryTooLarge {
 }
 
 impl EntryPayload {
-    /// A write-off and an import are limited by their requests, and by the concerts that exist.
+    /// Whether it has a seat map or sets of seats.
+    pub fn has_seats(&self) -> bool {
+        match self {
+            Self::Quota(commands) => commands.iter().any(has_seats),
+            Self::Request(request) => request.has_seats(),
+            _ => false,
+        }
+    }
+
+    /// A write-off and an import are limited by their requests, and by the concerts that exist. So
+    /// is an entry with seats: one set can be larger than other entries, and cannot be split.
     fn size_max_bytes(&self) -> usize {
         use OperatorCommand::{ImportConcerts, Quota};
         match self {
@@ -368,6 +429,7 @@ impl EntryPayload {
                 order: Quota(QuotaCommand::WriteOff { .. }) | ImportConcerts { .. },
                 ..
             }) => usize::MAX,
+            _ if self.has_seats() => usize::MAX,
             _ => ENTRY_SIZE_MAX_BYTES,
         }
     }
@@ -382,6 +444,7 @@ impl LogEntry {
                 request.feature().map_or(request.definition_format(), LogFeature::version)
             }
             EntryPayload::Channel(_) => LogFeature::Channel.version(),
+            EntryPayload::Quota(_) if work.has_seats() => LogFeature::Seats.version(),
             _ => 1,
         };
         Self { version, proposed_at_ms, work }

@@ -15,6 +15,7 @@ use crate::{
     concerts::{define_total, tier_totals},
     limits::CHANNEL_COUNTER_MAX,
     meta::ReplyMeta,
+    pools::tier_seats,
 };
 
 /// The counters of one channel in one tier.
@@ -142,6 +143,12 @@ pub enum ChannelRefused {
     /// The arbiters have lost grants of the pool, or their recovery has not ended.
     #[error("the arbiters need a recovery; repeat the call afterwards")]
     NeedsRecovery,
+    /// The tier has seats.
+    #[error(
+        "a tier with seats has no channels; take the partner's seats out of sale with `ops seats \
+         move`"
+    )]
+    Seats,
 }
 
 /// The effect of an allowed call.
@@ -198,6 +205,9 @@ impl ChannelBooks {
         if definition.gate.is_some() {
             return Err(ChannelRefused::Gate);
         }
+        if tier_seats(definition, id).is_some() {
+            return Err(ChannelRefused::Seats);
+        }
         let defined = tier_totals(id.concert, definition).find(|(pool, _)| pool == id);
         let (_, defined) = defined.ok_or(ChannelRefused::NoSuchTier(*id))?;
 
@@ -253,7 +263,8 @@ impl ChannelBooks {
     }
 
     /// Refuses a definition that changes the total of a tier of which a channel was given tickets.
-    /// It may have been written before that, and would sell these tickets again.
+    /// It may have been written before that, and would sell these tickets again. Such a tier cannot
+    /// get seats either.
     ///
     /// # Errors
     /// With the total that the definition must have.
@@ -265,6 +276,10 @@ impl ChannelBooks {
     ) -> Result<(), InvalidField> {
         let tiers = tier_totals(concert, before).zip(tier_totals(concert, new));
         for (index, ((pool, total), (_, new_total))) in tiers.enumerate() {
+            if tier_seats(new, &pool).is_some() && !self.kept(&pool).is_zero() {
+                let message = "channels have tickets of this tier; they must return them first";
+                return Err(InvalidField::new(format!("tiers[{index}].seats"), message));
+            }
             let mut shares = self.tiers.get(&pool).into_iter().flat_map(BTreeMap::values);
             if total != new_total && shares.any(|share| !share.given.is_zero()) {
                 let message = format!(

@@ -65,3 +65,14 @@ pub const CONCERTS_PER_PAGE_MAX: usize = 500;
 /// region that loses contact hours before the opening can still sell. `verify` replays logs with
 /// this number, so it must not change.
 pub const POOLS_BEFORE_SALE_MS: u64 = 24 * 3_600_000;
+
+/// All stored seat maps: 16 of the largest, or about 2,000 theatres. Every snapshot has them, and
+/// raft waits while one is written. `verify` replays logs with this number and the next two, so
+/// they must not change.
+pub const SEAT_MAPS_MAX_BYTES: usize = 32 << 20;
+
+/// How long an imported map waits for its concert.
+pub const UNUSED_MAP_KEPT_MS: u64 = 30 * 86_400_000;
+
+/// The same if a new map needs its room, so that trial imports cannot block others for long.
+pub const UNUSED_MAP_KEPT_MIN_MS: u64 = 3_600_000;

@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
-use quota_protocol::{RegionId, Tickets, TierId, issuer::RegionState};
+use quota_protocol::{
+    RegionId, Tickets, TierId,
+    issuer::{PoolSeats, RegionState},
+};
 use region_api::{ConcertName, InvalidField, Timestamp, body::Checked};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
@@ -51,6 +54,9 @@ pub struct TierQuota {
     /// For a gate: the visitors at once that its definition allows. `total` follows it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gate_capacity: Option<u64>,
+    /// For a tier with seats: which of them are unallocated, and which each region has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<PoolSeats>,
 }
 
 /// A region's slice of a tier. `granted` and `returned` are the issuer's counters, the others come

@@ -7,7 +7,7 @@ use quota_protocol::{PoolId, QuotaCommand, Tickets};
 use region_api::wire::ConcertDefinition;
 use thiserror::Error;
 
-use crate::SetTotalRequest;
+use crate::{SetTotalRequest, pools::tier_seats};
 
 /// The effect of `PUT /v1/quota/{concert}/{tier}/total`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +38,9 @@ pub enum TotalRefused {
     /// `to` is below the tickets of channels.
     #[error("channels have {0} tickets of this tier; they must return some first")]
     InChannels(Tickets),
+    /// The tier has seats.
+    #[error("the total of this tier is the number of its seats; change them with `ops seats move`")]
+    Seats,
 }
 
 /// The total of a pool after its tier was defined with another one.
@@ -58,6 +61,9 @@ pub fn change_total(
     let change = |from, to, defined| {
         Ok(TotalChange { command: QuotaCommand::SetTotal { pool, from, to }, defined })
     };
+    if definition.is_some_and(|definition| tier_seats(definition, &pool).is_some()) {
+        return Err(TotalRefused::Seats);
+    }
     if let Some(capacity) = definition.and_then(ConcertDefinition::gate_capacity) {
         if to.is_zero() {
             return Err(TotalRefused::EmptyGate);

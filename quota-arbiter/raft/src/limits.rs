@@ -23,3 +23,6 @@ pub const DISK_CACHE_SIZE_BYTES: usize = 8 * 1024 * 1024;
 
 /// Default size of the committed entries kept behind the last snapshot: about 3.7 million commands.
 pub const HISTORY_SIZE_DEFAULT_BYTES: u64 = 1024 * 1024 * 1024;
+
+/// Size after which a page of the history ends. A single entry can have megabytes.
+pub const HISTORY_PAGE_MAX_BYTES: usize = 4 * 1024 * 1024;

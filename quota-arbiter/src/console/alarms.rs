@@ -197,7 +197,7 @@ fn recovery(facts: &SaleFacts) -> Option<ConsoleAlarm> {
         (
             "The arbiters finish their recovery".to_owned(),
             "If this lasts longer than a minute, the log of the leader says why \
-             (`recovery.total_too_small`)."
+             (`recovery.total_too_small` or `recovery.seats_outside_tier`)."
                 .to_owned(),
         )
     } else {

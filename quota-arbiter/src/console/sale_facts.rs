@@ -317,7 +317,7 @@ pub(crate) fn pools_of<'a>(
     state: &'a ReplicatedState,
     order: &'a ConcertOrder,
 ) -> impl Iterator<Item = (PoolId, Cow<'a, Pool>)> {
-    order.totals().filter_map(|(id, _)| Some((id, state.pool(&id)?)))
+    order.totals().filter_map(|(id, _)| Some((id, state.pool_counters(&id)?)))
 }
 
 fn next_opening(orders: &[&ConcertOrder], now: Timestamp) -> Option<NextOpening> {

@@ -20,9 +20,7 @@ pub(super) async fn read(body: Body, max_bytes: usize) -> Result<Bytes, Refusal>
     let reading = Limited::new(body, max_bytes).collect();
     match tokio::time::timeout(BODY_TIMEOUT, reading).await.map_err(|_| too_slow())? {
         Ok(body) => Ok(body.to_bytes()),
-        Err(error) if error.is::<LengthLimitError>() => {
-            Err(Refusal::new(Code::TooLarge, format!("body: at most {max_bytes} bytes")))
-        }
+        Err(error) if error.is::<LengthLimitError>() => Err(too_large(max_bytes)),
         Err(_) => Err(cut_off()),
     }
 }
@@ -39,6 +37,10 @@ pub(super) async fn read_unlimited(mut body: Body) -> Result<Vec<u8>, Refusal> {
         }
     }
     Ok(bytes)
+}
+
+pub(super) fn too_large(max_bytes: usize) -> Refusal {
+    Refusal::new(Code::TooLarge, format!("body: at most {max_bytes} bytes"))
 }
 
 fn too_slow() -> Refusal {

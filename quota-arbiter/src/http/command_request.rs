@@ -10,7 +10,7 @@ use axum::{
 };
 use http::{HeaderName, HeaderValue};
 use quota_protocol::PoolId;
-use region_api::{Code, body::Checked};
+use region_api::{Code, body::Checked, limits::SEATED_DEFINITION_MAX_BYTES};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
@@ -23,6 +23,7 @@ use super::{
     server_support::wait_for_support,
 };
 use crate::{
+    limits::LOGGED_SEATS_COMMAND_MAX_CHARS,
     log_entry::{OperatorCommand, OperatorRequest, OperatorRequestId},
     state::{CommandResult, EntryOutcome},
 };
@@ -81,9 +82,32 @@ impl CommandRequest {
         body::parse(std::mem::take(&mut self.body), size_max_bytes).await
     }
 
+    /// Reads and checks a body with room for `count` of the largest definitions. There is more
+    /// room if the body names a seat map.
+    pub(super) async fn body_with_definitions<T: DeserializeOwned + Checked>(
+        &mut self,
+        count: usize,
+    ) -> Result<T, Refusal> {
+        const FIELD: &[u8] = b"\"seat_map\"";
+        let bytes = self.body_bytes_of_size(count * SEATED_DEFINITION_MAX_BYTES).await?;
+        let plain_max_bytes = count * OPERATOR_BODY_MAX_BYTES;
+        if bytes.len() > plain_max_bytes && !bytes.windows(FIELD.len()).any(|it| it == FIELD) {
+            return Err(body::too_large(plain_max_bytes));
+        }
+        Ok(region_api::body::parse(&bytes)?)
+    }
+
     /// Reads the body without parsing it.
     pub(super) async fn body_bytes(&mut self) -> Result<bytes::Bytes, Refusal> {
-        body::read(std::mem::take(&mut self.body), OPERATOR_BODY_MAX_BYTES).await
+        self.body_bytes_of_size(OPERATOR_BODY_MAX_BYTES).await
+    }
+
+    /// The same for a body that may be larger than usual.
+    pub(super) async fn body_bytes_of_size(
+        &mut self,
+        size_max_bytes: usize,
+    ) -> Result<bytes::Bytes, Refusal> {
+        body::read(std::mem::take(&mut self.body), size_max_bytes).await
     }
 
     /// Executes a command once for each `idempotency-key`; without one, for each request.
@@ -121,13 +145,8 @@ pub(super) async fn execute(
     id: OperatorRequestId,
     command: OperatorCommand,
 ) -> Result<CommandReply, Refusal> {
-    match &command {
-        OperatorCommand::ImportConcerts { definitions, .. } => {
-            tracing::info!(operator, concerts = definitions.len(), "operator.import_received")
-        }
-        _ => tracing::info!(operator, command = ?command, "operator.command_received"),
-    }
     let request = OperatorRequest { id, who: operator, order: command };
+    log_request(&request);
     context.console.check_nodes_read(request.definition_format())?;
     context.console.check_nodes_charge(&request.order)?;
     if let Some(feature) = request.feature() {
@@ -157,6 +176,21 @@ pub(super) async fn execute(
         false => CommandReply { meta, changed, said: message },
         true => CommandReply { meta, changed: false, said: format!("done before: {message}") },
     })
+}
+
+fn log_request(request: &OperatorRequest) {
+    let operator = &request.who;
+    match &request.order {
+        OperatorCommand::ImportConcerts { definitions, .. } => {
+            tracing::info!(operator, concerts = definitions.len(), "operator.import_received")
+        }
+        command if request.has_seats() => {
+            let command = format!("{command:?}");
+            let command: String = command.chars().take(LOGGED_SEATS_COMMAND_MAX_CHARS).collect();
+            tracing::info!(operator, %command, "operator.command_received")
+        }
+        command => tracing::info!(operator, command = ?command, "operator.command_received"),
+    }
 }
 
 pub(super) fn new_id() -> OperatorRequestId {

@@ -4,13 +4,13 @@ use std::{ops::Bound, sync::Arc};
 
 use arbiter_api::{
     ConcertOrder, ConcertQuery, ImportRequest, ImportSummary, OperatorRole, ReplicatedConcerts,
-    limits::CONCERTS_LISTED_MAX,
+    limits::CONCERTS_LISTED_MAX, pools::page_admits,
 };
 use axum::{
     Extension, Json,
     extract::{Query, State, rejection::QueryRejection},
 };
-use quota_protocol::ConcertId;
+use quota_protocol::{ConcertId, page_size::PageSize};
 use region_api::{Code, SearchText};
 
 use super::{ApiContext, Refusal, body::PathSegments, command_request::CommandRequest, draw_rules};
@@ -47,13 +47,14 @@ fn page(view: &NodeView<'_>, query: &ConcertQuery, limit: usize) -> ReplicatedCo
     };
     let start = query.after.map_or(Bound::Unbounded, Bound::Excluded);
     let mut rest = view.state().concerts((start, Bound::Unbounded));
-    let (mut concerts, mut last) = (Vec::new(), None);
+    let (mut concerts, mut last, mut size) = (Vec::new(), None, PageSize::default());
     for order in rest.by_ref().take(CONCERTS_SEARCHED_MAX) {
         last = Some(order.concert);
-        if is_wanted(order) {
-            concerts.push(order.clone());
+        if !is_wanted(order) {
+            continue;
         }
-        if concerts.len() == limit {
+        concerts.push(order.clone());
+        if concerts.len() == limit || !page_admits(&mut size, &order.definition) {
             break;
         }
     }
@@ -79,7 +80,8 @@ pub(super) async fn show(
 
 /// `POST /v1/concerts`
 pub(super) async fn import(mut request: CommandRequest) -> Result<Json<ImportSummary>, Refusal> {
-    let ImportRequest { concerts, dry_run, read_version } = request.body().await?;
+    let ImportRequest { concerts, dry_run, read_version } =
+        request.body_with_definitions(1).await?;
     let vitals = request.context.console.nodes.recent();
     let preview = request.context.node.read(ReadConsistency::Linearizable, move |view| {
         let mut summary = view.state().preview_import(&concerts, read_version, view.meta().as_of);

@@ -90,6 +90,9 @@ fn check_rules(
         (Some((concert, error)), OperatorCommand::Quota(_)) => {
             conflict(concert, &format!("a total {}", error.message))
         }
+        (Some((concert, error)), OperatorCommand::MoveSeats { .. }) => {
+            conflict(concert, &format!("the seats of its tiers {}", error.message))
+        }
         (Some((concert, error)), OperatorCommand::ImportConcerts { .. }) => {
             conflict(concert, &error)
         }

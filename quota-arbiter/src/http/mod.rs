@@ -21,6 +21,7 @@ mod region;
 mod revoked_keys;
 mod route_roles;
 mod router;
+mod seats;
 mod server_support;
 mod settlement;
 mod views;

@@ -2,7 +2,7 @@
 
 use arbiter_api::{
     ChangeConcertRequest, MoveRequest, SetTotalRequest, WriteOffRequest,
-    limits::{OPERATOR_BODY_MAX_BYTES, REGION_BODY_MAX_BYTES},
+    limits::REGION_BODY_MAX_BYTES,
 };
 use quota_protocol::{ConcertId, QuotaCommand, RegionId, command::CountedSales};
 use region_api::{
@@ -15,7 +15,7 @@ use super::{
     command_request::{CommandRequest, CommandResponse},
 };
 use crate::{
-    limits::WRITE_OFF_TIER_SIZE_BYTES,
+    limits::{WRITE_OFF_SEAT_SIZE_BYTES, WRITE_OFF_TIER_SIZE_BYTES},
     log_entry::{EntryPayload, OperatorCommand},
     node::ReadConsistency,
     state::POOL,
@@ -25,7 +25,7 @@ use crate::{
 pub(super) async fn put_concert(mut request: CommandRequest) -> CommandResponse {
     let invalid = |error: &dyn std::fmt::Display| Refusal::invalid("concert", error);
     let name = ConcertName::new(request.path.text(0)).map_err(|error| invalid(&error))?;
-    let definition: ConcertDefinition = request.body().await?;
+    let definition: ConcertDefinition = request.body_with_definitions(1).await?;
     definition.check_name(&name).map_err(|error| Refusal::invalid(&error.field, error.message))?;
     let concert = ConcertId::new(name.as_str()).map_err(|error| invalid(&error))?;
     // A stored price may stay, even if it would be refused today.
@@ -48,8 +48,7 @@ pub(super) async fn activate_hash_key(request: CommandRequest) -> CommandRespons
 /// `POST /v1/concerts/{concert}/change`
 pub(super) async fn change_concert(mut request: CommandRequest) -> CommandResponse {
     let concert = request.path.get(0, "concert")?;
-    let ChangeConcertRequest { from, to } =
-        request.body_of_size(2 * OPERATOR_BODY_MAX_BYTES).await?;
+    let ChangeConcertRequest { from, to } = request.body_with_definitions(2).await?;
     request.execute(change_command(concert, from, to)?).await
 }
 
@@ -167,10 +166,14 @@ pub(super) async fn resume_region(request: CommandRequest) -> CommandResponse {
 pub(super) async fn write_off_region(mut request: CommandRequest) -> CommandResponse {
     let region = request.path.get(0, "region")?;
     // The sales of every tier must fit, however many there are.
-    let tiers = request.context.node.read(ReadConsistency::Stale, |view| {
-        view.state().concerts(..).map(|order| order.definition.tiers.len()).sum::<usize>()
+    let sales_bytes = request.context.node.read(ReadConsistency::Stale, |view| {
+        let tiers = view.state().concerts(..).flat_map(|order| &order.definition.tiers);
+        let seats = tiers.map(|tier| if tier.seats.is_some() { tier.total as usize } else { 0 });
+        seats
+            .map(|seats| WRITE_OFF_TIER_SIZE_BYTES + seats * WRITE_OFF_SEAT_SIZE_BYTES)
+            .sum::<usize>()
     });
-    let size_max_bytes = REGION_BODY_MAX_BYTES + tiers.await? * WRITE_OFF_TIER_SIZE_BYTES;
+    let size_max_bytes = REGION_BODY_MAX_BYTES + sales_bytes.await?;
     let body: WriteOffRequest = request.body_of_size(size_max_bytes).await?;
     let request_id = body.request_id.clone();
     let command = write_off_command(&request.context, region, body).await?;

@@ -19,7 +19,7 @@ use region_api::{
 use super::{
     ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts, connection::ApiPort, console,
     leader_redirect::redirect_to_leader, log, members, operator_actions, operator_commands, raft,
-    region, revoked_keys, settlement, views,
+    region, revoked_keys, seats, settlement, views,
 };
 use crate::{
     channel_tokens::ChannelTokens, node::NodeHandle, operator_tokens::OperatorTokens,
@@ -51,6 +51,8 @@ pub struct ApiContext {
 /// The routes of one port.
 pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
     let mut router = Router::new().merge(command_routes()).merge(read_routes());
+    // For every role: regions fetch the maps of their concerts.
+    router = router.route("/v1/seat-maps/{sha256}", get(seats::show_map));
     if port == ApiPort::Peers {
         // Each handler checks that the client has the one role that may use it.
         router = router
@@ -97,6 +99,8 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/concerts/{concert}/notice", put(operator_commands::set_notice))
         .route("/v1/concerts/{concert}/pause", post(operator_commands::pause_concert))
         .route("/v1/concerts/{concert}/resume", post(operator_commands::resume_concert))
+        .route("/v1/concerts/{concert}/seat-moves", post(seats::move_seats))
+        .route("/v1/seat-maps/{sha256}", put(seats::put_map))
         .route("/v1/quota/{concert}/{tier}/move", post(operator_commands::move_tickets))
         .route("/v1/quota/{concert}/{tier}/total", put(operator_commands::set_total))
         .route("/v1/quota/{concert}/rebalance", post(operator_commands::rebalance))

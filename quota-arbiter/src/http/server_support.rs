@@ -69,6 +69,8 @@ fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
         LogFeature::Gate => state.concerts(..).any(|order| order.definition.gate.is_some()),
         LogFeature::Catalogue => state.concerts(..).any(|order| order.definition.uses_catalogue()),
         LogFeature::Channel => !state.channels().is_empty(),
+        LogFeature::Seats => state.concerts(..).any(|order| order.definition.seat_map.is_some()),
+        LogFeature::SeatMap => !state.seat_maps().is_empty(),
     }
 }
 

@@ -119,6 +119,7 @@ fn tier_quota(view: &NodeView<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
             .state()
             .concert(&id.concert)
             .and_then(|it| it.definition.gate_capacity()),
+        seats: pool.seats.clone(),
     }
 }
 

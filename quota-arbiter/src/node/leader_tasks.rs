@@ -128,11 +128,17 @@ impl EventLoop {
     /// Tells the operator why a recovery cannot be finished.
     pub(super) fn warn_of_totals(outcomes: &[CommandOutcome]) {
         for outcome in outcomes {
-            if let CommandOutcome::Refused(CommandRefused::Recovery(
-                reason @ RecoveryRefused::TotalTooSmall { .. },
-            )) = outcome
-            {
-                tracing::warn!(%reason, "recovery.total_too_small");
+            let CommandOutcome::Refused(CommandRefused::Recovery(reason)) = outcome else {
+                continue;
+            };
+            match reason {
+                RecoveryRefused::TotalTooSmall { .. } => {
+                    tracing::warn!(%reason, "recovery.total_too_small")
+                }
+                RecoveryRefused::SeatsOutsideTier { .. } => {
+                    tracing::warn!(%reason, "recovery.seats_outside_tier")
+                }
+                _ => {}
             }
         }
     }

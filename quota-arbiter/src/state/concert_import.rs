@@ -70,7 +70,14 @@ impl ReplicatedState {
         definition.check()?;
         let before = self.concerts.get(concert);
         definition.check_prices(before.map(|order| &order.definition))?;
-        let Some(before) = before else { return Ok(()) };
+        let Some(before) = before else {
+            return Ok(self.seat_maps.check_definition(
+                &self.issuer,
+                *concert,
+                None,
+                definition,
+            )?);
+        };
         self.check_not_final(&put_command(*concert, definition))?;
         definition.check_change(&before.definition)?;
         self.commands_for_totals(concert, definition, now).map(drop)

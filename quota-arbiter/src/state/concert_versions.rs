@@ -6,8 +6,9 @@ use arbiter_api::{
     ConcertOrder,
     audit::OperatorAction,
     limits::{CONCERTS_PER_PAGE_MAX, POOLS_PER_PAGE_MAX},
+    pools::page_admits,
 };
-use quota_protocol::{ConcertId, Incarnation};
+use quota_protocol::{ConcertId, Incarnation, page_size::PageSize};
 
 use super::{ChangeSet, ReplicatedState, draws::DrawIndex};
 use crate::limits::ACTIONS_PER_PAGE_MAX_BYTES;
@@ -51,10 +52,10 @@ impl ReplicatedState {
     }
 
     fn concerts_page(&self, version: u64) -> Vec<ConcertOrder> {
-        let mut tiers = 0;
+        let (mut tiers, mut size) = (0, PageSize::default());
         let page = self.concerts_after(version).take(CONCERTS_PER_PAGE_MAX).take_while(|order| {
             tiers += order.definition.tiers.len();
-            tiers <= POOLS_PER_PAGE_MAX
+            tiers <= POOLS_PER_PAGE_MAX && page_admits(&mut size, &order.definition)
         });
         page.cloned().collect()
     }

@@ -101,6 +101,13 @@ impl ReplicatedState {
             OperatorCommand::Quota(QuotaCommand::SetTotal { pool, to, .. }) => {
                 self.draw_changes_by_total(pool, to.saturating_sub(self.channels.kept(pool)))
             }
+            OperatorCommand::MoveSeats { concert, moved } => {
+                let order = self.concert(concert).filter(|it| it.definition.draw.is_some());
+                let changed = order.and_then(|ConcertOrder { definition, .. }| {
+                    definition.with_seats_moved(self.seat_maps.of(definition)?, moved).ok()
+                });
+                changed.and_then(|it| self.changed_draw(*concert, &it)).into_iter().collect()
+            }
             _ => DefinitionChanges::new(),
         }
     }

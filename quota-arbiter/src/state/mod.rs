@@ -22,6 +22,7 @@ mod pools;
 mod replicated_state;
 mod revoked_keys;
 mod sale_commands;
+mod seats;
 mod settlement;
 mod sold_tickets;
 #[cfg(test)]

@@ -36,6 +36,7 @@ impl OperatorActions {
                 let names: Vec<_> = definitions.iter().map(|it| &it.concert).collect();
                 json!({"import_concerts": {"definitions": names}})
             }
+            OperatorCommand::PutSeatMap { map } => json!({"put_seat_map": {"map": map.id()}}),
             other => serde_json::to_value(other).unwrap_or_default(),
         };
         for arguments in order.as_object_mut().into_iter().flat_map(|order| order.values_mut()) {

@@ -5,6 +5,7 @@ use arbiter_api::{
     ConcertOrder, SetTotalRequest, TicketPlace,
     channels::ChannelRefused,
     concerts::define_total,
+    seat_maps::SeatCommandRefused,
     totals::{TotalChange, TotalRefused, change_total},
 };
 use quota_protocol::{
@@ -62,6 +63,9 @@ pub enum OperatorCommandRefused {
     /// A gate or a tier with channels cannot have this total.
     #[error(transparent)]
     Total(#[from] TotalRefused),
+    /// A map cannot be stored, or seats cannot move.
+    #[error(transparent)]
+    Seats(#[from] SeatCommandRefused),
     /// The present state does not allow it, as explained.
     #[error("{0}")]
     Conflict(String),
@@ -85,10 +89,13 @@ impl OperatorCommandRefused {
                 Code::InvalidRequest
             }
             Self::Channel(ChannelRefused::ReturnedTooMany(_))
+            | Self::Seats(SeatCommandRefused::Invalid(_))
             | Self::Total(TotalRefused::EmptyGate) => Code::InvalidRequest,
             Self::NoSuchConcert(_) | Self::Channel(ChannelRefused::NoSuchTier(_)) => Code::NotFound,
             Self::Pool { reason, .. } => code_of(reason),
-            Self::Conflict(_) | Self::Channel(_) | Self::Total(_) => Code::Conflict,
+            Self::Conflict(_) | Self::Channel(_) | Self::Total(_) | Self::Seats(_) => {
+                Code::Conflict
+            }
         }
     }
 }
@@ -211,15 +218,13 @@ impl ReplicatedState {
             OperatorCommand::Move { pool, from, to, tickets } => {
                 self.move_tickets(pool, *from, *to, *tickets, changes)
             }
-            // The leader does the rest once this is committed.
-            OperatorCommand::Rebalance { concert } if self.concerts.contains_key(concert) => {
-                Ok(CommandEffect::changed("rebalancing at once, without tolerance and cooldown"))
-            }
-            OperatorCommand::Rebalance { concert } => {
-                Err(OperatorCommandRefused::NoSuchConcert(*concert))
-            }
+            OperatorCommand::Rebalance { concert } => self.rebalance(concert),
             OperatorCommand::SetChannel(call) => self.set_channel(call, changes),
             OperatorCommand::ConfirmChannel { channel } => Ok(self.confirm_channel(channel)),
+            OperatorCommand::PutSeatMap { map } => self.put_seat_map(map, now),
+            OperatorCommand::MoveSeats { concert, moved } => {
+                self.move_seats(concert, moved, changes)
+            }
             OperatorCommand::PutMember { id, address } => self.put_member(*id, address),
             OperatorCommand::RevokeKey { key, name } => Ok(self.revoke_key(*key, name, now)),
             OperatorCommand::SetHashKey { key } => Ok(self.set_hash_key(*key)),
@@ -229,6 +234,12 @@ impl ReplicatedState {
             OperatorCommand::ForgetMember { id } => Ok(self.forget_member(*id)),
         };
         result.unwrap_or_else(CommandEffect::Refused)
+    }
+
+    /// The leader does the rest once this is committed.
+    fn rebalance(&self, concert: &ConcertId) -> EffectResult {
+        self.concert(concert).ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        Ok(CommandEffect::changed("rebalancing at once, without tolerance and cooldown"))
     }
 
     fn write_off(
@@ -300,6 +311,7 @@ impl ReplicatedState {
         for command in self.commands_for_totals(concert, &definition, now)? {
             self.issuer.apply(&command);
         }
+        self.seat_maps.note_use(before.map(|order| &order.definition), &definition);
         match self.concerts.get_mut(concert) {
             Some(order) => {
                 // A later closing time does not reopen a sale that has ended.
@@ -488,7 +500,8 @@ impl ReplicatedState {
     ) -> CommandOutcome {
         let granted = self.issuer.slice(&region, pool).granted + tickets;
         let epoch = self.issuer.current_registration(&region).epoch;
-        let command = QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted, seats: None };
+        let seats = self.pool(pool).and_then(|known| known.lowest_seats(tickets));
+        let command = QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted, seats };
         self.apply_quota_command(&command, changes)
     }
 

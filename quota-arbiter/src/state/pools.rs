@@ -7,7 +7,9 @@
 use std::borrow::Cow;
 
 use arbiter_api::{
+    ConcertOrder,
     concerts::{needs_pools, tier_totals},
+    pools::{announced_pool, create_command, set_seats_command},
     totals::pool_total,
 };
 use quota_protocol::{
@@ -20,12 +22,24 @@ use super::{ChangeSet, OperatorCommandRefused, ReplicatedState};
 impl ReplicatedState {
     /// A pool, also if it is not created yet. `None` if it is unknown or removed.
     pub fn pool(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
+        self.pool_or(id, |order| announced_pool(&order.definition, id))
+    }
+
+    /// The same for callers that only count: a pool that is not created yet lacks its seats.
+    pub(crate) fn pool_counters(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
+        self.pool_or(id, |order| Some(Pool::new(order.totals().find(|(pool, _)| pool == id)?.1)))
+    }
+
+    fn pool_or(
+        &self,
+        id: &PoolId,
+        announced: impl FnOnce(&ConcertOrder) -> Option<Pool>,
+    ) -> Option<Cow<'_, Pool>> {
         if let Some(pool) = self.issuer.pools().get(id) {
             return Some(Cow::Borrowed(pool));
         }
-        let order = self.concerts.get(&id.concert).filter(|_| !self.issuer.is_removed(&id.concert));
-        let (_, total) = order?.totals().find(|(pool, _)| pool == id)?;
-        Some(Cow::Owned(Pool::new(total)))
+        let order = self.concert(&id.concert).filter(|_| !self.issuer.is_removed(&id.concert));
+        announced(order?).map(Cow::Owned)
     }
 
     /// Whether the pools of a concert are created and not removed.
@@ -52,9 +66,9 @@ impl ReplicatedState {
         if self.has_pools(concert) {
             return;
         }
-        for (pool, total) in self.concerts.get(concert).into_iter().flat_map(|order| order.totals())
-        {
-            self.issuer.apply(&QuotaCommand::CreatePool { pool, total, seats: None });
+        let Some(order) = self.concerts.get(concert) else { return };
+        for (pool, total) in order.totals() {
+            self.issuer.apply(&create_command(&order.definition, pool, total));
         }
     }
 
@@ -67,8 +81,9 @@ impl ReplicatedState {
         }
     }
 
-    /// The commands that give the pools of a concert the totals of a new definition. Fails if the
-    /// issuer would refuse one of them, or if a total of a tier with channels would change.
+    /// The commands that give the pools of a concert the totals and seats of a new definition.
+    /// Fails if the issuer would refuse one of them, if a total of a tier with channels would
+    /// change, or if the seats are not allowed.
     pub(super) fn commands_for_totals(
         &self,
         concert: &ConcertId,
@@ -79,19 +94,24 @@ impl ReplicatedState {
             let removed = CommandRefused::PoolsRemoved(*concert);
             return Err(OperatorCommandRefused::Conflict(removed.to_string()));
         }
-        if let Some(before) = self.concert(concert) {
-            let checked = self.channels.check_definition(*concert, &before.definition, definition);
+        let before = self.concert(concert).map(|order| &order.definition);
+        self.seat_maps.check_definition(&self.issuer, *concert, before, definition)?;
+        if let Some(before) = before {
+            let checked = self.channels.check_definition(*concert, before, definition);
             checked.map_err(|error| OperatorCommandRefused::Conflict(error.to_string()))?;
         }
         if !self.has_pools(concert) && !needs_pools(definition, now) {
             return Ok(Vec::new());
         }
-        let mut commands = Vec::new();
+        let mut commands = Vec::from_iter(set_seats_command(&self.issuer, *concert, definition));
         for (pool, to) in tier_totals(*concert, definition) {
             let Some(known) = self.issuer.pools().get(&pool) else {
-                commands.push(QuotaCommand::CreatePool { pool, total: to, seats: None });
+                commands.push(create_command(definition, pool, to));
                 continue;
             };
+            if known.seats.is_some() {
+                continue;
+            }
             let to = pool_total(definition, known.total, to);
             let refused = |reason| OperatorCommandRefused::Pool { pool, reason: Box::new(reason) };
             self.issuer.unallocated_with_total(known, to).map_err(refused)?;

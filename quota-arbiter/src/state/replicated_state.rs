@@ -6,7 +6,8 @@ use std::{
 };
 
 use arbiter_api::{
-    ConcertOrder, KeyFingerprint, RevokedKey, channels::ChannelBooks, sync::RegionWriteOff,
+    ConcertOrder, KeyFingerprint, RevokedKey, channels::ChannelBooks, seat_maps::SeatMaps,
+    sync::RegionWriteOff,
 };
 use quota_protocol::{
     CommandOutcome, ConcertId, Incarnation, Issuer, QuotaCommand, RegionId,
@@ -34,8 +35,8 @@ use crate::{
 
 /// Latest version of the snapshot format. Version 1 has no backup plan, and only concert
 /// definitions of format 1. Version 2 has no draws, version 3 no gates and no channels, version 4
-/// no catalogue fields.
-const SNAPSHOT_VERSION: u32 = 5;
+/// no catalogue fields, version 5 no seats.
+const SNAPSHOT_VERSION: u32 = 6;
 
 /// Stands for the pool where an operator names a region. No region may have this name.
 pub const POOL: &str = "pool";
@@ -57,6 +58,8 @@ pub struct ReplicatedState {
     pub(super) draws: DrawIndex,
     #[serde(default, skip_serializing_if = "ChannelBooks::is_empty")]
     pub(super) channels: ChannelBooks,
+    #[serde(default, skip_serializing_if = "SeatMaps::is_empty")]
+    pub(super) seat_maps: SeatMaps,
     /// Time of each region's latest write-off.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) written_off_at: BTreeMap<RegionId, Timestamp>,
@@ -281,6 +284,7 @@ impl ReplicatedState {
     /// The state in the earliest version that can hold it, for arbiters that are not upgraded yet.
     fn versioned(&self) -> VersionedSnapshot<&Self> {
         let least = match self.kept_backup_plan {
+            _ if self.has_seat_data() => LogFeature::SeatMap.version(),
             _ if self.has_channel_data() => LogFeature::Channel.version(),
             Some(_) => 2,
             None => 1,

@@ -56,6 +56,7 @@ impl ReplicatedState {
             | OperatorCommand::ChangeConcert { concert, .. }
             | OperatorCommand::CorrectCurrencies { concert, .. }
             | OperatorCommand::SetNotice { concert, .. }
+            | OperatorCommand::MoveSeats { concert, .. }
             | OperatorCommand::Rebalance { concert } => concert,
             OperatorCommand::Move { pool, .. }
             | OperatorCommand::SetChannel(ChannelCall { pool, .. })
@@ -102,6 +103,9 @@ impl ReplicatedState {
             self.note_concert_change(&concert, changes);
             count += 1;
         }
+        if request.stage == SettlementStage::Archived {
+            self.seat_maps.remove_unused(now, self.concerts.values().map(|it| &it.definition));
+        }
         match count {
             0 => CommandEffect::Unchanged("nothing to change".to_owned()),
             _ => CommandEffect::Changed(format!("{count} concerts changed")),
@@ -137,4 +141,5 @@ fn archive(order: &mut ConcertOrder, sha256: Option<&String>, now: Timestamp) {
     order.notice = None;
     let definition = &mut order.definition;
     (definition.tiers, definition.venue, definition.weights) = Default::default();
+    definition.seat_map = None;
 }

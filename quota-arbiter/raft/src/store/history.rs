@@ -10,6 +10,7 @@ use super::{
     LogStoreError,
     disk::{BASE, DatabaseGuard, ENTRIES, HISTORY, RECORDS, SNAPSHOT, decoded, disk, opened},
 };
+use crate::limits::HISTORY_PAGE_MAX_BYTES;
 
 /// The extent of the history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -121,7 +122,8 @@ impl LogHistory {
         Ok(Some((snapshot.get_metadata().index, snapshot.data)))
     }
 
-    /// At most `most` entries after index `after`, up to `applied`.
+    /// At most `most` entries after index `after`, up to `applied`. Large entries end the page
+    /// earlier.
     ///
     /// # Errors
     /// If the disk fails or the store is damaged.
@@ -136,6 +138,7 @@ impl LogHistory {
         let entries = transaction.open_table(ENTRIES).map_err(disk)?;
         let first_index = HistoryExtent::read(&records)?.first;
         let mut page = HistoryPage { first_index, entries: Vec::new(), next_after: None };
+        let mut size_bytes = 0;
         for item in entries
             .range(after.saturating_add(1)..=applied.max(after.saturating_add(1)))
             .map_err(disk)?
@@ -144,10 +147,11 @@ impl LogHistory {
             if index.value() > applied {
                 break;
             }
-            if page.entries.len() >= most {
+            if page.entries.len() >= most || size_bytes >= HISTORY_PAGE_MAX_BYTES {
                 page.next_after = page.entries.last().map(|entry: &Entry| entry.index);
                 break;
             }
+            size_bytes += sealed.value().len();
             page.entries.push(decoded(sealed.value(), &format!("entry {}", index.value()))?);
         }
         Ok(page)

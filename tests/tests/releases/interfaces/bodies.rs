@@ -37,7 +37,7 @@ fn parsed_type(handler: &ItemFn, reader: ShapeReader) -> Option<String> {
         let Stmt::Local(binding) = statement else { return None };
         let mut names = Identifiers::default();
         names.visit_local(binding);
-        let readers = ["body", "body_bytes", "body_of_size"];
+        let readers = ["body", "body_bytes", "body_of_size", "body_with_definitions"];
         names.0.iter().find(|name| readers.contains(&name.as_str()))?;
         let mut types = names.0.into_iter().filter(|name| name.starts_with(char::is_uppercase));
         types.find(|name| !reader.named(&split_path(name)).paths("").is_empty())

@@ -1,0 +1,60 @@
+//! The routes for seat maps, and for moves of seats between tiers.
+
+use std::sync::Arc;
+
+use axum::{
+    Json,
+    extract::State,
+    response::{IntoResponse as _, Response},
+};
+use http::header::CONTENT_TYPE;
+use region_api::{
+    Code, SeatMap, SeatMapId,
+    limits::{SEAT_MAP_MAX_BYTES, SEATED_DEFINITION_MAX_BYTES},
+    seat_map::SeatMapSummary,
+};
+
+use super::{
+    ApiContext, Refusal,
+    body::PathSegments,
+    command_request::{CommandRequest, CommandResponse},
+};
+use crate::{log_entry::OperatorCommand, node::ReadConsistency};
+
+/// `PUT /v1/seat-maps/{sha256}`
+pub(super) async fn put_map(mut request: CommandRequest) -> Result<Json<SeatMapSummary>, Refusal> {
+    let id = request.path.text(0).parse::<SeatMapId>();
+    let id = id.map_err(|error| Refusal::invalid("seat_map", error))?;
+    let json = request.body_bytes_of_size(SEAT_MAP_MAX_BYTES).await?;
+    // The check of every seat must not delay raft messages.
+    let checking = move || SeatMap::with_id(id, &json).map(|map| (map.summary(), map));
+    let (summary, map) =
+        tokio::task::spawn_blocking(checking).await.map_err(Refusal::internal)??;
+
+    let _stored = request.execute(OperatorCommand::PutSeatMap { map }).await?;
+    Ok(Json(summary))
+}
+
+/// `GET /v1/seat-maps/{sha256}`. A map never changes, so any arbiter that has it answers.
+pub(super) async fn show_map(
+    State(context): State<Arc<ApiContext>>,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let id: SeatMapId = path.get(0, "seat map")?;
+    for consistency in [ReadConsistency::Stale, ReadConsistency::Linearizable] {
+        let read =
+            context.node.read(consistency, move |view| view.state().seat_maps().get(&id).cloned());
+        if let Some(map) = read.await? {
+            let headers = [(CONTENT_TYPE, "application/json")];
+            return Ok((headers, map.json().to_owned()).into_response());
+        }
+    }
+    Err(Refusal::new(Code::NotFound, format!("there is no seat map {id}")))
+}
+
+/// `POST /v1/concerts/{concert}/seat-moves`
+pub(super) async fn move_seats(mut request: CommandRequest) -> CommandResponse {
+    let concert = request.path.get(0, "concert")?;
+    let moved = request.body_of_size(SEATED_DEFINITION_MAX_BYTES).await?;
+    request.execute(OperatorCommand::MoveSeats { concert, moved }).await
+}
