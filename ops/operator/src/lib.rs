@@ -16,6 +16,7 @@ pub mod clock;
 pub mod concert;
 pub mod confirmation;
 mod context;
+mod counted_sales;
 pub mod dashboard;
 pub mod down;
 pub mod draw;

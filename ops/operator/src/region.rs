@@ -4,6 +4,7 @@
 //! become free only when an operator confirms that its database can never commit again.
 
 use crate::confirmation::Confirmation;
+use crate::counted_sales::{CountOptions, RegionCount};
 use crate::failover::{self, FailoverCommand};
 use crate::ticket_copies::{self, MissingCopyOptions};
 use crate::{CommandContext, CommandFailure, output};
@@ -12,12 +13,12 @@ use arbiter_api::{CommandReply, RegionOverview, RegionsView, ReplyMeta, WriteOff
 use clap::Subcommand;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
-use quota_protocol::command::CountedSales;
 use quota_protocol::issuer::RegionState;
 use quota_protocol::{PoolId, RegionId, Tickets};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// Instructions for arbiters that have lost a part of their state.
 pub(crate) const RECOVER: &str = "To recover: stop all arbiters, move their data folders away, \
@@ -74,6 +75,8 @@ struct ConfirmedRegion {
     confirmation: Confirmation,
 }
 
+const COUNT_OPTIONS: [&str; 4] = ["sold", "refunded", "seats", "sold_in_total"];
+
 #[derive(Debug, clap::Args)]
 struct WriteOffArgs {
     /// The region
@@ -82,17 +85,12 @@ struct WriteOffArgs {
     /// credentials revoked. Being unreachable is not enough
     #[arg(long, value_name = "TEXT")]
     fenced: String,
-    /// Tickets that the region sold, counted after fencing over all its databases, such as
-    /// demo/A=312. Repeat for each pool that the region was granted tickets of
-    #[arg(long, value_name = "POOL=N", value_parser = parse_pool_tickets)]
-    sold: Vec<(PoolId, Tickets)>,
-    /// How many of the sold tickets were refunded. Repeat for each pool
-    #[arg(long, value_name = "POOL=N", value_parser = parse_pool_tickets)]
-    refunded: Vec<(PoolId, Tickets)>,
-    /// Tickets that the region sold of all concerts, refunded ones included. Count them in its
-    /// data; do not add up --sold. Required while restored arbiters wait for the region
-    #[arg(long, value_name = "N")]
-    sold_in_total: Option<u64>,
+    #[command(flatten)]
+    count: CountOptions,
+    /// File with the output of count-sales.sql, in place of the four options above. The seats of a
+    /// large hall do not fit on a command line
+    #[arg(long, value_name = "FILE", conflicts_with_all = COUNT_OPTIONS)]
+    counted: Option<PathBuf>,
     #[command(flatten)]
     missing_copies: MissingCopyOptions,
     #[command(flatten)]
@@ -324,18 +322,9 @@ async fn write_off(
     arbiters: &ArbiterClient,
     order: WriteOffArgs,
 ) -> Result<()> {
-    let WriteOffArgs {
-        region,
-        fenced,
-        sold,
-        refunded,
-        sold_in_total,
-        missing_copies,
-        confirmation,
-    } = order;
-    let sold_in_total = sold_in_total.map(Tickets::new).transpose()?;
+    let WriteOffArgs { region, fenced, count, counted, missing_copies, confirmation } = order;
+    let count = count.read(counted.as_deref())?;
     let overview = fetch_region(arbiters, &region).await?;
-    let sales = counted_sales(&sold, &refunded)?;
     let back: Vec<String> =
         overview.unsold.iter().map(|(pool, unsold)| format!("{pool} at most {unsold}")).collect();
     let silent = match overview.silent {
@@ -360,70 +349,12 @@ async fn write_off(
     confirmation.ask(&what, region.as_str())?;
     if overview.state != RegionState::WrittenOff {
         let cluster = ClusterFile::read(&context.home)?;
-        ticket_copies::complete_and_check(&cluster, &overview, &sales, &missing_copies).await?;
+        ticket_copies::complete_and_check(&cluster, &overview, &count, &missing_copies).await?;
     }
     let request_id = uuid::Uuid::new_v4().to_string();
+    let RegionCount { sales, sold_in_total } = count;
     let body = WriteOffRequest { fenced, sales, sold_in_total, request_id };
     let reply: CommandReply =
         arbiters.post(&format!("/v1/regions/{region}/write-off"), &body).await?;
     output::print_command_reply(context, &reply)
-}
-
-fn counted_sales(
-    sold: &[(PoolId, Tickets)],
-    refunded: &[(PoolId, Tickets)],
-) -> Result<Vec<CountedSales>> {
-    let mut sales: BTreeMap<PoolId, CountedSales> = BTreeMap::new();
-    for (pool, tickets) in sold {
-        let row =
-            CountedSales { pool: *pool, sold: *tickets, refunded: Tickets::ZERO, seats: None };
-        if sales.insert(*pool, row).is_some() {
-            return Err(CommandFailure::Usage(format!("--sold contains {pool} twice")).into());
-        }
-    }
-    for (pool, tickets) in refunded {
-        match sales.get_mut(pool) {
-            Some(row) if row.refunded.is_zero() => row.refunded = *tickets,
-            Some(_) => {
-                return Err(
-                    CommandFailure::Usage(format!("--refunded contains {pool} twice")).into()
-                );
-            }
-            None => {
-                return Err(CommandFailure::Usage(format!(
-                    "--refunded contains {pool}, but --sold does not"
-                ))
-                .into());
-            }
-        }
-    }
-    Ok(sales.into_values().collect())
-}
-
-/// Parses a number of tickets such as `demo/A=312`.
-fn parse_pool_tickets(text: &str) -> Result<(PoolId, Tickets)> {
-    let shape = || anyhow!("write CONCERT/TIER=TICKETS, such as demo/A=312");
-    let (pool, tickets) = text.split_once('=').ok_or_else(shape)?;
-    let tickets = tickets.parse().map_err(|_| shape())?;
-    Ok((pool.parse().map_err(|_| shape())?, Tickets::new(tickets)?))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sales_are_parsed_as_documented() {
-        let sold =
-            [parse_pool_tickets("demo/A=312").unwrap(), parse_pool_tickets("demo/B=0").unwrap()];
-        let read = counted_sales(&sold, &[parse_pool_tickets("demo/A=4").unwrap()]).unwrap();
-        let read: Vec<_> =
-            read.iter().map(|s| (s.pool.to_string(), s.sold.get(), s.refunded.get())).collect();
-        assert_eq!(read, [("demo/A".to_owned(), 312, 4), ("demo/B".to_owned(), 0, 0)]);
-        for wrong in ["demo=1", "demo/A", "demo/A=x", "demo/A=-1", "=1"] {
-            assert!(parse_pool_tickets(wrong).is_err(), "{wrong}");
-        }
-        assert!(counted_sales(&[sold[0], sold[0]], &[]).is_err());
-        assert!(counted_sales(&sold, &[parse_pool_tickets("demo/C=1").unwrap()]).is_err());
-    }
 }

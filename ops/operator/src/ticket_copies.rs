@@ -2,6 +2,7 @@
 //! and has `ops ticket refund-copy`.
 
 use crate::confirmation::Confirmation;
+use crate::counted_sales::RegionCount;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::{RegionOverview, RegionsView};
@@ -67,14 +68,15 @@ fn admin_of(cluster: &ClusterFile, region: RegionId) -> Result<AdminClient> {
     AdminClient::of(cluster.region(Some(&RegionName::new(region.as_str())?))?)
 }
 
-/// Imports the exported tickets. Fails if the write-off of `lost` would then lose any.
+/// Imports the exported tickets. Fails if the write-off of `lost` would then lose any, or
+/// free the seat of one.
 pub(crate) async fn complete_and_check(
     cluster: &ClusterFile,
     lost: &RegionOverview,
-    sales: &[CountedSales],
+    count: &RegionCount,
     options: &MissingCopyOptions,
 ) -> Result<()> {
-    let region = lost.region;
+    let (region, sales) = (lost.region, &count.sales);
     let view: RegionsView = ArbiterClient::of(cluster)?.get("/v1/regions").await?;
     let inherited = view.regions.iter().filter(|other| other.heir == Some(region));
     let mut inherited: Vec<RegionId> = inherited.map(|other| other.region).collect();
@@ -91,7 +93,10 @@ pub(crate) async fn complete_and_check(
 
     let mut may_go_on = options.accept_loss;
     let differences = match fetch_copies(cluster, lost).await {
-        Ok(copied) => compare(sales, &inherited, &copied),
+        Ok(copied) => {
+            count.check_seats(&copied)?;
+            compare(sales, &inherited, &copied)
+        }
         Err(error) => {
             // Restored arbiters grant nothing until the write-off, so it must not wait.
             may_go_on |= lost.awaited;

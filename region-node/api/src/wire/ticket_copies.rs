@@ -1,12 +1,14 @@
 //! Copies of tickets around a write-off: their age, their count, their import and refund by
 //! operators, and the request for those that a region has inherited.
 
+use crate::SeatSet;
 use crate::body::{Checked, InvalidField};
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::Money;
 use crate::wire::PaidBy;
 use crate::wire::admin::check_reason;
 use crate::wire::ticket_changes::{CopyPosition, SoldTicket};
+use common_api::limits::SEAT_NUMBERS;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -65,6 +67,9 @@ pub struct CopiedTierSales {
     pub sold: u64,
     /// Tickets refunded.
     pub refunded: u64,
+    /// Seats of the tickets that were not refunded; missing if there are none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatSet>,
 }
 
 /// Body of `PUT /v1/ticket-copies`: tickets from the database of a region that is about to be
@@ -79,7 +84,9 @@ pub struct TicketImportRequest {
 impl Checked for TicketImportRequest {
     fn check(&self) -> Result<(), InvalidField> {
         let is_wrong = |it: &SoldTicket| {
-            !(1..=it.quantity).contains(&it.number) || !(0..=it.amount).contains(&it.price())
+            !(1..=it.quantity).contains(&it.number)
+                || !(0..=it.amount).contains(&it.price())
+                || it.seat.is_some_and(|seat| seat >= SEAT_NUMBERS)
         };
         match self.tickets.iter().position(is_wrong) {
             Some(at) => {

@@ -29,7 +29,9 @@ ORDER BY changed_in FETCH FIRST ($3) ROWS WITH TIES";
     /// sales, and knows nothing of the refunded ones.
     COUNT_COPIES finds ["ticket_copy_changed(region)"] = "
 SELECT concert, tier, count(*) FILTER (WHERE issued_at > $2 OR refund_id IS NULL) AS sold,
-       count(*) FILTER (WHERE issued_at > $2 AND refunded) AS refunded
+       count(*) FILTER (WHERE issued_at > $2 AND refunded) AS refunded,
+       range_agg(int4range(seat, seat + 1))
+           FILTER (WHERE seat IS NOT NULL AND NOT refunded) AS seats
 FROM ticket_copy WHERE region = $1 AND changed_in > 0 GROUP BY concert, tier";
 
     /// Either side may be newer, so a ticket only goes from valid to used to void.
@@ -185,6 +187,7 @@ pub async fn count(
             tier: TierName::new(row.get("tier")).map_err(corrupt)?,
             sold: row.number("sold"),
             refunded: row.number("refunded"),
+            seats: row.seats("seats")?,
         });
     }
     for row in db.query("SELECT region FROM inherited_region WHERE is_complete", &[]).await? {
