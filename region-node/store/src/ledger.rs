@@ -8,12 +8,12 @@
 
 use crate::concerts::{self, ConcertRow};
 use crate::db::{Db, DbError, ReadColumns as _, query_one, query_opt, to_i64, to_u64};
-use crate::limits::LEDGER_READER_SILENCE_MAX;
+use crate::limits::{LEDGER_PAGE_SEAT_RUNS_MAX, LEDGER_READER_SILENCE_MAX};
 use common::http::Refusal;
 use deadpool_postgres::Transaction;
 use region_api::wire::ledger::{
-    DrawRow, GenerationRow, LedgerCursor, LedgerCursorError, LedgerPage, LedgerRows, LedgerState,
-    LedgerTable, LedgerTableCount, QuotaRow,
+    DrawRow, GenerationRow, LedgerCursor, LedgerCursorError, LedgerPage, LedgerRow, LedgerRows,
+    LedgerState, LedgerTable, LedgerTableCount, QuotaRow,
 };
 use region_api::{Code, ConcertName, Timestamp};
 use serde::de::DeserializeOwned;
@@ -69,8 +69,7 @@ pub async fn load_page(
     let text: String = tx.query_one(&query, &values).await?.get(0);
     tx.commit().await?;
     let rows = parse_rows(after.table, &text)?;
-    let next = state.next_after(&rows, most as usize);
-    Ok(LedgerPage { state, rows, next })
+    Ok(split_into_pages(&state, rows, most as usize).swap_remove(0))
 }
 
 /// Sends all pages of a concert, with at most `most` rows each, from one snapshot. Leaves out empty
@@ -98,14 +97,33 @@ pub async fn send_snapshot(
             let found = tx.query_portal(&portal, most.into()).await?;
             let texts: Vec<&str> = found.iter().map(|row| row.get(0)).collect();
             let rows = parse_rows(count.kind, &format!("[{}]", texts.join(",")))?;
-            let next = state.next_after(&rows, most.into());
-            let page = LedgerPage { state: state.clone(), next, rows };
-            if pages.send_timeout(page, LEDGER_READER_SILENCE_MAX).await.is_err() {
-                return Ok(());
+            for page in split_into_pages(&state, rows, most.into()) {
+                if pages.send_timeout(page, LEDGER_READER_SILENCE_MAX).await.is_err() {
+                    return Ok(());
+                }
             }
         }
     }
     Ok(tx.commit().await?)
+}
+
+/// The pages for the result of a query for `most` rows: one, or several if the rows have many
+/// seats.
+fn split_into_pages(state: &LedgerState, mut rows: LedgerRows, most: usize) -> Vec<LedgerPage> {
+    let (last_next, mut pages) = (state.next_after(&rows, most), Vec::new());
+    while let LedgerRows::Ledger(movements) = &mut rows {
+        let mut runs = 0;
+        let fills_page = |row: &LedgerRow| {
+            runs += row.seats.as_ref().map_or(0, |seats| seats.runs().len());
+            runs >= LEDGER_PAGE_SEAT_RUNS_MAX
+        };
+        let last = movements.iter().position(fills_page);
+        let Some(last) = last.filter(|last| last + 1 < movements.len()) else { break };
+        let rows = LedgerRows::Ledger(movements.drain(..=last).collect());
+        pages.push(LedgerPage { state: state.clone(), next: rows.next(rows.count()), rows });
+    }
+    pages.push(LedgerPage { state: state.clone(), next: last_next, rows });
+    pages
 }
 
 async fn begin_snapshot(
@@ -125,6 +143,21 @@ macro_rules! at {
             "to_char(",
             $column,
             " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') AS ",
+            $column
+        )
+    };
+}
+
+/// SQL expression that formats a set of seats as in the HTTP API.
+macro_rules! seats {
+    ($column:literal) => {
+        concat!(
+            "CASE WHEN ",
+            $column,
+            " IS NOT NULL THEN array_to_string(ARRAY(
+                SELECT lower(run) || '-' || upper(run) - 1 FROM unnest(",
+            $column,
+            ") run), ',') END AS ",
             $column
         )
     };
@@ -164,14 +197,14 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
     Ok(match after.table {
         LedgerTable::Ledger => {
             let plain = "ledger_id, commit_seq, kind, tier, entry, tickets";
-            ([plain, at!("at")].join(", "), "ledger_id", number()?)
+            ([plain, seats!("seats"), at!("at")].join(", "), "ledger_id", number()?)
         }
         LedgerTable::SalesRollup => ("ledger_id, commit_seq".into(), "ledger_id", number()?),
         LedgerTable::SaleToRollUp => ("ledger_id, tier, tickets".into(), "ledger_id", number()?),
         LedgerTable::Reservation => {
             let plain = "entry, user_hash, request_id, identity_hash, arrival_ms, state, reason,
                          tier, quantity, refunded_tickets, amount, extended, revived, intent,
-                         paid_by, alias_of, commit_seq, lines";
+                         paid_by, alias_of, commit_seq, lines, first_seat";
             let columns =
                 [plain, at!("held_at"), at!("hold_expires_at"), at!("changed_at")].join(", ");
             (columns, "entry", number()?)
@@ -199,12 +232,12 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
         }
         LedgerTable::Ticket => {
             let plain =
-                "ticket_id, entry, number, tier, holder_hash, owner_hash, status, refund_id";
+                "ticket_id, entry, number, tier, seat, holder_hash, owner_hash, status, refund_id";
             ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
         LedgerTable::WrittenOffTicket => {
             let plain =
-                "ticket_id, region, entry, number, quantity, tier, user_hash, identity_hash,
+                "ticket_id, region, entry, number, quantity, tier, seat, user_hash, identity_hash,
                          amount, line, currency, intent, paid_by, owner_hash, status, refunded";
             ([plain, REVERSALS, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
@@ -247,11 +280,18 @@ const CONCERT: &str = concat!(
      FROM concert_lock l, region r WHERE concert_id = $1"
 );
 
-const QUOTA: &str = "
+const QUOTA: &str = concat!(
+    "
 SELECT coalesce(json_agg(row_to_json(q)), '[]')::text FROM (
     SELECT tier, granted, returned, held_in, released, sold, refunded, coalesce(epoch, 0) AS epoch,
-           seeded
-    FROM quota JOIN concert_lock USING (concert_id) WHERE concert_id = $1 ORDER BY tier) q";
+           seeded, ",
+    seats!("owned_seats"),
+    ", ",
+    seats!("free_seats"),
+    ", ",
+    seats!("returning_seats"),
+    " FROM quota JOIN concert_lock USING (concert_id) WHERE concert_id = $1 ORDER BY tier) q"
+);
 
 const GENERATIONS: &str = concat!(
     "SELECT coalesce(json_agg(row_to_json(g)), '[]')::text FROM (

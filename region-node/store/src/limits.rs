@@ -8,6 +8,9 @@ pub const CACHED_CONCERTS_MAX: usize = 2_000;
 /// A concert is cached this long before its sale opens, so that its first buyers need no query.
 /// Below inventory's `CACHED_CONCERT_LIFE`, so that it is still cached when they come.
 pub const CACHE_LEAD: Duration = Duration::from_secs(30);
+/// A page of the ledger ends with the row that reaches so many runs of seats: about 250 kB. One
+/// grant may have thousands.
+pub const LEDGER_PAGE_SEAT_RUNS_MAX: usize = 20_000;
 /// Time for which the reader of a ledger snapshot may take no page. The snapshot occupies a pooled
 /// connection, and PostgreSQL ends a transaction that is idle for longer.
 pub const LEDGER_READER_SILENCE_MAX: Duration = Duration::from_secs(10);

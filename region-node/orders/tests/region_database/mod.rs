@@ -3,6 +3,7 @@
 
 mod export;
 mod inherited_tickets;
+mod seat_books;
 
 use harness::local::testing;
 use inventory::catalog::status::{ReservationState, StoredReservation, load_statuses};

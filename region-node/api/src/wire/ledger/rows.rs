@@ -1,5 +1,6 @@
 //! Rows of the ledger pages. Every field is the database column of the same name.
 
+use crate::SeatSet;
 use crate::names::RegionName;
 use crate::units::Timestamp;
 use crate::wire::PaidBy;
@@ -26,6 +27,15 @@ pub struct QuotaRow {
     /// were lost before the region was written off.
     #[serde(default)]
     pub seeded: i64,
+    /// Seats that were granted and not returned. The three sets are missing without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owned_seats: Option<SeatSet>,
+    /// Those of them that are neither held nor sold.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub free_seats: Option<SeatSet>,
+    /// Seats of the last return, until the arbiters have accepted it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub returning_seats: Option<SeatSet>,
 }
 
 /// A generation of one queue shard.
@@ -103,6 +113,9 @@ pub struct LedgerRow {
     pub entry: Option<i64>,
     /// Number of tickets.
     pub tickets: i32,
+    /// Their seats; missing for a tier without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatSet>,
     /// Time of the transaction.
     pub at: Timestamp,
 }
@@ -172,6 +185,9 @@ pub struct ReservationRow {
     pub tier: Option<i16>,
     /// Number of tickets.
     pub quantity: i16,
+    /// Seat of its first ticket; the others have the next numbers. Missing without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_seat: Option<u32>,
     /// How many of them were refunded.
     #[serde(default)]
     pub refunded_tickets: i16,
@@ -343,6 +359,9 @@ pub struct TicketRow {
     pub number: i16,
     /// Tier number.
     pub tier: i16,
+    /// Number of its seat; missing for a tier without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat: Option<u32>,
     /// Keyed hash of the holder; random after a transfer.
     pub holder_hash: Uuid,
     /// Keyed hash of the user to whom it was transferred; missing if it never was.
@@ -374,6 +393,9 @@ pub struct WrittenOffTicketRow {
     pub quantity: i16,
     /// Name of the tier.
     pub tier: String,
+    /// Number of its seat; missing for a tier without seats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat: Option<u32>,
     /// Keyed hash of the buyer.
     pub user_hash: Uuid,
     /// Keyed hash of the identity document, if the concert requires one.
