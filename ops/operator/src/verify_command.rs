@@ -5,9 +5,10 @@ use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
 use cluster::ClusterFile;
-use region_api::ConcertName;
+use region_api::{ConcertName, SeatSet};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use verify::seat_owners::TierSeats;
 use verify::{AuditSources, AuditVerdict, RegionTickets};
 
 /// Recompute all tickets and payments from the tables, logs and provider records, and report
@@ -114,9 +115,28 @@ fn region_table(verdict: &AuditVerdict) -> output::TextTable {
     table
 }
 
+/// Where the seats of every seated tier are.
+fn seat_table(verdict: &AuditVerdict) -> output::TextTable {
+    let header = ["concert", "tier", "seats", "sold", "held", "free", "unallocated", "in transit"];
+    let mut table = output::table(&header);
+    for tier in &verdict.concerts {
+        let Some(TierSeats { sold, held, free, unallocated, in_transit }) = &tier.seats else {
+            continue;
+        };
+        let counts = [sold, held, free, unallocated, in_transit].map(SeatSet::count);
+        let numbers = std::iter::once(counts.iter().sum::<u64>()).chain(counts);
+        let names = [tier.concert.clone(), tier.tier.clone()];
+        table.add_row(names.into_iter().chain(numbers.map(|number| number.to_string())));
+    }
+    table
+}
+
 fn print(verdict: &AuditVerdict, every_tier: bool, every_problem: bool) {
     let looked = &verdict.looked_at;
     output::line(if every_tier { tier_table(verdict) } else { region_table(verdict) });
+    if verdict.concerts.iter().any(|tier| tier.seats.is_some()) {
+        output::line(seat_table(verdict));
+    }
     crate::channel::print_audited(&verdict.concerts);
     crate::box_office::print_accounts(&verdict.box_office);
     let provider = looked

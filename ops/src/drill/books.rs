@@ -171,6 +171,7 @@ mod tests {
             channels: Default::default(),
             pool: 0,
             stranded: 0,
+            seats: None,
             regions: [("east".to_owned(), region(east)), ("west".to_owned(), region(0))].into(),
         };
         assert_eq!((oversold(&tier(10)), oversold(&tier(12))), (0, 2));

@@ -9,7 +9,7 @@ use crate::proof::{self, LostRegions};
 use crate::verdict::{AuditCoverage, AuditVerdict, summarize_tiers};
 use crate::{
     accepted_joins, arbiter_history, buyer_limits, cross_region, draws, invoices, ledger,
-    order_lines, payments, reservations,
+    order_lines, payments, reservations, seat_ledger, seat_owners,
 };
 
 /// Checks the invariants of one concert in one region.
@@ -19,6 +19,8 @@ pub fn audit_books(books: &ConcertBooks, problems: &mut ProblemList) {
     ledger::invariant_commit_order(books, problems);
     ledger::invariant_sales_rollup(books, problems);
     ledger::invariant_tickets(books, problems);
+    seat_ledger::invariant_seat_ledger(books, problems);
+    seat_ledger::invariant_seats_of_orders(books, problems);
     reservations::invariant_limits(books, problems);
     reservations::invariant_one_place(books, problems);
     reservations::invariant_cursors(books, problems);
@@ -64,6 +66,7 @@ pub(crate) fn audit_with(
             );
         }
     }
+    let seats = seat_owners::audit_seats(evidence, history.as_ref(), &mut problems);
     let mut lost_regions = LostRegions::from_history(history.as_ref(), &evidence.books);
     if let Some(provider) = &evidence.provider {
         payments::invariant_provider(&evidence.books, provider, &mut lost_regions, &mut problems);
@@ -73,10 +76,10 @@ pub(crate) fn audit_with(
     let problems = problems.into_problems();
     let (mut proven, mut not_proven) =
         proof::describe_proof(evidence, history.as_ref(), &result.undecided, &lost_regions);
-    proven.extend(draws.proven);
+    proven.extend(seats.proven.into_iter().chain(draws.proven));
     proven.extend(invoices::describe_proven(&evidence.books));
     not_proven.extend(invoices::describe_due(&evidence.books));
-    not_proven.extend(over_limits.into_iter().chain(draws.not_proven));
+    not_proven.extend(over_limits.into_iter().chain(seats.not_proven).chain(draws.not_proven));
     AuditVerdict {
         ok: problems.is_empty(),
         problems,
@@ -84,6 +87,7 @@ pub(crate) fn audit_with(
             &evidence.books,
             history.map(|history| history.after).as_ref(),
             &result.stranded,
+            seats.tiers,
         ),
         proven,
         not_proven,

@@ -241,7 +241,7 @@ pub fn invariant_all_tickets(
     result
 }
 
-fn is_written_off(issuer: &Issuer, region: &RegionId) -> bool {
+pub(crate) fn is_written_off(issuer: &Issuer, region: &RegionId) -> bool {
     issuer
         .regions()
         .get(region)
@@ -293,7 +293,7 @@ fn slice_rows(books: &ConcertBooks) -> Vec<(i16, PoolId, SliceCounters)> {
         .collect()
 }
 
-fn pool_id(books: &ConcertBooks, tier: &str) -> Option<PoolId> {
+pub(crate) fn pool_id(books: &ConcertBooks, tier: &str) -> Option<PoolId> {
     Some(PoolId {
         concert: books.state.concert.as_str().parse().ok()?,
         tier: TierId::new(tier).ok()?,

@@ -29,6 +29,8 @@ pub mod proof;
 pub mod provider;
 pub mod replay;
 pub mod reservations;
+pub mod seat_ledger;
+pub mod seat_owners;
 mod stage_source;
 mod suspects;
 mod verdict;

@@ -19,6 +19,8 @@ impl AuditProblem {
     pub(crate) fn is_suspect(&self) -> bool {
         match self.invariant {
             "invariant_provider" | "invariant_accepted" | "invariant_nothing_stranded" => true,
+            // A refunded seat may be sold again in a region that is read later.
+            "invariant_seat_sold_once" => true,
             // Over all regions, the place is a concert alone.
             "invariant_limits" | "invariant_one_place" => !self.place.contains('/'),
             _ => false,

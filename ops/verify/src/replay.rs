@@ -16,7 +16,7 @@ use quota_protocol::{CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, Re
 use region_api::body::Checked as _;
 use region_api::wire::settlement::{SettlementRequest, SettlementStage};
 use region_api::wire::{ConcertDefinition, ReopenRequest};
-use region_api::{ConcertName, Timestamp};
+use region_api::{ConcertName, SeatSet, Timestamp};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -27,6 +27,8 @@ pub struct WrittenOffRegion {
     pub at_ms: u64,
     /// Tickets sold before the write-off, as the operator counted them.
     pub sold: BTreeMap<PoolId, Tickets>,
+    /// Their seats, for every pool with seats.
+    pub seats: BTreeMap<PoolId, SeatSet>,
 }
 
 /// State after replaying a log up to some entry.
@@ -350,7 +352,11 @@ impl LogReplay {
             let sold = slices
                 .map(|(id, slice)| (id, slice.granted.saturating_sub(slice.accepted)))
                 .collect();
-            self.written_off.insert(*region, WrittenOffRegion { at_ms, sold });
+            let pools = self.issuer.pools().iter();
+            let seats = pools
+                .filter_map(|(id, pool)| Some((*id, pool.seats.as_ref()?.slice(region).clone())))
+                .collect();
+            self.written_off.insert(*region, WrittenOffRegion { at_ms, sold, seats });
         }
     }
 

@@ -6,6 +6,7 @@ use crate::draws::UnservedWinner;
 use crate::ledger::{self, RegionTickets};
 use crate::problems::AuditProblem;
 use crate::replay;
+use crate::seat_owners::TierSeats;
 use arbiter_api::channels::{ChannelShares, kept_by};
 use quota_protocol::PoolId;
 use quota_protocol::issuer::RegionState;
@@ -56,6 +57,9 @@ pub struct TierTickets {
     pub stranded: u64,
     /// Tickets by region.
     pub regions: BTreeMap<String, RegionTickets>,
+    /// Where its seats are; absent without seats.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub seats: Option<TierSeats>,
 }
 
 /// How much an audit read. Shows when a result without problems rests on little data.
@@ -85,6 +89,7 @@ pub(crate) fn summarize_tiers(
     all: &[ConcertBooks],
     replay: Option<&replay::LogReplay>,
     stranded: &BTreeMap<PoolId, u64>,
+    mut seats: BTreeMap<PoolId, TierSeats>,
 ) -> Vec<TierTickets> {
     let mut tiers: BTreeMap<(String, usize), TierTickets> = BTreeMap::new();
     for books in all {
@@ -100,6 +105,7 @@ pub(crate) fn summarize_tiers(
                     pool: 0,
                     stranded: 0,
                     regions: BTreeMap::new(),
+                    seats: None,
                 }
             });
             let id = format!("{}/{}", books.state.concert, tier.tier).parse::<PoolId>().ok();
@@ -122,6 +128,7 @@ pub(crate) fn summarize_tiers(
     }
     for row in tiers.values_mut() {
         let id = format!("{}/{}", row.concert, row.tier).parse::<PoolId>().ok();
+        row.seats = id.and_then(|id| seats.remove(&id));
         for (region, tickets) in id.iter().flat_map(|id| written_off_tickets(replay, id)) {
             row.regions.entry(region).or_insert(tickets);
         }

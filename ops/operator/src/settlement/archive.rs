@@ -7,7 +7,7 @@
 use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
 use super::concert_archive::{
     ConcertArchive, DRAW_FORMAT_VERSION, FORMAT_VERSION, GATE_FORMAT_VERSION,
-    LATEST_FORMAT_VERSION, needs_latest_format,
+    LATEST_FORMAT_VERSION, SEAT_FORMAT_VERSION, needs_latest_format,
 };
 use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
@@ -23,7 +23,7 @@ use region_api::archive_file::{seal_archive, sha256_hex};
 use region_api::limits::SALTS_PER_REQUEST_MAX;
 use region_api::wire::people::PersonSalts;
 use region_api::wire::settlement::{SettlementStage, SettlementStatus};
-use region_api::{ConcertName, MasterKeys};
+use region_api::{ConcertName, MasterKeys, SeatMap, SeatMapId};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -123,6 +123,7 @@ async fn write_archives(
     step.done(format_args!("are correct: {} payments", verdict.looked_at.payments));
 
     let step = ProgressStep::begin("archives");
+    let seat_maps = evidence.seat_maps.clone();
     let mut all = ConcertRecords::split(evidence);
     let customers = all.values().flat_map(ConcertRecords::customers).collect();
     let salts = store_salts(cluster, customers).await?;
@@ -135,7 +136,7 @@ async fn write_archives(
         };
         records.replace_people(concert, &salts);
         let draw_files = draws.write(&records.books).await?;
-        let archive = new_archive(concert, records, draw_files, &verdict);
+        let archive = new_archive(concert, records, draw_files, &seat_maps, &verdict);
         let sha256 = write_checked(&archive, &path_of(folder, concert), &cluster.sources.keys)?;
         digests.insert(concert.clone(), sha256);
         written.extend(archive.records.books);
@@ -151,6 +152,7 @@ fn new_archive(
     concert: &ConcertName,
     records: ConcertRecords,
     draw_files: ArchivedDrawFiles,
+    all_maps: &BTreeMap<SeatMapId, SeatMap>,
     verdict: &AuditVerdict,
 ) -> ConcertArchive {
     let tiers = verdict.concerts.iter().filter(|tier| tier.concert == concert.as_str());
@@ -161,8 +163,12 @@ fn new_archive(
     let shared = tiers.clone().filter(|tier| !tier.channels.is_empty());
     let channels: BTreeMap<_, _> =
         shared.map(|it| (it.tier.clone(), it.channels.clone())).collect();
+    let ids = records.books.iter().filter_map(|books| books.state.definition.seat_map);
+    let seat_maps: BTreeMap<_, _> =
+        ids.filter_map(|id| Some((id, all_maps.get(&id)?.clone()))).collect();
     ConcertArchive {
         version: match has_draw {
+            _ if !seat_maps.is_empty() => SEAT_FORMAT_VERSION,
             _ if records.books.iter().any(needs_latest_format) => LATEST_FORMAT_VERSION,
             _ if is_gate || !channels.is_empty() => GATE_FORMAT_VERSION,
             true => DRAW_FORMAT_VERSION,
@@ -175,6 +181,7 @@ fn new_archive(
         totals: tiers.map(|tier| (tier.tier.clone(), tier.total)).collect(),
         not_proven: not_proven.cloned().collect(),
         draw_files,
+        seat_maps,
         records,
     }
 }

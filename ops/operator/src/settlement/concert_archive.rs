@@ -10,7 +10,7 @@ use arbiter_api::channels::{ChannelShares, kept_by};
 use cluster::ClusterFile;
 use cluster::secrets::read_master_keys;
 use region_api::archive_file::{open_archive, sha256_hex};
-use region_api::{ConcertName, PublicKey, Timestamp};
+use region_api::{ConcertName, PublicKey, SeatMap, SeatMapId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ use verify::account::{ConcertAccount, ConcertRecords};
 use verify::concert_books::ConcertBooks;
 use verify::problems::{AuditProblem, ProblemList};
 use verify::proof::LostRegions;
-use verify::{buyer_limits, draws, payments};
+use verify::{buyer_limits, draws, payments, seat_owners};
 
 /// The version that this program writes. It also reads the earlier ones.
 pub const FORMAT_VERSION: u32 = 2;
@@ -29,6 +29,8 @@ pub const DRAW_FORMAT_VERSION: u32 = 3;
 pub const GATE_FORMAT_VERSION: u32 = 4;
 /// The version for books of which [`needs_latest_format`] is true.
 pub const LATEST_FORMAT_VERSION: u32 = 5;
+/// The version for a concert with numbered seats: also has `seat_maps` and the seats of all rows.
+pub const SEAT_FORMAT_VERSION: u32 = 6;
 
 /// Whether the books have something that a reader of version 4 would refuse or overlook.
 pub fn needs_latest_format(books: &ConcertBooks) -> bool {
@@ -44,7 +46,7 @@ pub fn needs_latest_format(books: &ConcertBooks) -> bool {
 /// The books of one concert in all regions. People are in it only as pseudonyms.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ConcertArchive {
-    /// From 1 to [`LATEST_FORMAT_VERSION`].
+    /// From 1 to [`SEAT_FORMAT_VERSION`].
     pub version: u32,
     /// Name of the concert.
     pub concert: ConcertName,
@@ -62,6 +64,9 @@ pub struct ConcertArchive {
     /// The public files of the concert's draw, which lie beside the archive.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub draw_files: ArchivedDrawFiles,
+    /// The concert's map, by its SHA-256. Standalone regions may have different ones.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub seat_maps: BTreeMap<SeatMapId, SeatMap>,
     /// The rows.
     pub records: ConcertRecords,
 }
@@ -74,7 +79,7 @@ impl ConcertArchive {
             CommandFailure::Check(format!("{} cannot be used: {error}", path.display()))
         })?;
         let version = archive.version;
-        let is_known = (1..=LATEST_FORMAT_VERSION).contains(&version);
+        let is_known = (1..=SEAT_FORMAT_VERSION).contains(&version);
         ensure!(is_known, "{}: version {version} is unknown", path.display());
         Ok((archive, sha256_hex(&file)))
     }
@@ -86,6 +91,11 @@ impl ConcertArchive {
         buyer_limits::invariant_buyer_limits(books, &mut problems);
         draws::audit_draws(books, &mut problems);
         verify::invoices::invariant_invoice_numbers(books, &mut problems);
+        seat_owners::invariant_seat_sold_once(books, &mut problems);
+        for books in books {
+            let map = books.state.definition.seat_map.and_then(|id| self.seat_maps.get(&id));
+            seat_owners::invariant_seat_map(books, map, &mut problems);
+        }
         if let Some(provider) = &self.records.provider {
             let converted = (self.version == 1).then(|| first_format::payments(books, provider));
             let listed = converted.as_ref().unwrap_or(provider);

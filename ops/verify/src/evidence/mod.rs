@@ -23,9 +23,9 @@ use load::crowd_journal::{self, CrowdRecord};
 use quota_protocol::issuer::RegionState;
 use region_api::payment_provider::ProviderPayment;
 use region_api::wire::NodeStatus;
-use region_api::{ConcertName, MasterKeys, RegionName};
-use region_requests::{get_from_region, list_concerts};
-use std::collections::BTreeSet;
+use region_api::{ConcertName, MasterKeys, RegionName, SeatMap, SeatMapId};
+use region_requests::{get_from_region, list_concerts, read_seat_maps};
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// Where an audit reads from.
@@ -99,6 +99,8 @@ impl AuditSources {
 pub struct AuditEvidence {
     /// One element per region and concert.
     pub books: Vec<ConcertBooks>,
+    /// The maps of these concerts.
+    pub seat_maps: BTreeMap<SeatMapId, SeatMap>,
     /// Current status of every region that answered.
     pub status: Vec<NodeStatus>,
     /// Written-off regions that could not be read, each with the error.
@@ -185,6 +187,7 @@ pub async fn gather_evidence(
         None => None,
     };
     Ok(AuditEvidence {
+        seat_maps: read_seat_maps(http, &sources.regions, &books).await?,
         books,
         status,
         unreadable,

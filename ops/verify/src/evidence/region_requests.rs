@@ -1,12 +1,13 @@
 //! Requests to the operators' port of a region.
 
 use crate::StageSource;
+use crate::concert_books::ConcertBooks;
 use anyhow::{Context as _, Result};
 use cluster::client::AdminAccess;
-use region_api::ConcertName;
 use region_api::wire::ConcertList;
 use region_api::wire::settlement::SettlementStage;
-use std::collections::BTreeSet;
+use region_api::{ConcertName, SeatMap, SeatMapId};
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) async fn list_concerts(
     http: &reqwest::Client,
@@ -28,6 +29,29 @@ pub(super) async fn list_concerts(
     }
     names.sort();
     Ok(names)
+}
+
+/// Reads each map once, from the first region whose books name it.
+pub(super) async fn read_seat_maps(
+    http: &reqwest::Client,
+    regions: &[AdminAccess],
+    books: &[ConcertBooks],
+) -> Result<BTreeMap<SeatMapId, SeatMap>> {
+    let mut maps = BTreeMap::new();
+    for state in books.iter().map(|books| &books.state) {
+        let id = state.definition.seat_map.filter(|id| !maps.contains_key(id));
+        let Some((id, access)) = id.zip(regions.iter().find(|it| it.region == state.region)) else {
+            continue;
+        };
+        let read = async {
+            let url = format!("{}/v1/seat-maps/{id}", access.node_url(http).await);
+            let answer = http.get(url).bearer_auth(&access.token).send().await?;
+            anyhow::Ok(SeatMap::with_id(id, &answer.error_for_status()?.bytes().await?)?)
+        };
+        let context = || format!("reading the seat map of {} in {}", state.concert, state.region);
+        maps.insert(id, read.await.with_context(context)?);
+    }
+    Ok(maps)
 }
 
 pub(super) async fn get_from_region<T: serde::de::DeserializeOwned>(
