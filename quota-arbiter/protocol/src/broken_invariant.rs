@@ -1,5 +1,6 @@
 //! The error of all invariants, and the one invariant that the issuer checks itself.
 
+use common_api::SeatSet;
 use thiserror::Error;
 
 use crate::{
@@ -81,6 +82,24 @@ pub enum BrokenInvariant {
         found: Tickets,
         /// Tickets in the pool.
         total: Tickets,
+    },
+    /// I5: a set has not as many seats as its counters say.
+    #[error("seats: {set} has {seats} seats, but its counters say {tickets}")]
+    SeatCount {
+        /// The set.
+        set: &'static str,
+        /// Its size.
+        seats: u64,
+        /// Its size by the counters.
+        tickets: Tickets,
+    },
+    /// I5: seats are in two places, or in none.
+    #[error("seats: {seats} {problem}")]
+    Seats {
+        /// The first of the seats.
+        seats: SeatSet,
+        /// What is wrong with them.
+        problem: &'static str,
     },
 }
 

@@ -21,6 +21,7 @@ use crate::{
         RegionReport, RegistrationAccepted, SliceGrant,
     },
     page_size::start_of_next_page,
+    tickets::Tickets,
 };
 
 /// The only supported version.
@@ -50,6 +51,9 @@ pub enum WireError {
     /// The counters of a slice contradict each other.
     #[error("{0}: {1}")]
     Row(PoolId, Box<BrokenInvariant>),
+    /// A set of seats contradicts the counters beside it.
+    #[error("{0}: the number of seats does not match the counters")]
+    SeatCount(PoolId),
 }
 
 /// A region's heartbeat.
@@ -149,11 +153,15 @@ impl SyncRequest {
     pub fn into_report(self) -> Result<Option<RegionReport>, WireError> {
         check_version(self.version)?;
         check_pools(self.pools.iter().map(|report| &report.pool))?;
-        for PoolReport { pool, counters, demand, .. } in &self.pools {
+        for PoolReport { pool, counters, demand, returning } in &self.pools {
             check_counters(pool, counters)?;
             invariant_row(counters).map_err(|broken| WireError::Row(*pool, Box::new(broken)))?;
             if demand.head_quantities.len() > HEAD_QUANTITIES_MAX {
                 return Err(WireError::TooManyQuantities(demand.head_quantities.len()));
+            }
+            let sizes = 1..=counters.returned.get();
+            if returning.as_ref().is_some_and(|seats| !sizes.contains(&seats.count())) {
+                return Err(WireError::SeatCount(*pool));
             }
         }
         let Self { region, incarnation, pools, .. } = self;
@@ -176,6 +184,12 @@ impl SyncResponse {
     pub fn into_parts(self) -> Result<(CurrentRegistration, GrantUpdate), WireError> {
         check_version(self.version)?;
         check_pools(self.slices.iter().map(|slice| &slice.pool))?;
+        for SliceGrant { pool, granted, accepted, seats, .. } in &self.slices {
+            let size = accepted.and_then(|accepted| granted.checked_sub(accepted));
+            if seats.as_ref().is_some_and(|seats| Some(Tickets::of_seats(seats)) != size) {
+                return Err(WireError::SeatCount(*pool));
+            }
+        }
         let Self { incarnation, epoch, identity, slices, .. } = self;
         let current = CurrentRegistration { incarnation, epoch, identity };
         Ok((current, GrantUpdate { incarnation, epoch, slices }))
@@ -199,6 +213,9 @@ impl RegisterRequest {
             check_epoch(database.epoch)?;
             for (pool, counters) in &database.rows {
                 check_counters(pool, counters)?;
+            }
+            if let Some(pool) = database.owned.keys().find(|id| !database.rows.contains_key(id)) {
+                return Err(WireError::SeatCount(*pool));
             }
         }
         Ok(match self.page {
@@ -321,6 +338,30 @@ mod tests {
             let result = register(as_read, database);
             assert!(matches!(result, Err(WireError::EpochTooLarge(_))), "{as_read} {database}");
         }
+    }
+
+    #[test]
+    fn seats_must_match_the_counters_beside_them() {
+        let returning = |seats: &str| {
+            let with_seats = format!(r#""returning":"{seats}","demand""#);
+            read(&heartbeat(1, &pool(COUNTERS).replace(r#""demand""#, &with_seats)))
+        };
+        assert_eq!(returning("7").unwrap().unwrap().pools[0].returning, "7".parse().ok());
+        for (seats, expected) in [("", "match"), ("7-8", "match"), ("0-4294967295", "or above")] {
+            assert!(returning(seats).unwrap_err().contains(expected), "{seats}");
+        }
+
+        let is_valid = |seats: &str| {
+            let text = format!(
+                r#"{{"version":1,"incarnation":0,"epoch":3,"identity":null,"slices":[
+                    {{"pool":"demo/A","granted":5,"floor":{COUNTERS},"return_up_to":0{seats}}}]}}"#
+            );
+            serde_json::from_str::<SyncResponse>(&text).unwrap().into_parts().is_ok()
+        };
+        assert!(is_valid("") && is_valid(r#","accepted":1"#));
+        assert!(is_valid(r#","accepted":1,"seats":"0-3""#));
+        assert!(!is_valid(r#","accepted":1,"seats":"0-4""#));
+        assert!(!is_valid(r#","seats":"0-4""#));
     }
 
     #[test]

@@ -1,20 +1,27 @@
 //! Test suite for implementations of a holder: the one in memory and the one in SQL. [`run_rules`]
 //! checks each rule by itself; [`run_random_walk`] compares every outcome and every state with the
-//! holder in memory, which is the reference.
+//! holder in memory, which is the reference. [`run_seat_rules`] and [`run_seated_random_walk`] do
+//! the same for a pool with numbered seats.
 
 mod random_walk;
 mod rules;
+mod seat_rules;
+mod seated_walk;
 
 use std::collections::BTreeMap;
 
 pub use random_walk::run_random_walk;
 pub use rules::run_rules;
+pub use seat_rules::run_seat_rules;
+pub use seated_walk::run_seated_random_walk;
+
+use common_api::{SeatRun, SeatSet};
 
 use crate::{
     counters::SliceCounters,
     holder::{
         ActionEffect, ActionRefused, BuyerOrder, HaltReason, Holder, HolderAction, SliceRow,
-        StoredRegistration,
+        SliceSeats, StoredRegistration,
     },
     ids::{DatabaseIdentity, Epoch, Incarnation, OrderId, PoolId, RegionId},
     message::{GrantUpdate, RegistrationAccepted, SliceGrant},
@@ -69,6 +76,33 @@ impl HolderUnderTest for Holder {
     fn move_to(&mut self, identity: DatabaseIdentity) {
         *self = self.clone().moved_to(identity);
     }
+}
+
+/// A region's database whose pool has the seats of [`pool_seats`].
+pub trait SeatedHolderUnderTest: HolderUnderTest {
+    /// The seats that the database stores.
+    fn seats_snapshot(&mut self) -> SeatsSnapshot;
+}
+
+/// The seats that a region's database stores.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SeatsSnapshot {
+    /// The seats of each row in [`HolderSnapshot::rows`].
+    pub slices: BTreeMap<PoolId, SliceSeats>,
+    /// The seats of the last hold of each order, also if that hold has ended.
+    pub orders: BTreeMap<OrderId, SeatRun>,
+}
+
+impl SeatedHolderUnderTest for Holder {
+    fn seats_snapshot(&mut self) -> SeatsSnapshot {
+        let slices = self.rows().keys().filter_map(|id| Some((*id, self.seats(id)?.clone())));
+        SeatsSnapshot { slices: slices.collect(), orders: self.order_seats().clone() }
+    }
+}
+
+/// All seats that the suite grants: 20 blocks of 9, which are `0-8,10-18` and so on.
+pub fn pool_seats() -> SeatSet {
+    (0..20).map(|block| SeatRun::new(block * 10, 9)).collect()
 }
 
 fn parsed<T: std::str::FromStr<Err: std::fmt::Debug>>(text: &str) -> T {

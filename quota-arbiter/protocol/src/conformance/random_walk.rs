@@ -45,21 +45,21 @@ pub fn run_random_walk<H: HolderUnderTest>(
 }
 
 /// Chooses actions, most of which are possible.
-struct RandomWalk {
+pub(super) struct RandomWalk {
     random_state: u64,
-    epoch: u64,
+    pub(super) epoch: u64,
     /// Number of the present database.
-    copy: u32,
+    pub(super) copy: u32,
     granted: u32,
 }
 
 impl RandomWalk {
-    fn new(seed: u64) -> Self {
+    pub(super) fn new(seed: u64) -> Self {
         Self { random_state: seed, epoch: 0, copy: 1, granted: 0 }
     }
 
     /// A random number below `bound`, by SplitMix64 (Steele, Lea, Flood 2014).
-    fn below(&mut self, bound: u32) -> u32 {
+    pub(super) fn below(&mut self, bound: u32) -> u32 {
         self.random_state = self.random_state.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut mixed = self.random_state;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -68,7 +68,7 @@ impl RandomWalk {
     }
 
     /// An action, and the epoch of the node that runs it.
-    fn next_action(&mut self) -> (Epoch, HolderAction) {
+    pub(super) fn next_action(&mut self) -> (Epoch, HolderAction) {
         let node = Epoch::new(if self.below(20) == 0 { self.epoch + 1 } else { self.epoch });
         let order = u128::from(self.below(12));
         let number = self.below(5);
@@ -96,7 +96,7 @@ impl RandomWalk {
         (node, action)
     }
 
-    fn next_registration(&mut self) -> HolderAction {
+    pub(super) fn next_registration(&mut self) -> HolderAction {
         if self.below(4) != 0 {
             self.epoch += 1;
         }

@@ -19,6 +19,7 @@ mod write_off;
 
 pub use recovery::RecoveryRefused;
 pub use registration::RegistrationRefused;
+pub(crate) use seats::first_runs;
 pub use seats::{PoolSeats, SeatConflict, SeatsRefused};
 pub use state::{ForgottenGrant, Issuer, Pool, RegionRecord, RegionState, Slice};
 pub use transfers::ReportedChanges;

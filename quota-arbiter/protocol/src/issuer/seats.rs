@@ -262,6 +262,6 @@ fn check_disjoint<'a>(
 }
 
 /// The part of a set that an error names.
-pub(super) fn first_runs(seats: &SeatSet) -> SeatSet {
+pub(crate) fn first_runs(seats: &SeatSet) -> SeatSet {
     seats.runs().iter().take(RUNS_IN_ERROR_MAX).copied().collect()
 }
