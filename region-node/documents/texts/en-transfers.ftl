@@ -10,6 +10,7 @@ ticket-terms-return-if-wanted = A return is possible only while somebody else is
 ticket-terms-transfer = You can give an unused ticket to somebody else with a link.
 refund-unwanted = Nobody is waiting for these tickets now
 refund-unwanted-why = Your tickets stay valid. Try again later.
+refund-seats-unwanted = Everybody who is waiting needs more seats next to each other. Choose more tickets, or try again later
 refund-back = Back to my tickets
 
 ## The owner makes a link

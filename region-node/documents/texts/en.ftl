@@ -183,6 +183,10 @@ limit-left = { $left ->
     [one] You can buy 1 more ticket for this concert
    *[other] You can buy { $left } more tickets for this concert
  }
+choose-adjacent = { $most ->
+    [one] These seats are available only one at a time. Choose 1 ticket, or other tickets
+   *[other] At most { $most } of these seats are next to each other. Choose fewer, or other tickets
+ }
 tickets-gone = These tickets have just sold out. Choose others
 not-in-queue = You are not in the queue yet, and you have not been charged.
 

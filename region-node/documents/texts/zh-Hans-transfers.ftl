@@ -10,6 +10,7 @@ ticket-terms-return-if-wanted = 仅当有其他人正在等候同类票时才能
 ticket-terms-transfer = 未使用的票可通过链接转赠他人。
 refund-unwanted = 目前没有人等候这类票
 refund-unwanted-why = 您的票仍然有效，请稍后再试。
+refund-seats-unwanted = 等候的人都需要更多相邻的座位，请多选几张票或稍后再试
 refund-back = 返回我的票
 
 ## The owner makes a link

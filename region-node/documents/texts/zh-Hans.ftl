@@ -143,6 +143,7 @@ limit-left = { $left ->
     [0] 您已达到每人限购张数
    *[other] 本场您还可购买 { $left } 张
  }
+choose-adjacent = 这些座位最多只有 { $most } 个相邻，请减少张数或选择其他票
 tickets-gone = 这些票刚刚售完，请选择其他票
 not-in-queue = 您尚未进入队列，也没有被扣款。
 

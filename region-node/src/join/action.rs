@@ -1,8 +1,8 @@
 //! Adds the buyer to the queue. The entry is on disk before the response is sent.
 //!
 //! Checks run in a fixed order: session, home region (`takeover`), body, concert, sale window,
-//! guests, challenge, code, tiers, limits, identity, earlier purchases, and finally the queue's own
-//! checks. Nothing is stored before all of them have passed.
+//! guests, challenge, code, tiers, limits, identity, earlier purchases, seats, and finally the
+//! queue's own checks. Nothing is stored before all of them have passed.
 
 use common::http::Refusal;
 use http::StatusCode;
@@ -16,6 +16,7 @@ use region_api::{
     Code, ConcertHasher, KeyRing, ReservationId, Session, TierPreferences, UserHash, UserId,
 };
 
+use super::adjacent_seats::check_adjacent_seats;
 use super::sale_window::{check_sale_open, has_entry_opened};
 use crate::app::AppState;
 use crate::codes;
@@ -57,6 +58,9 @@ pub(crate) async fn join_as(
         }
     }
     check_limit_per_person(app, &view, user, &session.former_guests, &request).await?;
+    if let Err(refusal) = check_adjacent_seats(&view, &queue_item) {
+        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
+    }
     let need = if request.any_quantity { 1 } else { u64::from(request.quantity) };
     if !view.parts().concert.awaits_draw() && view.is_sold_out_for(&queue_item.tiers, need) {
         let refusal =
@@ -88,6 +92,7 @@ pub(crate) async fn join_without_checks_of_buyer(
 ) -> Result<JoinAnswer, Refusal> {
     check_sale_open(app, view)?;
     let queue_item = queue_item(app, view, user, request)?;
+    check_adjacent_seats(view, &queue_item)?;
     if view.is_sold_out_for(&queue_item.tiers, request.quantity.into()) {
         return Err(Refusal::new(
             Code::SoldOut,

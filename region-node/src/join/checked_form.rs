@@ -7,6 +7,7 @@ use region_api::wire::{Concert, JoinRequest, TierAvailability};
 use region_api::{CodeAccess, TierName};
 use smallvec::SmallVec;
 
+use super::adjacent_seats::largest_order_below;
 use super::identity_document::{DocumentText, hash_document};
 use crate::app::AppState;
 use crate::codes::action::{check_access, check_code};
@@ -61,7 +62,9 @@ impl CheckedForm {
             }
             _ => allows(&named_tiers(&concert, &form)).err().map(|it| it.text(language)),
         };
-        let request = match (to_join_request(&concert, &form, language), code) {
+        let request = to_join_request(&concert, &form, language)
+            .and_then(|request| require_adjacent_seats(view, request, language));
+        let request = match (request, code) {
             (_, code) if form.use_code => Err(JoinFormProblems { code, ..Default::default() }),
             (request, None) => request,
             (request, code) => Err(JoinFormProblems { code, ..request.err().unwrap_or_default() }),
@@ -78,6 +81,16 @@ fn named_tiers(concert: &Concert, form: &JoinForm) -> Vec<TierName> {
         tiers.extend(concert.tiers.first().map(|tier| tier.tier.clone()));
     }
     tiers
+}
+
+fn require_adjacent_seats(
+    view: &ConcertView,
+    request: JoinRequest,
+    language: &PageLanguage,
+) -> Result<JoinRequest, JoinFormProblems> {
+    let Some(most) = largest_order_below(view, &request) else { return Ok(request) };
+    let text = language.fill("choose-adjacent", [("most", most.into())]);
+    Err(JoinFormProblems { quantity: Some(text), ..JoinFormProblems::default() })
 }
 
 fn to_join_request(

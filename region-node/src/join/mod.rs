@@ -1,6 +1,7 @@
 //! Joining the queue of a concert.
 
 pub(crate) mod action;
+mod adjacent_seats;
 pub(crate) mod api;
 mod checked_form;
 pub(crate) mod identity_document;

@@ -51,8 +51,12 @@ pub(crate) async fn refund_owned(
             false => "tickets of this concert cannot be returned; ask the organiser",
         });
     }
-    if !demand::is_wanted(app, &before).await? {
-        return conflict("tickets can be returned only while somebody waits for their tier");
+    if !demand::is_wanted(app, &before, tickets).await? {
+        let tier = before.tier.as_ref().and_then(|tier| view.tier_no(tier));
+        return conflict(match tier.and_then(|tier| view.stock(tier).longest_free_run) {
+            Some(_) => "seats can be returned only while somebody waits whose party fits them",
+            None => "tickets can be returned only while somebody waits for their tier",
+        });
     }
     if let Some(&ticket) = tickets.first() {
         wait_for_backup_report(app, ticket).await?;

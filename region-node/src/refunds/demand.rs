@@ -5,14 +5,19 @@ use orders::payments::refunds::sql::waiting_buyers;
 use queue::QueueEntry;
 use region_api::wire::{ConcertState, Reservation};
 use sale::early_rejection::min_quantity;
+use uuid::Uuid;
 
 use crate::app::AppState;
 use crate::concerts::lookup;
 use crate::limits::RETURN_DEMAND_ENTRIES_MAX;
 
-/// Whether the concert takes the tickets of this order back as far as demand is concerned: always,
-/// unless it is `refundable_if_wanted`.
-pub(super) async fn is_wanted(app: &AppState, order: &Reservation) -> Result<bool, Refusal> {
+/// Whether the concert takes these tickets of an order back as far as demand is concerned: always,
+/// unless it is `refundable_if_wanted`. Seats are wanted only by a buyer to whom they give a run.
+pub(super) async fn is_wanted(
+    app: &AppState,
+    order: &Reservation,
+    tickets: &[Uuid],
+) -> Result<bool, Refusal> {
     let view = lookup::find_concert(app, order.concert.as_str()).await?;
     if !view.parts().concert.definition.refundable_if_wanted {
         return Ok(true);
@@ -22,18 +27,28 @@ pub(super) async fn is_wanted(app: &AppState, order: &Reservation) -> Result<boo
     let tier = order.tier.as_ref().and_then(|tier| view.tier_no(tier));
     let Some(tier) = tier.filter(|_| !is_over) else { return Ok(false) };
 
-    // Entries move from the queue to the waitlist, so in this order none is missed.
     let concert_id = view.concert_id();
+    let longest = match view.stock(tier).longest_free_run {
+        Some(_) => {
+            waiting_buyers::load_run_after_return(&app.db, concert_id, tier, tickets).await?
+        }
+        None => u32::MAX,
+    };
+    let fits = |need: u16| u32::from(need) <= longest;
+
+    // Entries move from the queue to the waitlist, so in this order none is missed.
     let heads = waiting_buyers::load_queue_heads(&app.db, concert_id).await?;
     let queued = app.queue.read_shards(view.queue(), &heads, RETURN_DEMAND_ENTRIES_MAX).await?;
     // Rejected and cancelled entries stay in the queue until the cursor passes them.
     let waits = |QueueEntry { entry, item, .. }: &QueueEntry| {
         let need = min_quantity(item.quantity.into(), item.any_quantity);
         item.tiers.contains(&tier)
+            && fits(need)
             && view.range_rejection_for(*entry, need, &item.tiers).is_none()
             && !view.parts().cancelled.contains(entry)
             && !app.catalog.is_cancelled(concert_id, *entry)
     };
     let is_in_queue = queued.iter().flatten().any(waits);
-    Ok(is_in_queue || waiting_buyers::is_on_waitlist(&app.db, concert_id, tier).await?)
+    Ok(is_in_queue
+        || waiting_buyers::load_smallest_order(&app.db, concert_id, tier).await?.is_some_and(fits))
 }

@@ -69,10 +69,11 @@ pub(crate) async fn show_form(
         let problem = match query_value(&parts, "chosen").as_deref() {
             Some("none") => Some("refund-none"),
             Some("alone") => Some("refund-not-alone"),
+            Some("unwanted") => Some("refund-seats-unwanted"),
             _ => None,
         };
         let page = PageRequest::of(&app, &parts);
-        if !demand::is_wanted(&app, &reservation).await? {
+        if !demand::is_wanted(&app, &reservation, &reservation.tickets).await? {
             let heading = page.language().say("refund-unwanted");
             let unwanted = UnwantedPage {
                 page: PageFrame::new(&page, heading, &concert.title, "sold", now),
@@ -161,7 +162,13 @@ pub(crate) async fn refund(
             Err(refusal) if refusal.code() != Code::Conflict => Err(refusal),
             // The form's page says if nobody waits any more.
             Err(_) if owned.view.parts().concert.definition.refundable_if_wanted => {
-                Ok(visitor.remember(redirect(&page.link(&format!("{path}/refund")))?))
+                let form = format!("{path}/refund");
+                let is_partly_wanted = demand::is_wanted(&app, &order, &order.tickets).await?
+                    && !demand::is_wanted(&app, &order, &tickets).await?;
+                Ok(visitor.remember(redirect(&match is_partly_wanted {
+                    true => page.link_with(&form, "chosen=unwanted"),
+                    false => page.link(&form),
+                })?))
             }
             _ => Ok(visitor.remember(redirect(&page.link(&path))?)),
         }

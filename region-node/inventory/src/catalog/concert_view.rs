@@ -22,7 +22,7 @@ use store::concerts::ConcertRow;
 use store::concerts::snapshot::{ConcertSnapshot, RangeReason, TierStock};
 
 /// Availability is `few` below this many tickets, or below a twentieth of the granted ones.
-const FEW_TICKETS: u64 = 20;
+pub(super) const FEW_TICKETS: u64 = 20;
 /// Expected share of holds that are paid, per thousand: typical for a sale with ten minutes to pay.
 const PAID_PERMILLE: u16 = 800;
 /// Progress of one queue shard.
@@ -209,11 +209,11 @@ impl ConcertView {
         }
     }
 
-    /// Whether none of these tiers has `need` unsold tickets in any region.
+    /// Whether none of these tiers has `need` unsold tickets in any region. Seats must be adjacent.
     pub fn is_sold_out_for(&self, tiers: &[u8], need: u64) -> bool {
         tiers
             .iter()
-            .all(|&tier| self.stock(tier).unsold_anywhere().is_some_and(|unsold| unsold < need))
+            .all(|&tier| self.stock(tier).largest_future_order().is_some_and(|most| most < need))
     }
 
     /// Looks up an entry without reading its row.
@@ -311,9 +311,12 @@ impl ConcertView {
 
     /// Estimates the chance of tickets with `ahead` entries in front.
     pub fn chance(&self, id: &ReservationId, ahead: u64) -> Chance {
+        let need = early_rejection::min_quantity(u16::from(id.quantity), id.any_quantity);
         let outlook = |&tier: &u8| {
             let stock = self.stock(tier);
-            let (available, held) = (stock.available(), stock.held());
+            let is_scattered = stock.longest_free_run.is_some_and(|run| run < need.into());
+            let (available, held) =
+                (if is_scattered { 0 } else { stock.available() }, stock.held());
             // Assumes that the others want the same tiers and quantity; their requests are not
             // known here.
             let demand = ahead.saturating_mul(u64::from(id.quantity));
@@ -326,8 +329,8 @@ impl ConcertView {
                 paid_permille: PAID_PERMILLE,
             }
         };
-        let need = early_rejection::min_quantity(u16::from(id.quantity), id.any_quantity);
-        match waiting::best_chance(need, id.tiers.iter().map(outlook)) {
+        let possible = id.tiers.iter().filter(|&&tier| !self.lacks_run(tier, need));
+        match waiting::best_chance(need, possible.map(outlook)) {
             waiting::ChanceLevel::Likely => Chance::Likely,
             waiting::ChanceLevel::Unlikely => Chance::Unlikely,
             waiting::ChanceLevel::Slight => Chance::Slight,
@@ -368,7 +371,8 @@ impl ConcertView {
             hidden: definition.tiers[no].hidden,
             seated: definition.tiers[no].seats.is_some(),
             wheelchair: definition.tiers[no].wheelchair,
-            availability: availability(self.stock[no]),
+            availability: (self.seat_availability(no as u8))
+                .unwrap_or_else(|| availability(self.stock[no])),
         };
         let state = self.state(now_ms);
         let draw = self.parts.concert.draw.as_deref();

@@ -6,6 +6,7 @@
 //! a concert themselves. While the database or Redis is unavailable, the old snapshot remains in
 //! use and states its age.
 
+mod adjacent_seats;
 pub mod buyer_reservations;
 mod concert_catalog;
 pub mod concert_lists;

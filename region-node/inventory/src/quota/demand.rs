@@ -8,7 +8,7 @@
 //! individually and the rest is extrapolated. While a queue is longer than that, each report reads
 //! further entries to find the smallest quantity: near the end of a sale, a single ticket must
 //! reach the buyer who wants just one. An entry counts for its first tier that still has unsold
-//! tickets anywhere.
+//! tickets anywhere, and of seats enough adjacent ones.
 
 use foldhash::HashMap;
 use futures::future::join_all;
@@ -240,17 +240,17 @@ impl DemandMeter {
         view: &ConcertView,
         DemandSources { waitlists, generations, tails }: DemandSources,
     ) -> BTreeMap<TierNo, TierQueue> {
-        let is_gone = |tier: TierNo| {
-            let stock = view.stock(tier);
-            stock.is_sold_out() || stock.unsold_anywhere() == Some(0)
+        let is_gone = |tier: TierNo, need: u64| {
+            let (stock, need) = (view.stock(tier), u16::try_from(need).unwrap_or(u16::MAX));
+            stock.is_sold_out() || stock.unsold_anywhere() == Some(0) || view.lacks_run(tier, need)
         };
         let first_available_tier =
-            |tiers: &[TierNo]| tiers.iter().copied().find(|tier| !is_gone(*tier));
+            |tiers: &[TierNo], need| tiers.iter().copied().find(|tier| !is_gone(*tier, need));
         let mut tier_queues = empty_tier_queues(view);
         // Buyers on the waitlist arrived before those in the queue.
         for waitlist in waitlists {
-            let Some(tier_queue) =
-                first_available_tier(&waitlist.tiers).and_then(|tier| tier_queues.get_mut(&tier))
+            let Some(tier_queue) = first_available_tier(&waitlist.tiers, waitlist.least)
+                .and_then(|tier| tier_queues.get_mut(&tier))
             else {
                 continue;
             };
@@ -278,18 +278,20 @@ impl DemandMeter {
         let mut heads: Vec<(u64, TierNo, u64)> = Vec::new();
         for shard in shards {
             for (tiers, smallest) in shard.smallest {
-                if let Some(tier_queue) =
-                    first_available_tier(&tiers).and_then(|tier| tier_queues.get_mut(&tier))
+                if let Some(tier_queue) = first_available_tier(&tiers, smallest)
+                    .and_then(|tier| tier_queues.get_mut(&tier))
                 {
                     tier_queue.note_quantity(smallest);
                 }
             }
             let weight = shard.undecided as f64 / shard.entries.len().max(1) as f64;
             for entry in shard.entries {
-                let Some(tier) = first_available_tier(&entry.item.tiers) else { continue };
+                let quantity = min_quantity(&entry);
+                let Some(tier) = first_available_tier(&entry.item.tiers, quantity) else {
+                    continue;
+                };
                 let Some(tier_queue) = tier_queues.get_mut(&tier) else { continue };
                 tier_queue.tickets += f64::from(entry.item.quantity) * weight;
-                let quantity = min_quantity(&entry);
                 tier_queue.note_quantity(quantity);
                 tier_queue.note_arrival(entry.arrival_ms);
                 heads.push((entry.arrival_ms, tier, quantity));

@@ -4,17 +4,51 @@
 use queue::ReadPosition;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
+use uuid::Uuid;
 
 statements! {
     /// The order keeps PostgreSQL from reading the whole waitlist of the concert.
     FIRST_OF_TIER finds ["waitlist_order(concert_id, tier)"] = "
-SELECT FROM waitlist WHERE concert_id = $1 AND tier = $2 AND min_quantity > 0
+SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = $2 AND min_quantity > 0
 ORDER BY min_quantity, arrival_ms, entry LIMIT 1";
+
+    RUN_AFTER_RETURN finds ["ticket_pkey(ticket_id)"] = "
+SELECT coalesce(max(upper(run) - lower(run)), 0) AS longest
+FROM (
+    SELECT range_agg(seat_run(t.seat, 1)) AS seats FROM unnest($3::uuid[]) asked (ticket_id)
+    CROSS JOIN LATERAL (SELECT * FROM ticket t WHERE t.ticket_id = asked.ticket_id LIMIT 1) t
+    WHERE t.concert_id = $1 AND t.tier = $2 AND t.refund_id IS NULL
+) returned
+JOIN quota q ON q.concert_id = $1 AND q.tier = $2
+CROSS JOIN LATERAL unnest(q.free_seats + returned.seats) run
+WHERE run && returned.seats";
 }
 
 /// Whether somebody on the waitlist accepts this tier.
 pub async fn is_on_waitlist(db: &Db, concert_id: i32, tier: u8) -> Result<bool, DbError> {
-    Ok(db.query_opt(FIRST_OF_TIER.sql, &[&concert_id, &i16::from(tier)]).await?.is_some())
+    Ok(load_smallest_order(db, concert_id, tier).await?.is_some())
+}
+
+/// The fewest tickets of this tier that somebody on the waitlist accepts.
+pub async fn load_smallest_order(
+    db: &Db,
+    concert_id: i32,
+    tier: u8,
+) -> Result<Option<u16>, DbError> {
+    let row = db.query_opt(FIRST_OF_TIER.sql, &[&concert_id, &i16::from(tier)]).await?;
+    Ok(row.map(|row| row.small("min_quantity")))
+}
+
+/// The longest run that the seats of these tickets would form with the free seats of this region.
+pub async fn load_run_after_return(
+    db: &Db,
+    concert_id: i32,
+    tier: u8,
+    tickets: &[Uuid],
+) -> Result<u32, DbError> {
+    let row =
+        db.query_one(RUN_AFTER_RETURN.sql, &[&concert_id, &i16::from(tier), &tickets]).await?;
+    Ok(row.get::<_, i32>("longest").unsigned_abs())
 }
 
 /// Where the undecided entries of each shard begin.
