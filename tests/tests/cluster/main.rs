@@ -23,6 +23,7 @@ mod gates;
 mod growth;
 mod import;
 mod installation;
+mod last_seats;
 mod long_holds;
 mod lost_region;
 mod many_pools;

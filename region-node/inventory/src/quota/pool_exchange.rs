@@ -196,7 +196,7 @@ impl PoolExchange {
         &mut self,
         services: &RegionServices,
         state: &RegionHolderState,
-    ) -> Result<(), HolderError> {
+    ) -> Result<(), DbError> {
         let mut pools = std::mem::take(&mut self.asked_for_seats);
         pools.extend(self.reported.pools_with_queue());
         pools.retain(|pool| self.may_return_seats(state, pool));
@@ -212,8 +212,10 @@ impl PoolExchange {
                 continue;
             }
             let result = holder::return_seats(&services.db, pool, &seats, services).await;
-            if note_return(services, result, seats.count())? {
-                changed.insert(pool.concert);
+            // A refusal must not keep the report back, whose answer may explain it.
+            match note_return(services, result, seats.count()) {
+                Ok(has_returned) => changed.extend(has_returned.then_some(pool.concert)),
+                Err(error) => tracing::warn!(%pool, %error, "quota.return_postponed"),
             }
         }
         if !changed.is_empty() {

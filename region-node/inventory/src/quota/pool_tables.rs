@@ -260,6 +260,19 @@ mod tests {
         assert_eq!(send(&mut reported).len(), 4, "a new leader gets everything");
     }
 
+    #[test]
+    fn a_page_ends_when_its_open_returns_are_too_large() {
+        let names: Vec<_> = (0..6).map(|number| format!("c{number}/A")).collect();
+        let rows = rows(&Vec::from_iter(names.iter().map(|name| (name.as_str(), 5))));
+        let mut reported = ReportedPools::new(7, &rows);
+        let scattered: SeatSet = (0..70_000_u32).map(|seat| 2 * seat).collect();
+        reported.store_returning(&rows.keys().map(|pool| (*pool, scattered.clone())).collect());
+
+        let (span, page) = reported.next_page();
+        assert!(!span.is_last && page.iter().all(|row| row.returning.as_ref() == Some(&scattered)));
+        assert_eq!([(); 3].map(|()| send(&mut reported).len()), [4, 2, 0]);
+    }
+
     fn grant(pool: &str) -> SliceGrant {
         let (pool, granted) = (pool.parse().unwrap(), Tickets::from_u32(5));
         SliceGrant {

@@ -6,9 +6,9 @@ use arbiter_api::{
     ChangeCursor, ChangeLog, ConcertOrder, PoolStock, RegisterReply, ReplyMeta, SpanOrder,
     SyncBody, SyncReply,
 };
-use axum::extract::State as Shared;
+use axum::extract::{Path, State as Shared};
 use axum::response::{IntoResponse, Response};
-use axum::routing::post;
+use axum::routing::{get, post};
 use axum::{Json, Router};
 use parking_lot::Mutex;
 use quota_protocol::command::CommandOutcome;
@@ -18,8 +18,8 @@ use quota_protocol::message::{RegionReport, SliceGrant};
 use quota_protocol::sold_out;
 use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncResponse};
 use quota_protocol::{Issuer, PoolId, QuotaCommand, RegionId, SliceCounters, Tickets};
-use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
+use region_api::{SeatMap, SeatMapId, Timestamp};
 use reqwest::StatusCode;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -47,8 +47,9 @@ pub(crate) struct ArbiterState {
     /// handled twice, and whose reply is delayed.
     pub(crate) faults: [u32; 4],
     pub(crate) heard: u64,
-    concerts: Vec<ConcertOrder>,
-    concerts_version: u64,
+    pub(crate) maps: BTreeMap<SeatMapId, SeatMap>,
+    pub(crate) concerts: Vec<ConcertOrder>,
+    pub(crate) concerts_version: u64,
     report_cursor: Option<ChangeCursor>,
     answers: AnswerTable,
 }
@@ -116,6 +117,7 @@ impl TestArbiter {
         let routes = Router::new()
             .route("/v1/regions/{region}/sync", post(sync))
             .route("/v1/regions/{region}/register", post(register))
+            .route("/v1/seat-maps/{id}", get(seat_map))
             .with_state(arbiter.clone());
         let leader = arbiter.listen(routes).await;
         let to = leader.clone();
@@ -144,7 +146,11 @@ impl TestArbiter {
         let mut state = self.state.lock();
         for tier in &definition.tiers {
             let (pool, total) = (pool(tier.tier.as_str()), tickets(tier.total));
-            state.issuer.apply(&QuotaCommand::CreatePool { pool, total, seats: None });
+            state.issuer.apply(&QuotaCommand::CreatePool {
+                pool,
+                total,
+                seats: tier.seats.clone(),
+            });
         }
         state.concerts = vec![ConcertOrder::new("demo".parse().unwrap(), definition.clone())];
         state.concerts_version += 1;
@@ -361,4 +367,9 @@ async fn register(
         return lost_message();
     }
     Json(RegisterReply { meta: meta(), answer }).into_response()
+}
+
+async fn seat_map(Shared(arbiter): Shared<TestArbiter>, Path(id): Path<SeatMapId>) -> Response {
+    let json = arbiter.state.lock().maps.get(&id).map(|map| map.json().to_owned());
+    json.map_or_else(lost_message, IntoResponse::into_response)
 }

@@ -10,4 +10,6 @@ mod new_concerts;
 mod outages;
 mod region;
 mod region_mode;
+mod seat_sync;
 mod sql;
+mod stored_seats;

@@ -1,0 +1,46 @@
+//! The end of a seated sale in three regions: only single seats are free, and pairs wait.
+
+use crate::support::{start_cluster, verify_books};
+use futures::future::join_all;
+use harness::TestClusterSpec;
+use tests::buyer::{Buyer, pay};
+use tests::seats::{create_in_cluster, hall_with_rows, one_tier_definition};
+use tests::wait_until;
+
+const PAIRS_PER_REGION: u64 = 4;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn single_buyers_pass_waiting_pairs_who_are_rejected_after_the_last_sale() {
+    let servers = start_cluster(TestClusterSpec { arbiters: 1, ..Default::default() }).await;
+    let map = hall_with_rows(&[2, 1, 1, 1, 1, 1, 1, 1]);
+    create_in_cluster(&servers, "demo", &map, one_tier_definition(&map)).await;
+    let join = async |at: usize, quantity: u32| {
+        let buyer = Buyer::at(servers.regions[at].node.public).await;
+        let reservation = buyer.join(quantity).await;
+        (buyer, reservation)
+    };
+    // While this hold may lapse, the other pairs have a reason to wait.
+    let mut holds = vec![join(0, 2).await];
+    holds[0].0.until(&holds[0].1, &["held"]).await;
+
+    let pairs = join_all((0..2 * PAIRS_PER_REGION).map(|n| join((n % 2) as usize, 2))).await;
+    wait_until("the regions with pairs have given back their single seats", async || {
+        let regions = servers.quota("demo").await.unwrap().tiers.remove(0).regions;
+        let waiting = regions.values().filter(|row| row.queue.get() == 2 * PAIRS_PER_REGION);
+        waiting.filter(|row| row.available.is_zero()).count() == 2
+    })
+    .await;
+
+    let singles = join_all((0..3).map(|at| join(at, 1))).await;
+    join_all(singles.iter().map(|(buyer, id)| buyer.until(id, &["held"]))).await;
+    holds.extend(singles);
+    for (buyer, id) in &pairs {
+        assert_eq!(buyer.poll(id).await.json()["status"], "queued");
+    }
+
+    for (buyer, id) in &holds {
+        pay(servers.http(), &servers.sandbox_url, &buyer.payment(id).await).await;
+    }
+    join_all(pairs.iter().map(|(buyer, id)| buyer.until(id, &["rejected"]))).await;
+    verify_books(&servers).await;
+}
