@@ -65,6 +65,7 @@ pub struct JoinRequests {
     ids: Mutex<Vec<(u64, String)>>,
     accepted: AtomicU64,
     expected: StatusCode,
+    in_parties: bool,
 }
 
 impl JoinRequests {
@@ -79,11 +80,16 @@ impl JoinRequests {
             ids: Mutex::default(),
             accepted: AtomicU64::new(0),
             expected: StatusCode::ACCEPTED,
+            in_parties: false,
         }
     }
     /// Expects that every join is refused with `403`.
     pub fn forbidden(self) -> Self {
         Self { expected: StatusCode::FORBIDDEN, ..self }
+    }
+    /// Asks only for tier A, and for 1 to 6 tickets: 2.6 on average, half of the time 2.
+    pub fn in_parties(self) -> Self {
+        Self { in_parties: true, ..self }
     }
     /// Keeps one reservation id in `every`, for polls.
     pub fn keep_ids(self, every: u64) -> Self {
@@ -102,8 +108,14 @@ impl JoinRequests {
 impl RequestSource for JoinRequests {
     fn create_request(&self, number: u64) -> Request<Full<Bytes>> {
         let request_id = uuid::Uuid::from_u128(u128::from(self.users.first + number));
+        let (quantity, tiers) =
+            if self.in_parties { (party_size(number), r#""A""#) } else { (1, r#""A","B""#) };
         let body = format!(
-            r#"{{"request_id":"{request_id}","quantity":1,"tiers":["A","B"],"any_quantity":false}}"#
+            concat!(
+                r#"{{"request_id":"{}","quantity":{},"#,
+                r#""tiers":[{}],"any_quantity":false}}"#
+            ),
+            request_id, quantity, tiers
         );
         let request = Request::post(&self.uri)
             .header(http::header::HOST, &self.host)
@@ -123,6 +135,18 @@ impl RequestSource for JoinRequests {
             self.ids.lock().push((number, joined.reservation));
         }
         Ok(())
+    }
+}
+
+/// Any hundred consecutive numbers have the same mix.
+fn party_size(number: u64) -> u8 {
+    match number * 37 % 100 {
+        0..12 => 1,
+        12..62 => 2,
+        62..74 => 3,
+        74..95 => 4,
+        95..98 => 5,
+        _ => 6,
     }
 }
 

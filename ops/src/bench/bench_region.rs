@@ -10,7 +10,7 @@ use local::servers::{PostgresPurpose, ProcessLifetime, free_port, own_address};
 use nix::sys::signal::Signal;
 use redis::aio::MultiplexedConnection;
 use region_api::wire::ConcertStatus;
-use region_api::{KeyRing, RegionName};
+use region_api::{KeyRing, RegionName, SeatMap};
 use serde_json::json;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -144,6 +144,15 @@ impl BenchRegion {
     /// Creates a concert with any definition.
     pub async fn define_concert(&self, name: &str, definition: serde_json::Value) -> Result<()> {
         self.region.create_concert(name, definition).await
+    }
+
+    /// Stores a map, so that concerts can name it.
+    pub async fn store_seat_map(&self, map: &SeatMap) -> Result<()> {
+        let access = self.region.admin()?;
+        let request = self.region.http().put(format!("{}/v1/seat-maps/{}", access.url, map.id()));
+        let request = request.header(http::header::CONTENT_TYPE, "application/json");
+        let answer = request.bearer_auth(access.token).body(map.json().to_owned()).send().await?;
+        Ok(answer.error_for_status().map(drop)?)
     }
 
     /// Status of a concert according to the node.

@@ -5,6 +5,7 @@
 //! such as a `202` that Redis does not have.
 
 pub mod allocate;
+pub mod allocate_seats;
 pub mod bench_region;
 pub mod burst;
 pub mod console;
@@ -112,6 +113,10 @@ pub struct BenchOptions {
     /// Compare `purchase` with invoices to the same without them, in alternating rounds
     #[arg(long)]
     pub invoices: bool,
+    /// Compare `allocate` in a stadium with numbered seats to the same without them, and to smaller
+    /// halls
+    #[arg(long)]
+    pub seats: bool,
     /// Buyers of each round of `crowd`
     #[arg(long, default_value_t = 100_000,
         value_parser = clap::value_parser!(u64).range(100..=10_000_000))]
@@ -184,6 +189,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Page => page::run(&options).await,
             BenchName::Gate => gate::run(&options).await,
             BenchName::Purchase => purchase::run(&options).await,
+            BenchName::Allocate if options.seats => allocate_seats::run(&options).await,
             BenchName::Allocate => allocate::run(&options).await,
             BenchName::Memory => memory::run(&options).await,
             BenchName::Draw => draw::run(&options).await,
