@@ -7,6 +7,7 @@ mod gate;
 mod invoices;
 mod overload;
 mod payment;
+mod seats;
 mod simulation;
 mod tickets_elsewhere;
 mod waiting;

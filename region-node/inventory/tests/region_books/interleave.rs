@@ -2,6 +2,7 @@
 //! must have the states and counters of the model in `sale`, and the books must balance in the end.
 
 mod payment_steps;
+mod seats;
 
 use super::sale_region::{SaleRegion, definition};
 use inventory::allocator::allocate::QueuedRequest;
@@ -14,8 +15,9 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestCaseError, TestRunner};
 use region_api::wire::QuotaCounters;
 use region_api::wire::ledger::LedgerKind;
+use region_api::{SeatRun, SeatSet};
 use sale::allocate::{
-    AllocationCandidate, AllocationDecision, TicketLimits, TicketsByTier, allocate,
+    AllocationCandidate, AllocationDecision, TicketLimits, TicketsByTier, allocate_seats,
 };
 use sale::reservation_state::ReservationState;
 use std::collections::BTreeSet;
@@ -92,6 +94,7 @@ struct ModelReservation {
     at: QueuePosition,
     tier: u8,
     held_quantity: u16,
+    seats: Option<SeatRun>,
     extended: bool,
     revived: bool,
     intent: Option<String>,
@@ -104,6 +107,7 @@ struct DatabaseAndModel {
     region: SaleRegion,
     rows: Vec<ModelReservation>,
     columns: [QuotaCounters; 2],
+    free_seats: Vec<Option<SeatSet>>,
     /// Intents whose success or refund was reported.
     reported_intents: BTreeSet<String>,
     refunds: i64,
@@ -112,12 +116,14 @@ struct DatabaseAndModel {
 }
 
 impl DatabaseAndModel {
-    async fn new() -> Self {
+    async fn new(has_seats: bool) -> Self {
         let mut definition = definition(&TOTALS);
         // With one shard, sequence numbers give the order of arrival even within a millisecond.
         definition.shards = Some(1);
+        let map = has_seats.then(|| seats::add_to_first_tier(&mut definition));
         Self {
-            region: SaleRegion::new(&definition).await,
+            region: SaleRegion::in_hall(map.as_ref(), &definition).await,
+            free_seats: definition.tiers.iter().map(|tier| tier.seats.clone()).collect(),
             rows: Vec::new(),
             columns: TOTALS
                 .map(|total| QuotaCounters { granted: total as i64, ..QuotaCounters::default() }),
@@ -136,6 +142,7 @@ impl DatabaseAndModel {
         let (columns, held_quantity) =
             (&mut self.columns[usize::from(row.tier)], i64::from(row.held_quantity));
         for &movement in transition.movements {
+            seats::apply(&mut self.free_seats[usize::from(row.tier)], row.seats, movement);
             match movement {
                 // `sold` is increased by the next sales rollup, or before a refund.
                 LedgerKind::Sell => row.awaits_rollup = true,
@@ -256,6 +263,7 @@ impl DatabaseAndModel {
             }
         }
         self.compare(op).await;
+        self.compare_seats(op).await;
     }
 
     async fn join(&mut self, user: u64, quantity: u8, tiers: &[u8], any_quantity: bool) {
@@ -282,6 +290,7 @@ impl DatabaseAndModel {
             at: QueuePosition::Queue,
             tier: 0,
             held_quantity: 0,
+            seats: None,
             extended: false,
             revived: false,
             intent: None,
@@ -298,7 +307,7 @@ impl DatabaseAndModel {
                 let row = &self.rows[n];
                 let need = i64::from(row.request.min_quantity());
                 row.state == ReservationState::Queued
-                    && row.request.tiers.iter().all(|&tier| self.unsold(tier) < need)
+                    && row.request.tiers.iter().all(|&tier| self.largest_future_order(tier) < need)
             })
             .collect();
         for n in unservable {
@@ -328,7 +337,7 @@ impl DatabaseAndModel {
             request
                 .tiers
                 .iter()
-                .any(|&tier| i64::from(request.min_quantity()) <= self.available(tier))
+                .any(|&tier| i64::from(request.min_quantity()) <= self.largest_order(tier))
         };
         // The allocator reads only those waitlist entries that the available tickets can serve.
         waiting.retain(|&n| fitting(n));
@@ -338,12 +347,16 @@ impl DatabaseAndModel {
             all.iter().map(|&n| self.candidate(n)).collect();
         let stock = |of: &dyn Fn(u8) -> i64| TicketsByTier::new((0..2).map(|tier| of(tier) as u64));
         let (available, unsold) =
-            (stock(&|tier| self.available(tier)), stock(&|tier| self.unsold(tier)));
-        let allocation = allocate(&LIMITS, &available, Some(&unsold), &candidates);
-        for (&n, decision) in all.iter().zip(&allocation.decisions) {
+            (stock(&|tier| self.available(tier)), stock(&|tier| self.largest_future_order(tier)));
+        let seated =
+            allocate_seats(&LIMITS, &available, &self.free_seats, Some(&unsold), &candidates);
+        let allocation = seated.allocation;
+        for ((&n, decision), seat) in all.iter().zip(&allocation.decisions).zip(seated.first_seats)
+        {
             match *decision {
                 AllocationDecision::Hold { tier, quantity } => {
                     (self.rows[n].tier, self.rows[n].held_quantity) = (tier, quantity);
+                    self.rows[n].seats = seat.map(|first| SeatRun::new(first, quantity.into()));
                     assert!(self.apply(n, LifecycleEvent::Hold));
                     self.rows[n].at = QueuePosition::Passed;
                     self.covered.insert("held");
@@ -506,7 +519,7 @@ async fn a_waiting_buyer_who_reaches_the_limit_is_rejected_when_tickets_become_a
     use SaleOperation::{Allocate, Cancel, Join, Paid};
     let join =
         |user, quantity, tier| Join { user, quantity, tiers: vec![tier], any_quantity: false };
-    let mut model = DatabaseAndModel::new().await;
+    let mut model = DatabaseAndModel::new(false).await;
     let cancelled_hold = [join(0, 1, 1), Allocate, Cancel { pick: 0 }];
     let waits_again = [join(1, 4, 0), join(0, 4, 0), Allocate];
     let late_payment = [Paid { pick: 0, stray: false }, Allocate];
@@ -537,7 +550,7 @@ fn transactions_in_any_order_agree_with_the_model() {
     let covered = std::cell::RefCell::new(BTreeSet::new());
     let ran = TestRunner::new(config).run(&prop::collection::vec(op(), 40..120), |ops| {
         runtime.block_on(async {
-            let mut model = DatabaseAndModel::new().await;
+            let mut model = DatabaseAndModel::new(ops.len() % 2 == 1).await;
             for op in &ops {
                 model.step(op).await;
             }

@@ -10,6 +10,7 @@ mod older_copies;
 mod older_queue;
 mod prefetch;
 mod sale_region;
+mod seats;
 mod shared_transactions;
 
 use inventory::allocator::Allocator;

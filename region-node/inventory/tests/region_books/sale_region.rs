@@ -8,7 +8,7 @@ use inventory::fencing::generations;
 use inventory::fencing::services::{RegionServices, RegionServicesError};
 use queue::Queue;
 use region_api::wire::ConcertDefinition;
-use region_api::{ConcertName, Entry};
+use region_api::{ConcertName, Entry, SeatMap};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::concerts::snapshot::load_snapshot;
@@ -29,12 +29,20 @@ pub(crate) fn definition(totals: &[u64]) -> ConcertDefinition {
 
 impl SaleRegion {
     pub(crate) async fn new(definition: &ConcertDefinition) -> SaleRegion {
+        Self::in_hall(None, definition).await
+    }
+
+    /// Like [`Self::new`], with the map that the definition names.
+    pub(crate) async fn in_hall(map: Option<&SeatMap>, definition: &ConcertDefinition) -> Self {
         let (database, redis) =
             (testing::database().await.unwrap(), testing::redis().await.unwrap());
         let folder = tempfile::tempdir().unwrap();
         let region = tests::region::east();
         let db = tests::region::connect(database.address()).await;
         db.migrate(&region).await.unwrap();
+        if let Some(map) = map {
+            store::seat_maps::store(&db, map).await.unwrap();
+        }
         let queue = Queue::connect(&queue_config(&redis)).await.unwrap();
         let services = RegionServices::new(db, queue, region, folder.path().into()).unwrap();
         let concert = Self::put(&services, definition).await;
@@ -98,10 +106,11 @@ impl SaleRegion {
         let sql = "WITH paid AS (
                 UPDATE reservation SET state = 'sold', changed_at = now()
                 WHERE concert_id = $1 AND entry = $2 AND state = 'held'
-                RETURNING entry, user_hash, tier, quantity
+                RETURNING entry, user_hash, tier, quantity, first_seat
             ), booked AS (
-                INSERT INTO ledger (concert_id, kind, tier, entry, tickets)
-                SELECT $1, 'sell', tier, entry, quantity FROM paid
+                INSERT INTO ledger (concert_id, kind, tier, entry, tickets, seats)
+                SELECT $1, 'sell', tier, entry, quantity, multirange(seat_run(first_seat, quantity))
+                FROM paid
                 RETURNING ledger_id, tier, tickets
             ), told AS (
                 INSERT INTO outbox (concert_id, entry, user_hash, state)
@@ -126,6 +135,7 @@ impl SaleRegion {
     async fn audit_holds(&self, joined: &[QueuedRequest], holds_max: i64) {
         self.invariant_ledger_matches_quota().await;
         self.invariant_reservations_match_ledger(holds_max).await;
+        self.invariant_seats().await;
         self.invariant_limits().await;
         self.invariant_nobody_lost(joined).await;
     }
@@ -172,6 +182,21 @@ impl SaleRegion {
         let orphans = "SELECT count(*) FROM ledger l WHERE entry IS NOT NULL AND NOT EXISTS
             (SELECT FROM reservation r WHERE r.concert_id = l.concert_id AND r.entry = l.entry)";
         assert_eq!(self.count(orphans).await, 0, "a ledger row without a reservation");
+    }
+
+    async fn invariant_seats(&self) {
+        let wrong_free = "SELECT count(*) FROM quota q CROSS JOIN LATERAL (
+                SELECT coalesce(range_agg(seat_run(first_seat, quantity)), '{}') AS seats,
+                       coalesce(sum(quantity), 0) AS tickets
+                FROM reservation r WHERE r.concert_id = q.concert_id AND r.tier = q.tier
+                    AND state IN ('held', 'expiring', 'sold')) r
+            WHERE free_seats <> owned_seats - r.seats
+               OR owned_seats IS NOT NULL AND seat_count(r.seats) <> r.tickets";
+        assert_eq!(self.count(wrong_free).await, 0, "a seat is neither free nor in one order");
+        let wrong_rows =
+            "SELECT count(*) FROM ledger l JOIN reservation r USING (concert_id, entry)
+            WHERE l.seats IS DISTINCT FROM multirange(seat_run(r.first_seat, r.quantity))";
+        assert_eq!(self.count(wrong_rows).await, 0, "a ledger row has other seats than its order");
     }
 
     async fn invariant_limits(&self) {

@@ -16,5 +16,6 @@ mod provider_limits;
 mod refunds;
 mod restore_search;
 mod reversals;
+mod seats;
 mod settlement;
 mod tickets;

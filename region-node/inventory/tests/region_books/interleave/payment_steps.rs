@@ -38,7 +38,7 @@ impl DatabaseAndModel {
     /// ticket limits allow them.
     pub(super) fn may_revive(&self, n: usize) -> (bool, bool) {
         let row = &self.rows[n];
-        let free = self.available(row.tier);
+        let free = self.largest_order(row.tier);
         let wanted = self.rows.iter().any(|other| {
             let waits =
                 other.state == ReservationState::Queued && other.at == QueuePosition::Waiting;
@@ -56,7 +56,7 @@ impl DatabaseAndModel {
         };
         let owned: u16 = self.rows.iter().filter(theirs).map(|other| other.held_quantity).sum();
         (
-            free >= i64::from(row.held_quantity) && !wanted,
+            free >= i64::from(row.held_quantity) && self.has_free_seats(row) && !wanted,
             owned + row.held_quantity <= LIMITS.per_person,
         )
     }
