@@ -62,7 +62,7 @@ ALTER TABLE quota
 CREATE OR REPLACE TRIGGER quota_only_grows AFTER UPDATE ON quota
     FOR EACH ROW EXECUTE FUNCTION quota_only_grows();
 
--- NULL while any region may still free seats. Otherwise no order can get more.
+-- The most adjacent seats that one order can still get. NULL while any region has unsold seats.
 ALTER TABLE global_stock ADD COLUMN longest_run integer;
 
 -- The sets of a stadium change too often to compress them.

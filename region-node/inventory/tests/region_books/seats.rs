@@ -3,10 +3,12 @@
 use super::prefetch::hold_all;
 use super::sale_region::SaleRegion;
 use crate::allocator_steps::{commit_batch, join, open_batch};
+use arbiter_api::PoolStock;
 use inventory::allocator::allocate::{AllocatorConnection, QueuedRequest};
 use inventory::fencing::generations;
 use inventory::holds::cancel::{CancelReason, cancel_reservation};
 use inventory::limits::HOT_BATCH_MIN;
+use quota_protocol::Tickets;
 use region_api::ConcertName;
 use region_api::wire::ConcertDefinition;
 use store::concerts::concert_lock::{FencingToken, NoFencing};
@@ -108,11 +110,18 @@ async fn the_longest_run_of_the_arbiters_counts_only_while_it_is_recent() {
         let now = snapshot::load_snapshot(&region.services.db, region.id()).await.unwrap();
         now.stock[0].largest_future_order()
     };
-    let report = "UPDATE region SET mode = 'arbiters', stock_confirmed_at = now() + interval '1 h';
-                  INSERT INTO global_stock SELECT concert_id, tier, 40, false FROM tier";
-    region.exec(report).await;
+    let report = async |longest_run| {
+        let stock =
+            PoolStock { unsold_at_most: Tickets::from_u32(40), sold_out: false, longest_run };
+        let stock = [("demo/A".parse().unwrap(), stock)].into();
+        store::holder::store_global_stock(&region.services.db, &stock).await.unwrap();
+    };
+    let confirm =
+        "UPDATE region SET mode = 'arbiters', stock_confirmed_at = now() + interval '1 h'";
+    region.exec(confirm).await;
+    report(None).await;
     assert_eq!(largest().await, Some(40), "holds elsewhere may end");
-    region.exec("UPDATE global_stock SET longest_run = 3").await;
+    report(Some(3)).await;
     assert_eq!(largest().await, Some(3));
     region.exec("UPDATE region SET stock_confirmed_at = now() - interval '1 h'").await;
     assert_eq!(largest().await, None);

@@ -152,22 +152,25 @@ pub async fn store_global_stock(
     let tiers: Vec<&str> = stock.keys().map(|pool| pool.tier.as_str()).collect();
     let unsold: Vec<i64> = stock.values().map(|stock| to_i64(stock.unsold_at_most.get())).collect();
     let sold_out: Vec<bool> = stock.values().map(|stock| stock.sold_out).collect();
-    db.execute(STORE_GLOBAL_STOCK, &[&concerts, &tiers, &unsold, &sold_out]).await?;
+    let runs: Vec<Option<i64>> = stock.values().map(|it| it.longest_run.map(i64::from)).collect();
+    db.execute(STORE_GLOBAL_STOCK, &[&concerts, &tiers, &unsold, &sold_out, &runs]).await?;
     Ok(())
 }
 
 const STORE_GLOBAL_STOCK: &str = "
-INSERT INTO global_stock AS g (concert_id, tier, unsold_at_most, sold_out)
-SELECT t.concert_id, t.tier, s.unsold, s.sold_out
-FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[]) s (concert, name, unsold, sold_out)
+INSERT INTO global_stock AS g (concert_id, tier, unsold_at_most, sold_out, longest_run)
+SELECT t.concert_id, t.tier, s.unsold, s.sold_out, s.longest_run
+FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[], $5::bigint[])
+    s (concert, name, unsold, sold_out, longest_run)
 CROSS JOIN LATERAL (
     SELECT concert_id, tier FROM tier
     WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = s.concert) AND name = s.name
     LIMIT 1
 ) t
 ON CONFLICT (concert_id, tier) DO UPDATE SET unsold_at_most = excluded.unsold_at_most,
-    sold_out = excluded.sold_out
-WHERE (g.unsold_at_most, g.sold_out) <> (excluded.unsold_at_most, excluded.sold_out)";
+    sold_out = excluded.sold_out, longest_run = excluded.longest_run
+WHERE (g.unsold_at_most, g.sold_out, g.longest_run)
+    IS DISTINCT FROM (excluded.unsold_at_most, excluded.sold_out, excluded.longest_run)";
 
 /// Records that the stored stock of all regions is up to date. It counts for some seconds.
 pub async fn confirm_global_stock(db: &Db) -> Result<(), DbError> {
