@@ -2,6 +2,7 @@
 //! clock jumps, outages and forwarding between regions. Every test starts its own region.
 
 mod access;
+mod adjacent_seats;
 mod attacks;
 mod bad_input;
 mod box_office;
