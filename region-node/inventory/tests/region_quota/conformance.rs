@@ -6,18 +6,22 @@ use inventory::allocator::allocate::{AllocatorConnection, BatchDecision, Hold, Q
 use inventory::holds::cancel::{self, CancelReason, CancelResult};
 use orders::payments::sql::settle::{self, PaymentReport, SettleMode, SettleOutcome};
 use orders::provider::provider_event::PaymentMetadata;
-use quota_protocol::conformance::{self, HolderSnapshot, HolderUnderTest};
+use quota_protocol::conformance::{
+    self, HolderSnapshot, HolderUnderTest, SeatedHolderUnderTest, SeatsSnapshot,
+};
 use quota_protocol::holder::{BuyerOrder, OrderState};
 use quota_protocol::message::{GrantUpdate, RegistrationAccepted, SliceGrant};
 use quota_protocol::{
     ActionEffect, ActionRefused, DatabaseIdentity, Epoch, HolderAction, Incarnation, OrderId,
-    PoolId, RegionId, SliceCounters, Tickets,
+    PoolId, RegionId, SeatRun, SliceCounters, Tickets,
 };
 use region_api::{Entry, UserHash};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::concerts::concert_lock::{self, FencingToken};
-use store::holder::{self, HolderError};
+use store::db::ReadColumns as _;
+use store::holder::{self, ActionResult, HolderError};
+use tests::seats::{definition_with_seats, hall_with_rows};
 use tokio::runtime::Runtime;
 use uuid::Uuid;
 
@@ -57,6 +61,19 @@ impl SqlHolder {
             holds: 0,
             server_identity,
         }
+    }
+
+    /// Like [`Self::new`], with the seats of the suite in the tier.
+    fn with_seats(runtime: &Arc<Runtime>, region: RegionId, identity: DatabaseIdentity) -> Self {
+        let holder = Self::new(runtime, region, identity);
+        let (map, seats) = (hall_with_rows(&[9; 20]), conformance::pool_seats().to_string());
+        let (db, seated) = (&holder.sql.db, definition_with_seats(&map, &[&seats], 2));
+        runtime.block_on(async {
+            store::seat_maps::store(db, &map).await.unwrap();
+            let name = "demo".parse().unwrap();
+            store::concerts::define(db, &name, &seated, 2, 1, "arbiters").await.unwrap();
+        });
+        holder
     }
 
     /// The databases of the suite differ in `copy` only. System and timeline are those of the real
@@ -152,8 +169,10 @@ impl SqlHolder {
                 "the allocator sees its rows"
             );
             Some(ActionRefused::OrderState(state))
+        } else if available < tickets {
+            Some(ActionRefused::TooFew(available))
         } else {
-            (available < tickets).then_some(ActionRefused::TooFew(available))
+            (snapshot.stock[0].largest_order() < tickets.get()).then_some(ActionRefused::NoRun)
         };
         if let Some(refused) = refused {
             self.batches.roll_back().await.unwrap();
@@ -265,6 +284,20 @@ impl SqlHolder {
         }
     }
 
+    async fn effect_of_return(
+        &self,
+        returned: Result<ActionResult, HolderError>,
+    ) -> Result<ActionEffect, ActionRefused> {
+        let granted = self.granted().await;
+        match returned.map_err(refused) {
+            // The real transaction checks the lock before the row, and either one can refuse.
+            Err(refused) if !granted && refused != ActionRefused::Halted => {
+                Err(ActionRefused::NoRow)
+            }
+            returned => returned.map(|result| result.effect),
+        }
+    }
+
     async fn act(
         &mut self,
         epoch: Epoch,
@@ -280,24 +313,15 @@ impl SqlHolder {
             HolderAction::Refund { order } => return self.pay(epoch, *order, true).await,
             HolderAction::Return { pool, tickets } => {
                 let returned = holder::return_tickets(&self.sql.db, pool, *tickets, &node).await;
-                let granted = self.granted().await;
-                match returned {
-                    // The real transaction checks the lock before the row, and either one can
-                    // refuse.
-                    Err(error) if !granted => {
-                        let halted = refused(error) == ActionRefused::Halted;
-                        return Err(if halted {
-                            ActionRefused::Halted
-                        } else {
-                            ActionRefused::NoRow
-                        });
-                    }
-                    returned => returned,
-                }
+                return self.effect_of_return(returned).await;
             }
-            HolderAction::ReturnSeats { .. } => panic!("the pool has no seats"),
+            HolderAction::ReturnSeats { pool, seats } => {
+                let returned = holder::return_seats(&self.sql.db, pool, seats, &node).await;
+                return self.effect_of_return(returned).await;
+            }
             HolderAction::Deliver(answer) => {
-                let own = holder::read(&self.sql.db).await.unwrap();
+                let concerts = answer.slices.iter().map(|slice| slice.pool.concert).collect();
+                let own = holder::read_concerts(&self.sql.db, &concerts).await.unwrap();
                 holder::deliver(&self.sql.db, &own, answer, None, &node).await
             }
             HolderAction::Observe(incarnation) => {
@@ -359,6 +383,21 @@ impl HolderUnderTest for SqlHolder {
 
     fn move_to(&mut self, identity: DatabaseIdentity) {
         self.runtime.clone().block_on(self.sql.renew(identity.copy));
+    }
+}
+
+impl SeatedHolderUnderTest for SqlHolder {
+    fn seats_snapshot(&mut self) -> SeatsSnapshot {
+        self.runtime.clone().block_on(async {
+            let (db, mut orders) = (&self.sql.db, BTreeMap::new());
+            for (id, PlacedOrder { request, .. }) in &self.orders {
+                let select = "SELECT first_seat FROM reservation WHERE entry = $1";
+                let row = db.query_one(select, &[&request.entry.to_i64()]).await.unwrap();
+                let first = row.seat("first_seat").unwrap();
+                orders.insert(*id, SeatRun::new(first, request.quantity.into()));
+            }
+            SeatsSnapshot { slices: holder::read(db).await.unwrap().stored.seats, orders }
+        })
     }
 }
 
@@ -428,5 +467,20 @@ fn the_sql_holder_agrees_with_the_memory_holder_on_random_walks() {
             seed,
             200,
         );
+    }
+}
+
+#[test]
+fn the_sql_holder_follows_the_rules_for_seats() {
+    let runtime = runtime();
+    conformance::run_seat_rules(|region, id| SqlHolder::with_seats(&runtime, region, id));
+}
+
+#[test]
+fn the_sql_holder_has_the_seats_of_the_memory_holder_on_random_walks() {
+    let runtime = runtime();
+    for seed in 0..2 {
+        let new_holder = |region, identity| SqlHolder::with_seats(&runtime, region, identity);
+        conformance::run_seated_random_walk(new_holder, seed, 200);
     }
 }

@@ -77,5 +77,12 @@ impl RegionDatabase {
                             WHERE u.concert_id = q.concert_id AND u.tier = q.tier) <> l.sold +
                             q.seeded";
         assert_eq!(self.count(wrong).await, 0, "ledger and quota disagree");
+        let wrong_seats = "SELECT count(*) FROM quota q WHERE owned_seats <> (
+                SELECT coalesce(range_agg(int4range(seat, seat + 1)), '{}') FROM (
+                    SELECT seat FROM ledger l, unnest(l.seats) run,
+                        generate_series(lower(run), upper(run) - 1) seat
+                    WHERE l.concert_id = q.concert_id AND l.tier = q.tier AND entry IS NULL
+                    GROUP BY seat HAVING sum(CASE kind WHEN 'grant' THEN 1 ELSE -1 END) = 1) s)";
+        assert_eq!(self.count(wrong_seats).await, 0, "the ledger gives other owned seats");
     }
 }
