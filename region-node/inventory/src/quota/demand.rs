@@ -8,7 +8,7 @@
 //! individually and the rest is extrapolated. While a queue is longer than that, each report reads
 //! further entries to find the smallest quantity: near the end of a sale, a single ticket must
 //! reach the buyer who wants just one. An entry counts for its first tier that still has unsold
-//! tickets anywhere, and of seats enough adjacent ones.
+//! tickets anywhere, and also for the next one if too few of these are adjacent seats.
 
 use foldhash::HashMap;
 use futures::future::join_all;
@@ -240,24 +240,16 @@ impl DemandMeter {
         view: &ConcertView,
         DemandSources { waitlists, generations, tails }: DemandSources,
     ) -> BTreeMap<TierNo, TierQueue> {
-        let is_gone = |tier: TierNo, need: u64| {
-            let (stock, need) = (view.stock(tier), u16::try_from(need).unwrap_or(u16::MAX));
-            stock.is_sold_out() || stock.unsold_anywhere() == Some(0) || view.lacks_run(tier, need)
-        };
-        let first_available_tier =
-            |tiers: &[TierNo], need| tiers.iter().copied().find(|tier| !is_gone(*tier, need));
         let mut tier_queues = empty_tier_queues(view);
         // Buyers on the waitlist arrived before those in the queue.
         for waitlist in waitlists {
-            let Some(tier_queue) = first_available_tier(&waitlist.tiers, waitlist.least)
-                .and_then(|tier| tier_queues.get_mut(&tier))
-            else {
-                continue;
-            };
-            tier_queue.tickets += waitlist.tickets as f64;
-            tier_queue.note_quantity(waitlist.least);
-            tier_queue.note_arrival(waitlist.first_ms);
-            tier_queue.head.extend(waitlist.head);
+            for tier in wanted_tiers(view, &waitlist.tiers, waitlist.least) {
+                let Some(tier_queue) = tier_queues.get_mut(&tier) else { continue };
+                tier_queue.tickets += waitlist.tickets as f64;
+                tier_queue.note_quantity(waitlist.least);
+                tier_queue.note_arrival(waitlist.first_ms);
+                tier_queue.head.extend(&waitlist.head);
+            }
         }
         // Spare tickets must reach the winners in other regions, not those who came later here.
         // The same holds for the reserves of a gate.
@@ -278,23 +270,20 @@ impl DemandMeter {
         let mut heads: Vec<(u64, TierNo, u64)> = Vec::new();
         for shard in shards {
             for (tiers, smallest) in shard.smallest {
-                if let Some(tier_queue) = first_available_tier(&tiers, smallest)
-                    .and_then(|tier| tier_queues.get_mut(&tier))
-                {
-                    tier_queue.note_quantity(smallest);
+                for tier in wanted_tiers(view, &tiers, smallest) {
+                    tier_queues.entry(tier).and_modify(|queue| queue.note_quantity(smallest));
                 }
             }
             let weight = shard.undecided as f64 / shard.entries.len().max(1) as f64;
             for entry in shard.entries {
                 let quantity = min_quantity(&entry);
-                let Some(tier) = first_available_tier(&entry.item.tiers, quantity) else {
-                    continue;
-                };
-                let Some(tier_queue) = tier_queues.get_mut(&tier) else { continue };
-                tier_queue.tickets += f64::from(entry.item.quantity) * weight;
-                tier_queue.note_quantity(quantity);
-                tier_queue.note_arrival(entry.arrival_ms);
-                heads.push((entry.arrival_ms, tier, quantity));
+                for tier in wanted_tiers(view, &entry.item.tiers, quantity) {
+                    let Some(tier_queue) = tier_queues.get_mut(&tier) else { continue };
+                    tier_queue.tickets += f64::from(entry.item.quantity) * weight;
+                    tier_queue.note_quantity(quantity);
+                    tier_queue.note_arrival(entry.arrival_ms);
+                    heads.push((entry.arrival_ms, tier, quantity));
+                }
             }
         }
         heads.sort_unstable();
@@ -369,6 +358,24 @@ impl DemandMeter {
         }
         Ok(scan.smallest())
     }
+}
+
+/// The tiers for which a buyer counts who needs `quantity` tickets: the first with unsold tickets,
+/// and the next as well while the seats left in a tier are too scattered. Such a tier keeps the
+/// demand, because its seats would otherwise go to the regions again and hide its longest run.
+fn wanted_tiers(view: &ConcertView, tiers: &[TierNo], quantity: u64) -> TierPreferences {
+    let mut wanted = TierPreferences::new();
+    for &tier in tiers {
+        let stock = view.stock(tier);
+        if stock.is_sold_out() || stock.unsold_anywhere() == Some(0) {
+            continue;
+        }
+        wanted.push(tier);
+        if !view.lacks_run(tier, u16::try_from(quantity).unwrap_or(u16::MAX)) {
+            break;
+        }
+    }
+    wanted
 }
 
 /// Whether the catalog has seen every buyer of a concert, and none of them waits. Its queue then

@@ -15,7 +15,6 @@ use quota_protocol::command::CommandOutcome;
 use quota_protocol::invariant::{invariant_agreement, invariant_conservation};
 use quota_protocol::issuer::ReportedChanges;
 use quota_protocol::message::{RegionReport, SliceGrant};
-use quota_protocol::sold_out;
 use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncResponse};
 use quota_protocol::{Issuer, PoolId, QuotaCommand, RegionId, SliceCounters, Tickets};
 use region_api::wire::ConcertDefinition;
@@ -260,7 +259,7 @@ impl ArbiterState {
         let slices = self.issuer.grant_update(&east(), asked).map(|update| update.slices);
         for (id, pool) in self.issuer.pools() {
             let slice = slices.iter().flatten().find(|slice| slice.pool == *id).cloned();
-            let row = (slice, sold_out::availability_of(&self.issuer, pool).into());
+            let row = (slice, PoolStock::of(&self.issuer, pool));
             if self.answers.rows.insert(*id, row.clone()) != Some(row) {
                 self.answers.changes.note(*id);
             }

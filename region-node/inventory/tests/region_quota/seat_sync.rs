@@ -1,5 +1,6 @@
 //! The sync task with numbered seats: maps, grants and returns.
 
+use crate::allocator_steps::join;
 use arbiter_api::ConcertOrder;
 use harness::local::testing;
 use quota_protocol::command::CommandOutcome;
@@ -7,6 +8,7 @@ use quota_protocol::holder::SliceSeats;
 use quota_protocol::{PoolId, QuotaCommand, SeatSet};
 use region_api::wire::ConcertDefinition;
 use region_api::{SeatMap, Timestamp};
+use std::collections::BTreeMap;
 use store::concerts;
 use tests::seats::{STALLS_SEATS, definition_with_seats, hall, hall_with_rows, seats};
 use tests::wait_until;
@@ -147,4 +149,27 @@ async fn a_region_that_missed_the_seats_of_a_closed_concert_takes_and_returns_th
         assert_eq!(arbiter.unallocated_seats(tier), seats(all));
     }
     assert_eq!(stored_definition(&region).await.unwrap().seat_map, Some(hall().id()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_pair_also_counts_for_its_second_tier_if_the_first_has_only_single_seats() {
+    let arbiter = TestArbiter::start().await;
+    arbiter.store_map(&hall());
+    arbiter.define(&definition_with_seats(&hall(), &["0,2,4", "7-12"], 2));
+    let database = testing::database().await.unwrap();
+    let region = Region::new(database.address().clone(), &arbiter, None).await;
+    region.registered().await;
+    region.wait_until_on_sale().await;
+
+    let queue = region.catalog().view("demo").unwrap().queue();
+    for (user, quantity) in [(1, 2), (2, 1)] {
+        join(&region.services().queue, queue, user, quantity, &[0, 1], false).await;
+    }
+    wait_until("only the pair counts for both tiers", async || {
+        let state = arbiter.state.lock();
+        let rows = state.reports.get(&east()).into_iter().flat_map(|report| &report.pools);
+        let queues = rows.map(|row| (row.pool, row.demand.queued.get()));
+        BTreeMap::from_iter(queues) == BTreeMap::from([(pool("A"), 3), (pool("B"), 2)])
+    })
+    .await;
 }
