@@ -23,6 +23,8 @@ pub enum OperatorCommand {
     Dashboard(crate::dashboard::DashboardArgs),
     /// Manage concerts: create, import, list, change, pause, cancel, settle, archive
     Concert(crate::concert::ConcertArgs),
+    /// Import seat maps, show the seats of a concert, and move them between tiers
+    Seats(crate::seats::SeatsArgs),
     /// Show, watch, export and verify draws
     Draw(crate::draw::DrawArgs),
     /// Export or delete a person's data
@@ -81,6 +83,7 @@ impl OperatorCommand {
             Self::Status(args) => crate::status::run(context, args).await,
             Self::Dashboard(args) => crate::dashboard::run(context, args).await,
             Self::Concert(args) => crate::concert::run(context, args).await,
+            Self::Seats(args) => crate::seats::run(context, args).await,
             Self::Draw(args) => crate::draw::run(context, args).await,
             Self::People(args) => crate::people::run(context, args).await,
             Self::Quota(args) => crate::quota::run(context, args).await,

@@ -39,6 +39,8 @@ mod readiness;
 pub mod refund;
 pub mod region;
 pub mod sandbox;
+mod seat_maps;
+pub mod seats;
 mod server_programs;
 pub mod settlement;
 pub mod status;

@@ -28,10 +28,18 @@ const ROWS: [&str; 2] =
 
 /// The definition after a command, whose arguments are separated by bars.
 fn run(line: &str, stored: Option<&ConcertDefinition>) -> Result<ConcertDefinition, String> {
+    run_in_hall(line, stored, None)
+}
+
+pub(super) fn run_in_hall(
+    line: &str,
+    stored: Option<&ConcertDefinition>,
+    map: Option<&region_api::SeatMap>,
+) -> Result<ConcertDefinition, String> {
     let arguments = ["ops"].into_iter().chain(line.split('|'));
     let definition = match TestCommand::try_parse_from(arguments).map_err(|it| it.to_string())? {
-        TestCommand::Create(args) => definition_of(&args, stored),
-        TestCommand::Change(args) => args.apply(stored.unwrap().clone(), false),
+        TestCommand::Create(args) => definition_of(&args, stored, map),
+        TestCommand::Change(args) => args.apply(stored.unwrap().clone(), false, map),
     };
     let named = |definition| ConcertDefinition { concert: "may".parse().ok(), ..definition };
     definition.map(named).map_err(|error| error.to_string())

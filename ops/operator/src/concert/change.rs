@@ -6,16 +6,19 @@ use super::differences::differences;
 use super::draw_flags::DrawFlags;
 use super::gate_flags::GateFlags;
 use super::save::wait_until_saved;
+use super::seat_fields;
 use super::show::print_defined;
-use super::value_parsers::{parse_draw_per, parse_duration_ms, parse_tier, parse_time};
+use super::typed_tiers::{TypedTier, parse_tier, resolve_tiers};
+use super::value_parsers::{parse_draw_per, parse_duration_ms, parse_time};
 use crate::clock::now;
+use crate::seat_maps::SeatMapStore;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
-use region_api::wire::{ConcertDefinition, DrawPer, TierDefinition};
-use region_api::{ConcertName, TitleText, TypedTime, VenueZone};
+use region_api::wire::{ConcertDefinition, DrawPer};
+use region_api::{ConcertName, SeatMap, TitleText, TypedTime, VenueZone};
 
 /// Arguments of `ops concert change`.
 #[derive(Debug, clap::Args)]
@@ -29,6 +32,7 @@ Until the sale has ended:
   limits            for new holds; nobody loses tickets
   more tickets      at any time, also in a new tier
   fewer tickets     only those that no region has: `cargo ops quota move` takes them back
+  numbered seats    with `cargo ops seats move`
   a gate            address, rate and capacity at any time; running visits go on
   a draw            until its entry opens; tiers and limits then stay until it is done
 Never: the names, order and currencies of existing tiers, and the number of shards.
@@ -50,9 +54,16 @@ impl ChangeArgs {
     /// The definition with the typed settings.
     pub(super) fn apply(
         self,
-        before: ConcertDefinition,
+        mut before: ConcertDefinition,
         is_sale_over: bool,
+        map: Option<&SeatMap>,
     ) -> Result<ConcertDefinition> {
+        for new in resolve_tiers(&self.changes.tiers, &before.tiers, map)? {
+            match before.tiers.iter_mut().find(|tier| tier.tier == new.tier) {
+                Some(tier) => (tier.total, tier.price) = (new.total, new.price),
+                None => before.tiers.push(new),
+            }
+        }
         let mut changed = self.changes.apply(before, &self.catalogue, is_sale_over)?;
         check_draw(&changed)?;
         self.catalogue.apply(&mut changed).map_err(usage)?;
@@ -63,9 +74,10 @@ impl ChangeArgs {
 #[derive(Debug, Default, clap::Args)]
 #[group(required = true)]
 struct ChangedSettings {
-    /// Total and price of an existing or a new tier, such as A=1200@120.00EUR. May be repeated
+    /// Total and price of an existing or a new tier, such as A=1200@120.00EUR, or only the
+    /// price: A@120.00EUR. May be repeated
     #[arg(long = "tier", value_parser = parse_tier)]
-    tiers: Vec<TierDefinition>,
+    tiers: Vec<TypedTier>,
     /// Title
     #[arg(long)]
     title: Option<TitleText>,
@@ -183,12 +195,6 @@ impl ChangedSettings {
         .apply(&mut before, is_sale_over)
         .map_err(usage)?;
 
-        for new in self.tiers {
-            match before.tiers.iter_mut().find(|tier| tier.tier == new.tier) {
-                Some(tier) => (tier.total, tier.price) = (new.total, new.price),
-                None => before.tiers.push(new),
-            }
-        }
         let mut changed = ConcertDefinition {
             title: self.title.map_or(before.title, String::from),
             venue: self.venue.map_or(before.venue, String::from),
@@ -226,10 +232,15 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     if order.definition.public_opens_at.is_some() && order.definition.codes.is_empty() {
         anyhow::bail!("changing {name} needs the role programme or admin");
     }
-    let to = args.apply(order.definition.clone(), is_sale_over)?;
+    let needed_map = order.definition.seat_map.filter(|_| !args.changes.tiers.is_empty());
+    let map = SeatMapStore { cluster, region: None }.fetch_if_named(needed_map).await?;
+    let to = args.apply(order.definition.clone(), is_sale_over, map.as_ref())?;
     let change = ChangeConcertRequest { from: order.definition, to };
     let _: CommandReply = arbiters.post(&format!("{path}/change"), &change).await?;
     differences(&change.from, &change.to).iter().for_each(output::note);
+    if let Some(map) = &map {
+        seat_fields::remarks(&change.to, Some(&change.from), map).iter().for_each(output::note);
+    }
     if change.to.starts_at != change.from.starts_at
         && order.cancelled_at.is_none()
         && (is_sale_over || change.to.sale_ends_at().is_some_and(|at| at <= now()))

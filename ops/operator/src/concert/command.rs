@@ -13,9 +13,12 @@ use super::gate_flags::GateFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
 use super::save::{fetch_concert, fetch_stored_definition, save_concert, wait_until_applied};
+use super::seat_fields;
 use super::show::{fetch_shown_definition, print, print_defined};
-use super::value_parsers::{parse_duration_ms, parse_tier, parse_time};
+use super::typed_tiers::{TypedTier, parse_tier, resolve_tiers};
+use super::value_parsers::{parse_duration_ms, parse_time};
 use crate::excess_orders::{self, ExcessArgs};
+use crate::seat_maps::SeatMapStore;
 use crate::settlement::{archive, find_payment, settle};
 use crate::{CommandContext, output};
 use anyhow::Result;
@@ -24,10 +27,10 @@ use clap::Subcommand;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
-use region_api::wire::{
-    Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest, TierDefinition,
+use region_api::wire::{Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest};
+use region_api::{
+    ConcertName, RegionName, SeatMap, SeatMapId, Timestamp, TitleText, TypedTime, VenueZone,
 };
-use region_api::{ConcertName, RegionName, Timestamp, TitleText, TypedTime, VenueZone};
 use serde_json::{Value, json};
 
 /// Arguments of `ops concert`.
@@ -41,7 +44,7 @@ pub struct ConcertArgs {
 enum ConcertSubcommand {
     /// Create a concert, or replace its definition
     Create(Box<CreateArgs>),
-    /// Create the concert `demo` and a few others, unless `demo` exists
+    /// Create the concert `demo` and a few others unless `demo` exists, and `theatre` with seats
     Demo,
     /// Change single settings of a concert, such as prices or the number of tickets
     Change(Box<ChangeArgs>),
@@ -106,14 +109,24 @@ struct ConcertSelection {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 An existing concert gets the defaults of the flags that you leave out. Only the settings from
---description to --code stay until you change or remove them.")]
+--description to --code stay until you change or remove them. So do its seats.
+
+With --seat-map, a tier names its seats in place of a total:
+  --tier Balcony@45.00EUR               the category of this name
+  --tier 'A=Front stalls@89.00EUR'      another category; join several with +
+  --tier W=wheelchair@45.00EUR          the wheelchair spaces with their companion seats
+  --tier B=all@59.00EUR                 all seats that no other tier has
+  --tier standing=300@25.00EUR          tickets without seats")]
 pub(super) struct CreateArgs {
     #[command(flatten)]
     selection: ConcertSelection,
     /// Tier as NAME=TOTAL@PRICE, such as A=1000@120.00EUR. Without decimals, as in @12000EUR, the
     /// price is in minor units. Repeat for each tier
     #[arg(long = "tier", required_unless_present = "capacity", value_parser = parse_tier)]
-    tiers: Vec<TierDefinition>,
+    tiers: Vec<TypedTier>,
+    /// Id of the hall's map, as `cargo ops seats import` prints it
+    #[arg(long, value_name = "ID", conflicts_with = "capacity")]
+    seat_map: Option<SeatMapId>,
     /// Start of the sale: a time as for --starts, or now
     #[arg(long, default_value = "now", value_parser = parse_time)]
     opens: TypedTime,
@@ -172,6 +185,12 @@ pub(super) struct CreateArgs {
     gate: GateFlags,
     #[command(flatten)]
     catalogue: CatalogueFlags,
+}
+
+impl CreateArgs {
+    fn seat_map_after(&self, stored: Option<&ConcertDefinition>) -> Option<SeatMapId> {
+        self.seat_map.or_else(|| stored?.seat_map)
+    }
 }
 
 /// Runs the subcommand.
@@ -234,8 +253,13 @@ async fn create_concert(
 ) -> Result<()> {
     let ConcertSelection { name, region } = &create.selection;
     let stored = fetch_stored_definition(cluster, region.as_ref(), name).await?;
-    let definition = definition_of(create, stored.as_ref())?;
+    let maps = SeatMapStore { cluster, region: region.as_ref() };
+    let map = maps.fetch_if_named(create.seat_map_after(stored.as_ref())).await?;
+    let definition = definition_of(create, stored.as_ref(), map.as_ref())?;
     let concert = save_concert(cluster, region.as_ref(), name, &definition).await?;
+    if let Some(map) = &map {
+        seat_fields::remarks(&definition, stored.as_ref(), map).iter().for_each(output::note);
+    }
 
     let after = used_settings(&definition);
     let (mut kept, mut removed) = (Vec::new(), Vec::new());
@@ -320,7 +344,11 @@ async fn change_sale_with(
 pub(super) fn definition_of(
     create: &CreateArgs,
     stored: Option<&ConcertDefinition>,
+    map: Option<&SeatMap>,
 ) -> Result<ConcertDefinition> {
+    let seat_map = create.seat_map_after(stored);
+    let in_same_hall = stored.filter(|stored| stored.seat_map == seat_map);
+    let tiers = resolve_tiers(&create.tiers, in_same_hall.map_or(&[], |it| &it.tiers), map)?;
     let title =
         create.title.clone().map_or_else(|| create.selection.name.to_string(), String::from);
     let mut definition = ConcertDefinition {
@@ -334,7 +362,8 @@ pub(super) fn definition_of(
         refundable: create.refundable,
         waitlist_factor: create.waitlist_factor,
         shards: create.shards,
-        ..ConcertDefinition::new(title, crate::clock::now(), create.tiers.clone())
+        seat_map,
+        ..ConcertDefinition::new(title, crate::clock::now(), tiers)
     };
 
     if let Some(stored) = stored {

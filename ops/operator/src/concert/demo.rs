@@ -1,9 +1,11 @@
-//! The concerts that a new local cluster sells: `demo`, a few in other cities, and a draw.
+//! The concerts that a new local cluster sells: `demo`, a few in other cities, a draw, and a
+//! theatre with numbered seats.
 
-use super::list;
 use super::save::{fetch_concert, save_concert};
+use super::{demo_hall, list};
 use crate::clock::now;
 use crate::output;
+use crate::seat_maps::SeatMapStore;
 use anyhow::Result;
 use arbiter_api::ConcertQuery;
 use cluster::ClusterFile;
@@ -20,8 +22,8 @@ const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
 const DEMO_ENTRY_MS: u64 = 5 * MINUTE_MS;
 /// From its close to the draw: enough to seal a trial's lists, and to save their seals.
 const DEMO_SEAL_MS: u64 = 30_000;
-/// The arbiters refuse descriptions and draws until each region has reported that its nodes know
-/// them.
+/// The arbiters refuse descriptions, draws and seats until each region has reported that its nodes
+/// know them.
 const ACCEPTED_WITHIN: Duration = Duration::from_secs(15);
 
 /// An invented concert.
@@ -37,7 +39,7 @@ struct DemoConcert {
     evening: &'static str,
     currency: &'static str,
     /// Name, title, tickets, and price in minor units.
-    tiers: [(&'static str, &'static str, u64, i64); 2],
+    tiers: &'static [(&'static str, &'static str, u64, i64)],
 }
 
 /// The tutorial and `ops load` use its name and tiers.
@@ -51,7 +53,7 @@ const DEMO: DemoConcert = DemoConcert {
     days_ahead: 30,
     evening: "20:00",
     currency: "EUR",
-    tiers: [("A", "Stalls", 1000, 12_000), ("B", "Balcony", 2000, 7_500)],
+    tiers: &[("A", "Stalls", 1000, 12_000), ("B", "Balcony", 2000, 7_500)],
 };
 
 const OTHERS: [DemoConcert; 3] = [
@@ -65,7 +67,7 @@ const OTHERS: [DemoConcert; 3] = [
         days_ahead: 38,
         evening: "19:30",
         currency: "KRW",
-        tiers: [("A", "Stalls", 600, 99_000), ("B", "Circle", 400, 66_000)],
+        tiers: &[("A", "Stalls", 600, 99_000), ("B", "Circle", 400, 66_000)],
     },
     DemoConcert {
         name: "demo-reykjavik",
@@ -77,7 +79,7 @@ const OTHERS: [DemoConcert; 3] = [
         days_ahead: 52,
         evening: "21:00",
         currency: "ISK",
-        tiers: [("A", "Seated", 300, 9_900), ("B", "Standing", 500, 6_900)],
+        tiers: &[("A", "Seated", 300, 9_900), ("B", "Standing", 500, 6_900)],
     },
     DemoConcert {
         name: "demo-los-angeles",
@@ -89,7 +91,7 @@ const OTHERS: [DemoConcert; 3] = [
         days_ahead: 67,
         evening: "20:00",
         currency: "USD",
-        tiers: [("A", "Terrace", 1500, 8_900), ("B", "Lawn", 3000, 4_500)],
+        tiers: &[("A", "Terrace", 1500, 8_900), ("B", "Lawn", 3000, 4_500)],
     },
 ];
 
@@ -104,11 +106,46 @@ const WITH_DRAW: DemoConcert = DemoConcert {
     days_ahead: 75,
     evening: "21:30",
     currency: "EUR",
-    tiers: [("A", "Front table", 2, 9_000), ("B", "Standing", 100, 4_000)],
+    tiers: &[("A", "Front table", 2, 9_000), ("B", "Standing", 100, 4_000)],
 };
 
-/// Creates the demo concerts, unless `demo` exists.
+/// Its tiers are those of [`demo_hall`].
+const THEATRE: DemoConcert = DemoConcert {
+    name: "theatre",
+    title: "A Winter's Comedy",
+    venue: "Lantern Theatre, Vienna",
+    address: "Example Square 5",
+    description: "A play in two acts. Every order gets the best adjacent seats that are left.",
+    time_zone: "Europe/Vienna",
+    days_ahead: 45,
+    evening: "19:00",
+    currency: "EUR",
+    tiers: &[],
+};
+
+/// Creates the demo concerts unless `demo` exists, and the theatre unless that exists.
 pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
+    let (concerts, theatre) = tokio::join!(create_concerts(cluster), create_theatre(cluster));
+    concerts?;
+    if let Err(error) = theatre {
+        output::note(format_args!("{} was not created: {error:#}", THEATRE.name));
+    }
+    Ok(())
+}
+
+async fn create_theatre(cluster: &ClusterFile) -> Result<()> {
+    if exists(cluster, THEATRE.name).await? {
+        return Ok(());
+    }
+    let map = demo_hall::map()?;
+    let (seat_map, tiers) = (Some(map.id()), demo_hall::tiers(&map)?);
+    let definition = ConcertDefinition { seat_map, tiers, ..THEATRE.definition(now())? };
+    let maps = SeatMapStore { cluster, region: None };
+    repeat_until_accepted(|| maps.put(&map)).await?;
+    save_when_accepted(cluster, THEATRE.name, &definition).await
+}
+
+async fn create_concerts(cluster: &ClusterFile) -> Result<()> {
     if exists(cluster, DEMO.name).await? {
         return Ok(());
     }
@@ -148,9 +185,16 @@ async fn save_when_accepted(
     name: &str,
     definition: &ConcertDefinition,
 ) -> Result<()> {
-    let (name, deadline) = (ConcertName::new(name)?, Instant::now() + ACCEPTED_WITHIN);
+    let name = ConcertName::new(name)?;
+    repeat_until_accepted(|| save_concert(cluster, None, &name, definition)).await
+}
+
+async fn repeat_until_accepted<T, Saving: Future<Output = Result<T>>>(
+    save: impl Fn() -> Saving,
+) -> Result<()> {
+    let deadline = Instant::now() + ACCEPTED_WITHIN;
     loop {
-        match save_concert(cluster, None, &name, definition).await {
+        match save().await {
             Err(_) if Instant::now() < deadline => {
                 tokio::time::sleep(Duration::from_millis(250)).await
             }
@@ -187,7 +231,7 @@ impl DemoConcert {
         let start = start.instant(Some(&zone))?;
 
         let mut tiers = Vec::new();
-        for (name, title, total, amount) in self.tiers {
+        for &(name, title, total, amount) in self.tiers {
             let price = Money { amount, currency: Currency::new(self.currency)? };
             let tier = TierDefinition::new(TierName::new(name)?, price, total);
             tiers.push(TierDefinition { title: title.to_owned(), ..tier });

@@ -1,6 +1,7 @@
 //! The settings in which two definitions of a concert differ, for people.
 
 use super::catalogue_fields::{self, NONE, or_none, yes_or_no};
+use super::seat_fields;
 use crate::output::state_text;
 use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
@@ -22,7 +23,8 @@ pub(super) fn differences(old: &ConcertDefinition, new: &ConcertDefinition) -> V
         (old != new).then(|| format!("{name}: {old} → {new}"))
     });
     let removed = before.iter().filter(|(name, _)| after.iter().all(|(known, _)| known != name));
-    changed.chain(removed.map(|(name, old)| format!("{name}: {old} → {NONE}"))).collect()
+    let removed = removed.map(|(name, old)| format!("{name}: {old} → {NONE}"));
+    changed.chain(removed).chain(seat_fields::differences(old, new)).collect()
 }
 
 /// Name and value of each setting.
@@ -59,6 +61,7 @@ fn settings(
         ("draw.save_card", or_none(draw.map(|draw| yes_or_no(draw.save_card)))),
         ("gate.shop_url", or_none(d.gate.as_ref().map(|gate| &gate.shop_url))),
         ("gate.admit_per_min", or_none(d.gate.as_ref().map(|gate| gate.admit_per_min))),
+        ("seat_map", or_none(d.seat_map)),
         ("weights", or_none(d.weights.as_ref().map(|weights| serde_json::json!(weights)))),
     ];
     let of_tiers = d.tiers.iter().flat_map(|tier| {

@@ -49,7 +49,7 @@ A JSON file is an array of bodies of `PUT /v1/concerts/{concert}`, each with its
 An existing concert gets the definition in the file, with defaults for what that leaves out.
 Its draw stays, unless a JSON file has the field `draw`; null removes the draw. So do `codes`, a
 tier's `prices`, and the fields of the columns that are kept. A gate stays a gate; a JSON file
-changes it with the field `gate`.")]
+changes it with the field `gate`. Numbered seats stay too, so `total` must be their number.")]
 pub struct ImportArgs {
     /// CSV, .xlsx or JSON file of up to 128 MiB
     file: PathBuf,
@@ -137,7 +137,7 @@ async fn complete_and_preview(
     Ok((summary, stored))
 }
 
-fn refusal(path: &Path, mistakes: &[FileMistake]) -> CommandFailure {
+pub(crate) fn refusal(path: &Path, mistakes: &[FileMistake]) -> CommandFailure {
     let (name, mistakes) = (path.display(), list(mistakes));
     CommandFailure::Usage(format!("nothing was imported from {name}:{mistakes}"))
 }

@@ -3,16 +3,18 @@
 //! Pure. Nothing is guessed: a value that could mean two things, such as a local time of a concert
 //! without a zone, is an error that names its line and column.
 
-mod cells;
-mod columns;
+pub(crate) mod cells;
+pub(crate) mod columns;
 mod json;
 mod table;
-mod text;
-mod workbook;
+pub(crate) mod table_kind;
+pub(crate) mod text;
+pub(crate) mod workbook;
 
 use super::catalogue_fields::keep_fields;
 use super::limits::FILE_MAX_BYTES;
-use columns::TableHeading;
+use super::seat_fields::keep_seats;
+use columns::{CONCERT_TABLE, TableHeading};
 use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
 use region_api::{ConcertName, InvalidField, TierName, TitleText};
@@ -33,15 +35,15 @@ pub struct FileMistake {
 }
 
 impl FileMistake {
-    fn new(place: impl Into<String>, message: impl ToString) -> Self {
+    pub(crate) fn new(place: impl Into<String>, message: impl ToString) -> Self {
         Self { place: place.into(), message: message.to_string() }
     }
 
-    fn in_line(line: usize, message: impl ToString) -> Self {
+    pub(crate) fn in_line(line: usize, message: impl ToString) -> Self {
         Self::new(format!("line {line}"), message)
     }
 
-    fn of_file(message: impl ToString) -> Self {
+    pub(crate) fn of_file(message: impl ToString) -> Self {
         Self::new("the file", message)
     }
 }
@@ -109,8 +111,9 @@ impl ImportedFile {
         count
     }
 
-    /// Takes over the stored fields of format 5 for which the file has no column or field. Only
-    /// then can these be checked: the end of a presale may be in the file, and its code stored.
+    /// Takes over the stored seats, and fields of format 5, for which the file has no column or
+    /// field. Only then can these be checked: the end of a presale may be in the file, and its code
+    /// stored.
     pub(super) fn keep_catalogue(
         &mut self,
         stored: &StoredDefinitions,
@@ -124,8 +127,9 @@ impl ImportedFile {
             };
             if let Some(old) = new.concert.as_ref().and_then(|name| stored.get(name)) {
                 keep_fields(new, old, is_given);
+                keep_seats(new, old);
             }
-            if new.uses_catalogue()
+            if (new.uses_catalogue() || new.seat_map.is_some())
                 && let Err(error) = new.check()
             {
                 mistakes.push(match self.lines.get(index) {
@@ -179,12 +183,12 @@ pub fn parse(bytes: &[u8]) -> Result<Vec<ConcertDefinition>, Vec<FileMistake>> {
 pub(super) fn read(bytes: &[u8]) -> Result<ImportedFile, Vec<FileMistake>> {
     check_size(bytes.len() as u64)?;
     let file = if workbook::is_workbook(bytes) {
-        table::read(workbook::read(bytes)?)?
+        table::read(workbook::read(bytes, &CONCERT_TABLE)?)?
     } else {
         let text = text::decode(bytes)?;
         // Fields such as `"venue":""` look like the names of columns.
         let is_array = text.chars().filter(|it| !it.is_whitespace()).take(2).eq(['[', '{']);
-        match text::find_separator(&text).filter(|_| !is_array) {
+        match text::find_separator(&text, &CONCERT_TABLE).filter(|_| !is_array) {
             None if text.trim_start().starts_with(['[', '{']) => json::read(&text)?,
             separator => table::read(text::read_csv(&text, separator.unwrap_or(b','))?)?,
         }

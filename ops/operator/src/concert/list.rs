@@ -2,6 +2,7 @@
 
 use super::gate_flags::gate_text;
 use crate::output::state_text;
+use crate::seat_maps::seats_in;
 use crate::{CommandContext, output};
 use anyhow::Result;
 use arbiter_api::limits::CONCERTS_LISTED_MAX;
@@ -62,6 +63,9 @@ struct ListedConcert {
     /// Of a gate; a standalone region does not list it.
     #[serde(skip_serializing_if = "Option::is_none")]
     capacity: Option<u64>,
+    /// Numbered seats in all tiers; a standalone region does not list them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seats: Option<u64>,
 }
 
 /// Runs the command.
@@ -98,11 +102,13 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ListArgs
     Ok(())
 }
 
-/// Has a column for draws or gates only if a concert has one.
+/// Has a column for draws, gates or seats only if a concert has one.
 fn table_of(concerts: Vec<ListedConcert>) -> output::TextTable {
     let mut headings = vec!["concert", "state", "sale opens", "starts", "title", "venue"];
     let has_draws = concerts.iter().any(|listed| listed.draw.is_some());
     let has_gates = concerts.iter().any(|listed| listed.gate.is_some());
+    let has_seats = concerts.iter().any(|listed| listed.seats.is_some());
+    headings.extend(has_seats.then_some("seats"));
     headings.extend(has_draws.then_some("draw"));
     headings.extend(has_gates.then_some("gate"));
 
@@ -119,6 +125,7 @@ fn table_of(concerts: Vec<ListedConcert>) -> output::TextTable {
             listed.title,
             listed.venue,
         ];
+        cells.extend(has_seats.then(|| listed.seats.map_or("-".to_owned(), |it| it.to_string())));
         cells.extend(has_draws.then(|| draw.unwrap_or("-".to_owned())));
         cells.extend(has_gates.then(|| gate.unwrap_or("-".to_owned())));
         table.add_row(&cells);
@@ -161,6 +168,7 @@ async fn list_at_arbiters(
             .ok()
             .and_then(|it| order.definition.draw_settings(&it)),
         capacity: order.definition.gate_capacity(),
+        seats: order.definition.seat_map.map(|_| seats_in(&order.definition.tiers).count()),
         gate: order.definition.gate,
         title: order.definition.title,
         venue: order.definition.venue,
@@ -221,6 +229,7 @@ async fn list_standalone(
         draw: concert.draw,
         gate: concert.gate,
         capacity: None,
+        seats: None,
     };
     let concerts = fetch_of_region(region, &query.search).await?;
     let mut all: Vec<ListedConcert> = concerts.into_iter().map(listed).collect();

@@ -15,6 +15,7 @@ pub mod change;
 mod command;
 mod dates;
 mod demo;
+mod demo_hall;
 mod differences;
 mod draw_flags;
 mod export;
@@ -23,8 +24,12 @@ pub mod import;
 pub mod import_file;
 mod limits;
 pub mod list;
-mod save;
+pub(crate) mod save;
+mod seat_fields;
+#[cfg(test)]
+mod seat_tests;
 mod show;
+mod typed_tiers;
 mod value_parsers;
 
 pub use command::{ConcertArgs, run};

@@ -20,7 +20,7 @@ const EVERYWHERE_WITHIN: Duration = Duration::from_secs(15);
 const STOCKED_WITHIN: Duration = Duration::from_secs(2);
 
 /// Creates or changes a concert and returns it as buyers see it.
-pub(super) async fn save_concert(
+pub(crate) async fn save_concert(
     cluster: &ClusterFile,
     region: Option<&RegionName>,
     name: &ConcertName,
@@ -36,7 +36,7 @@ pub(super) async fn save_concert(
 }
 
 /// The definition that [`save_concert`] would replace; `None` for a new concert.
-pub(super) async fn fetch_stored_definition(
+pub(crate) async fn fetch_stored_definition(
     cluster: &ClusterFile,
     region: Option<&RegionName>,
     name: &ConcertName,
@@ -66,7 +66,7 @@ fn unless_missing<T>(answer: Result<T>) -> Result<Option<T>> {
 }
 
 /// Waits until the regions have a definition from the arbiters, and returns the concert.
-pub(super) async fn wait_until_saved(
+pub(crate) async fn wait_until_saved(
     cluster: &ClusterFile,
     region: &RegionAccess,
     name: &ConcertName,

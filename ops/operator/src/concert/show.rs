@@ -4,13 +4,14 @@ use super::catalogue_fields::used_settings;
 use super::gate_flags::gate_text;
 use super::limits::CAPACITY_WAIT;
 use super::save::{fetch_region_definition, fetch_stored_definition};
+use super::seat_fields::seats_text;
 use crate::output::state_text;
 use crate::{CommandContext, output};
 use anyhow::Result;
 use cluster::{ClusterFile, RegionAccess};
-use region_api::VenueZone;
 use region_api::venue_zone::venue_time_text;
 use region_api::wire::{Concert, ConcertDefinition, DrawSettings, DrawState, TierAvailability};
+use region_api::{Money, TierName, VenueZone};
 use std::time::Duration;
 
 /// The definition of a concert, for what buyers do not see. That of a gate comes from the arbiters
@@ -46,6 +47,9 @@ pub(super) fn print_defined(
     print_facts(concert, definition.and_then(ConcertDefinition::gate_capacity));
     for (name, value) in definition.into_iter().flat_map(used_settings) {
         output::line(format_args!("{name}: {value}"));
+    }
+    if let Some(id) = definition.and_then(|it| it.seat_map) {
+        output::line(format_args!("seat_map: {id}"));
     }
     if concert.gate.is_none() {
         print_tiers(concert, definition);
@@ -95,17 +99,22 @@ fn print_facts(concert: &Concert, capacity: Option<u64>) {
 }
 
 fn print_tiers(concert: &Concert, definition: Option<&ConcertDefinition>) {
-    let mut table = output::table(&["tier", "title", "price", "availability"]);
+    let seated = definition.filter(|it| it.seat_map.is_some());
+    let mut headings = vec!["tier", "title", "price", "availability"];
+    headings.extend(seated.map(|_| "seats"));
+
+    let mut table = output::table(&headings);
+    let mut add_row = |tier: &TierName, title: &str, price: Money, availability: &str| {
+        let cells = [tier.as_str(), title, &price.to_string(), availability].map(str::to_owned);
+        table.add_row(Vec::from_iter(
+            cells.into_iter().chain(seated.map(|it| seats_text(it, tier))),
+        ));
+    };
     for tier in concert.tiers.iter().filter(|tier| !tier.hidden) {
-        table.add_row([
-            tier.tier.to_string(),
-            tier.title.clone(),
-            tier.price.to_string(),
-            availability_text(tier.availability).to_owned(),
-        ]);
+        add_row(&tier.tier, &tier.title, tier.price, availability_text(tier.availability));
     }
     for tier in definition.iter().flat_map(|it| &it.tiers).filter(|tier| tier.hidden) {
-        table.add_row([tier.tier.as_str(), tier.title(), &tier.price.to_string(), "hidden"]);
+        add_row(&tier.tier, tier.title(), tier.price, "hidden");
     }
     output::line(table);
 }

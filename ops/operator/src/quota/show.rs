@@ -2,6 +2,7 @@
 
 use crate::output;
 use crate::region::RECOVER;
+use crate::seat_maps::short_numbers;
 use arbiter_api::channels::kept_by;
 use arbiter_api::{QuotaView, RegionQuota, TierQuota};
 use comfy_table::{Cell, CellAlignment, Color};
@@ -79,6 +80,13 @@ pub fn region_state(row: &RegionQuota) -> (String, bool) {
 
 fn remarks(tier: &TierQuota) -> Vec<String> {
     let mut remarks = Vec::new();
+    if let Some(seats) = &tier.seats {
+        let slices = seats.slices.iter().map(|(region, seats)| (region.as_str(), seats));
+        let places = [("pool", &seats.unallocated)].into_iter().chain(slices);
+        for (place, seats) in places.filter(|(_, seats)| !seats.is_empty()) {
+            remarks.push(format!("  {}: seats in {place}: {}", tier.tier, short_numbers(seats)));
+        }
+    }
     if !tier.channels.is_empty() {
         let (total, kept) = (tier.total.get(), kept_by(&tier.channels).get());
         remarks.push(crate::channel::hall_text(&format!("  {}", tier.tier), total + kept, total));

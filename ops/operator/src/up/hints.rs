@@ -57,6 +57,7 @@ pub(super) fn print_next_steps(
     output::line("");
     if has_demo {
         output::line("Buy a ticket:    open the shop in a browser");
+        output::line("Get seats:       open /concerts/theatre in the shop");
         output::line(format_args!("Simulate buyers: {program} load --concert demo --users 2000"));
     }
     if let Some(DrawSettings { name, entry_closes_at, .. }) = open_draw {

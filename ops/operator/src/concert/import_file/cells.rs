@@ -11,27 +11,27 @@ const FORMULA_ERRORS: [&str; 7] =
 
 /// A cell that is not empty.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct TableCell {
+pub(crate) struct TableCell {
     /// Number of its column, from 0.
-    pub(super) position: usize,
-    pub(super) text: String,
+    pub(crate) position: usize,
+    pub(crate) text: String,
     /// Whether a workbook stores it as a number, so that a point can only be a decimal point.
-    pub(super) is_number: bool,
+    pub(crate) is_number: bool,
 }
 
 /// A row that is not empty.
 #[derive(Debug)]
-pub(super) struct TableRow {
+pub(crate) struct TableRow {
     /// As an editor or a spreadsheet counts.
-    pub(super) line: usize,
-    pub(super) cells: Vec<TableCell>,
+    pub(crate) line: usize,
+    pub(crate) cells: Vec<TableCell>,
 }
 
 /// A table, before its columns have a meaning.
 #[derive(Debug, Default)]
-pub(super) struct CellTable {
-    pub(super) rows: Vec<TableRow>,
-    pub(super) warnings: Vec<String>,
+pub(crate) struct CellTable {
+    pub(crate) rows: Vec<TableRow>,
+    pub(crate) warnings: Vec<String>,
     cell_count: usize,
     /// Can exceed the size of a workbook, which stores a repeated text once.
     text_bytes: u64,
@@ -68,7 +68,7 @@ impl CellTable {
 
 impl TableCell {
     /// The beginning of the text, for a message.
-    pub(super) fn quoted(&self) -> String {
+    pub(crate) fn quoted(&self) -> String {
         let text = self.text.replace(char::is_control, " ");
         match text.char_indices().nth(QUOTED_MAX_CHARS) {
             Some((end, _)) => format!("\"{}…\"", &text[..end]),
@@ -76,7 +76,7 @@ impl TableCell {
         }
     }
 
-    pub(super) fn is_formula_error(&self) -> bool {
+    pub(crate) fn is_formula_error(&self) -> bool {
         FORMULA_ERRORS.contains(&self.text.as_str())
     }
 }

@@ -2,7 +2,8 @@
 
 use super::FileMistake;
 use super::cells::{TableCell, TableRow};
-use crate::concert::limits::{HEADING_WITHIN_COLUMNS, HEADING_WITHIN_ROWS, QUOTED_MAX_CHARS};
+use super::table_kind::TableKind;
+use crate::concert::limits::QUOTED_MAX_CHARS;
 use region_api::search_text::fold;
 
 /// The columns that every import sets. Those of the concert are named like its fields in the HTTP
@@ -63,16 +64,23 @@ const REQUIRED: [&str; 5] = ["concert", "title", "sale_opens_at", "tier", "total
 /// A title row may contain a word such as "Venue" too.
 const KNOWN_NAMES_MIN: usize = 3;
 
+pub(super) const CONCERT_TABLE: TableKind<'static> = TableKind {
+    content: "concerts",
+    column_of: &known_column,
+    known_names_min: KNOWN_NAMES_MIN,
+    no_heading,
+};
+
 /// The row that names the columns.
 #[derive(Debug, Default)]
-pub(super) struct TableHeading {
-    pub(super) cells: Vec<TableCell>,
+pub(crate) struct TableHeading {
+    pub(crate) cells: Vec<TableCell>,
     /// Each known column with its index in `cells`.
     known: Vec<(&'static str, usize)>,
 }
 
 /// A name without case, spaces and punctuation.
-fn letters(name: &str) -> String {
+pub(crate) fn letters(name: &str) -> String {
     let name: String = name.trim().chars().take(QUOTED_MAX_CHARS).collect();
     fold(&name).replace(|letter: char| !letter.is_alphanumeric(), "")
 }
@@ -95,26 +103,17 @@ fn known_column(name: &str) -> Option<&'static str> {
         .map(|(_, column)| column)
 }
 
-/// How many of a row's texts name a column; `None` if too few do for a heading.
-pub(super) fn count_known<'a>(texts: impl Iterator<Item = &'a str>) -> Option<usize> {
-    let count = texts.take(HEADING_WITHIN_COLUMNS).filter_map(known_column).count();
-    (count >= KNOWN_NAMES_MIN).then_some(count)
-}
-
-/// Index of the first row among those that name the most columns.
-pub(super) fn find_heading(rows: &[TableRow]) -> Option<usize> {
-    let counts = rows.iter().take(HEADING_WITHIN_ROWS).enumerate().filter_map(|(index, row)| {
-        Some((count_known(row.cells.iter().map(|cell| cell.text.as_str()))?, index))
-    });
-    counts.rev().max_by_key(|(count, _)| *count).map(|(_, index)| index)
-}
-
 pub(super) fn no_heading() -> FileMistake {
     let required = REQUIRED.join(", ");
     FileMistake::of_file(format!("has no line that names the columns {required}, price, currency"))
 }
 
 impl TableHeading {
+    /// A heading of another kind of table. `known` has each column with its index in `cells`.
+    pub(crate) fn new(cells: Vec<TableCell>, known: Vec<(&'static str, usize)>) -> Self {
+        Self { cells, known }
+    }
+
     /// Reads the names, and adds a warning for each column that is left out.
     pub(super) fn read(row: TableRow, warnings: &mut Vec<String>) -> Result<Self, FileMistake> {
         let mistake = |why: String| Err(FileMistake::in_line(row.line, why));
@@ -183,18 +182,30 @@ impl TableHeading {
         self.known.iter().find(|(known, _)| *known == column).map(|(_, index)| &self.cells[*index])
     }
 
-    pub(super) fn has(&self, column: &str) -> bool {
+    pub(crate) fn has(&self, column: &str) -> bool {
         self.find(column).is_some()
     }
 
     /// The cell of a row in this column, unless it is empty.
-    pub(super) fn cell<'a>(&self, row: &'a TableRow, column: &str) -> Option<&'a TableCell> {
+    pub(crate) fn cell<'a>(&self, row: &'a TableRow, column: &str) -> Option<&'a TableCell> {
         let position = self.find(column)?.position;
         row.cells.iter().find(|cell| cell.position == position)
     }
 
+    /// Refuses a cell without a heading, because the others may be shifted.
+    pub(crate) fn check_cells(&self, row: &TableRow) -> Result<(), FileMistake> {
+        let names = &self.cells;
+        // Cells before the first name shift nothing. Exports number their rows there.
+        let stray = row.cells.iter().find(|cell| {
+            matches!(names.binary_search_by_key(&cell.position, |name| name.position), Err(1..))
+        });
+        let Some(cell) = stray else { return Ok(()) };
+        let advice = "name its column, or put texts with a separator in quotes";
+        Err(FileMistake::in_line(row.line, format!("{} is in no column; {advice}", cell.quoted())))
+    }
+
     /// A mistake, with the name that its column has in the file.
-    pub(super) fn mistake(&self, line: usize, column: &str, why: &str) -> FileMistake {
+    pub(crate) fn mistake(&self, line: usize, column: &str, why: &str) -> FileMistake {
         let name = self.find(column).map_or(column, |cell| &cell.text);
         FileMistake::in_line(line, format!("{name}: {why}"))
     }

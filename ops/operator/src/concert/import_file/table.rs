@@ -2,7 +2,7 @@
 //! may be repeated or left empty.
 
 use super::cells::{CellTable, TableRow, parse_count, parse_minor_units, parse_yes_or_no};
-use super::columns::{TableHeading, find_heading, no_heading};
+use super::columns::{CONCERT_TABLE, TableHeading, no_heading};
 use super::{FileMistake, ImportedFile};
 use crate::concert::catalogue_fields::without_fields;
 use crate::concert::catalogue_parsers::normal_description;
@@ -23,7 +23,7 @@ use std::fmt::Display;
 /// Reads all concerts. Reports the first mistake of each.
 pub(super) fn read(table: CellTable) -> Result<ImportedFile, Vec<FileMistake>> {
     let CellTable { rows: mut above, mut warnings, .. } = table;
-    let start = find_heading(&above).ok_or_else(no_heading)?;
+    let start = CONCERT_TABLE.find_heading(&above).ok_or_else(no_heading)?;
     let rows = above.split_off(start + 1);
     let heading = TableHeading::read(above.remove(start), &mut warnings)?;
 
@@ -153,18 +153,9 @@ impl RowReader<'_> {
         self.optional(column, parse)?.ok_or_else(|| self.mistake(column, "is empty"))
     }
 
-    /// The concert of the row. Refuses a cell without a heading, because the others may be shifted.
+    /// The concert of the row.
     fn concert(self) -> Result<ConcertName, FileMistake> {
-        let names = &self.heading.cells;
-        // Cells before the first name shift nothing. Exports number their rows there.
-        let stray = self.row.cells.iter().find(|cell| {
-            matches!(names.binary_search_by_key(&cell.position, |name| name.position), Err(1..))
-        });
-        if let Some(cell) = stray {
-            let advice = "name its column, or put texts with a separator in quotes";
-            let why = format!("{} is in no column; {advice}", cell.quoted());
-            return Err(FileMistake::in_line(self.row.line, why));
-        }
+        self.heading.check_cells(self.row)?;
         if self.heading.cell(self.row, "tier").is_none()
             && self.heading.cell(self.row, "title").is_none()
         {

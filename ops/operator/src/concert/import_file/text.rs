@@ -2,7 +2,7 @@
 
 use super::FileMistake;
 use super::cells::CellTable;
-use super::columns::count_known;
+use super::table_kind::TableKind;
 use crate::concert::limits::HEADING_WITHIN_ROWS;
 use encoding_rs::{Encoding, UTF_8};
 use std::io::Read as _;
@@ -37,18 +37,19 @@ fn decode_utf_32(bytes: &[u8], number: fn([u8; 4]) -> u32) -> String {
 
 /// The separator with which one of the first lines names the most columns. Excel's first line
 /// `sep=;` can name an unusual one.
-pub(super) fn find_separator(text: &str) -> Option<u8> {
+pub(crate) fn find_separator(text: &str, kind: &TableKind<'_>) -> Option<u8> {
     let named = text.trim_start_matches('"').strip_prefix("sep=");
     let named = named.and_then(|rest| rest.bytes().next()).filter(u8::is_ascii);
     let counts = b",;\t|".iter().copied().chain(named).filter_map(|separator| {
         let lines = text.lines().filter(|line| !line.is_empty()).take(HEADING_WITHIN_ROWS);
-        let count = lines.filter_map(|line| count_known(line.split(char::from(separator)))).max();
+        let count =
+            lines.filter_map(|line| kind.count_known(line.split(char::from(separator)))).max();
         Some((count?, separator))
     });
     counts.max().map(|(_, separator)| separator)
 }
 
-pub(super) fn read_csv(text: &str, separator: u8) -> Result<CellTable, FileMistake> {
+pub(crate) fn read_csv(text: &str, separator: u8) -> Result<CellTable, FileMistake> {
     let mut reader = csv::ReaderBuilder::new();
     reader.delimiter(separator).has_headers(false).flexible(true);
     let (mut table, mut line) = (CellTable::default(), 0);

@@ -1,14 +1,14 @@
 //! The cells of an `.xlsx` workbook.
 
 use super::cells::CellTable;
-use super::columns::{find_heading, no_heading};
+use super::table_kind::TableKind;
 use super::{FileMistake, check_size};
 use calamine::{Data, Reader as _, SheetType, SheetVisible, Xlsx};
 use std::fmt::Display;
 use std::io::{Cursor, Read as _};
 
 /// Whether the file is a ZIP archive, or a compound file such as `.xls` or an encrypted workbook.
-pub(super) fn is_workbook(bytes: &[u8]) -> bool {
+pub(crate) fn is_workbook(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
 
@@ -17,7 +17,7 @@ fn unreadable(error: impl Display) -> FileMistake {
 }
 
 /// Reads the one visible sheet that names the columns.
-pub(super) fn read(bytes: &[u8]) -> Result<CellTable, FileMistake> {
+pub(crate) fn read(bytes: &[u8], kind: &TableKind<'_>) -> Result<CellTable, FileMistake> {
     check_unpacked_size(bytes)?;
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(unreadable)?;
     let mut sheets = workbook.sheets_metadata().to_vec();
@@ -28,16 +28,17 @@ pub(super) fn read(bytes: &[u8]) -> Result<CellTable, FileMistake> {
     let (mut found, mut warnings) = (None, Vec::new());
     for name in sheets.iter().map(|sheet| &sheet.name) {
         let table = read_sheet(&mut workbook, name)?;
-        if find_heading(&table.rows).is_some() {
+        if kind.find_heading(&table.rows).is_some() {
             if let Some((first, _)) = found.replace((name, table)) {
-                let why = format!("has concerts on the sheets {first:?} and {name:?}; hide one");
+                let content = kind.content;
+                let why = format!("has {content} on the sheets {first:?} and {name:?}; hide one");
                 return Err(FileMistake::of_file(why));
             }
         } else if !table.rows.is_empty() {
             warnings.push(format!("the sheet {name:?} does not name the columns and is left out"));
         }
     }
-    let (_, mut table) = found.ok_or_else(no_heading)?;
+    let (_, mut table) = found.ok_or_else(kind.no_heading)?;
     table.warnings = warnings;
     Ok(table)
 }

@@ -1,0 +1,48 @@
+//! The subcommands of `ops seats`.
+
+use super::{import, moves, show};
+use crate::seat_maps::SeatMapStore;
+use crate::{CommandContext, CommandFailure};
+use anyhow::{Context as _, Result};
+use clap::Subcommand;
+use region_api::wire::ConcertDefinition;
+use region_api::{ConcertName, SeatMap};
+
+/// Arguments of `ops seats`.
+#[derive(Debug, clap::Args)]
+pub struct SeatsArgs {
+    #[command(subcommand)]
+    command: SeatsSubcommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum SeatsSubcommand {
+    /// Read a hall from a pretix seating plan, a CSV file or a workbook, and store its map
+    Import(import::SeatImportArgs),
+    /// Show the categories of a map, or the seats in each tier of a concert
+    Show(show::SeatShowArgs),
+    /// Move unsold seats to another tier, or take them out of sale
+    Move(Box<moves::SeatMoveArgs>),
+}
+
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: SeatsArgs) -> Result<()> {
+    match args.command {
+        SeatsSubcommand::Import(args) => import::run(context, args).await,
+        SeatsSubcommand::Show(args) => show::run(context, args).await,
+        SeatsSubcommand::Move(args) => moves::run(context, *args).await,
+    }
+}
+
+/// The definition of a concert with seats, and its map.
+pub(super) async fn fetch_seated_concert(
+    maps: SeatMapStore<'_>,
+    name: &ConcertName,
+) -> Result<(ConcertDefinition, SeatMap)> {
+    let stored = crate::concert::save::fetch_stored_definition(maps.cluster, maps.region, name);
+    let missing = || format!("there is no concert {name}; see `cargo ops concert list`");
+    let definition = stored.await?.with_context(missing)?;
+    let unseated = || CommandFailure::Usage(format!("{name} has no numbered seats"));
+    let map = maps.fetch(definition.seat_map.ok_or_else(unseated)?).await?;
+    Ok((definition, map))
+}
