@@ -166,6 +166,9 @@ pub struct PolicyConfig {
     pub autonomy_target_ms: Option<u64>,
     /// Tickets that an allocator decides in one batch.
     pub batch: Option<u32>,
+    /// Replaces `batch` for tiers with numbered seats. With more, a region without contact has more
+    /// seats to sell, but buyers who come together get less equal seats.
+    pub seat_batch: Option<u32>,
     /// Weight of a region without any demand.
     pub weight_floor: Option<u32>,
     /// Period for which demand is estimated.
@@ -261,6 +264,7 @@ impl Checked for Config {
                 "must be between 50 and 10000",
             ),
             (self.policy.batch != Some(0), "policy.batch", "must be at least 1"),
+            (self.policy.seat_batch != Some(0), "policy.seat_batch", "must be at least 1"),
             (
                 self.payments.calls_per_s.is_none_or(|calls| (1..=1_000_000).contains(&calls)),
                 "payments.calls_per_s",
@@ -329,6 +333,7 @@ impl PolicyConfig {
         let usual = RebalancingPolicy::default();
         RebalancingPolicy {
             batch: self.batch.map_or(usual.batch, Tickets::from_u32),
+            seat_batch: self.seat_batch.map_or(usual.seat_batch, Tickets::from_u32),
             weight_floor: self.weight_floor.map_or(usual.weight_floor, Tickets::from_u32),
             horizon_ms: self.horizon_ms.unwrap_or(usual.horizon_ms),
             heartbeat_ms: self.heartbeat_ms.unwrap_or(usual.heartbeat_ms),

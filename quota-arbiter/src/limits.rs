@@ -215,6 +215,10 @@ pub const BACKGROUND_ENTRIES_MAX: usize = 64;
 /// moves tickets only after two rounds off target.
 pub const PLANNED_AFTER_CHANGE_HEARTBEATS: u64 = 4;
 
+/// How long a pool with seats waits for a proposed grant before it is planned again: several times
+/// a commit. The grant may have been ignored or lost.
+pub const SEAT_GRANTS_AWAITED_MS: u64 = 1_000;
+
 /// Pools that one round plans beside the urgent ones. Raft waits meanwhile, and after an election
 /// all pools are due at once.
 pub const POOLS_PER_ROUND_MAX: usize = 1_000;

@@ -37,3 +37,7 @@ pub const PAGE_SEATS_SIZE_MAX_BYTES: usize = 2_000_000;
 
 /// Most runs of seats that an error names. A whole set would fill a megabyte.
 pub const RUNS_IN_ERROR_MAX: usize = 20;
+
+/// Portions in which a rush gets the seats of a pool, one per round trip. All reserves together are
+/// about one portion. So buyers who come together sit within about a twentieth of the hall.
+pub const SEAT_PORTIONS: u64 = 20;

@@ -1,5 +1,5 @@
-//! The latest vitals of all region nodes. They are kept beside the node's thread, because no
-//! ticket moves by them.
+//! The latest vitals of all region nodes. They are kept beside the node's thread, which needs only
+//! the progress of draws.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

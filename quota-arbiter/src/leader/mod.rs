@@ -14,6 +14,10 @@ mod provider_calls;
 mod quota_leader;
 mod received_report;
 mod round;
+mod seat_grants;
+#[cfg(test)]
+mod seat_tests;
+mod seated_draws;
 #[cfg(test)]
 mod tests;
 

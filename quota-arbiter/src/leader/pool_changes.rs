@@ -1,14 +1,17 @@
 //! Which pools have changed: those that the leader plans, and those that it tells the regions of.
 //! A pool in which nothing happens costs no work.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use arbiter_api::{
     ChangeCursor, ChangeLog, ChangeSpan, ConcertOrder, PoolStock, concerts::needs_pools,
     limits::POOLS_PER_PAGE_MAX,
 };
 use quota_protocol::{
-    ConcertId, Issuer, PoolId, RegionId, issuer::RegionState, message::SliceGrant,
+    ConcertId, Issuer, PoolId, RegionId, Tickets,
+    issuer::{Pool, RegionState},
+    message::SliceGrant,
+    page_size::PageSize,
     wire::SyncResponse,
 };
 use region_api::Timestamp;
@@ -117,6 +120,10 @@ impl PoolChanges {
         for (region, ..) in &changes.granted {
             self.note_urgent(*region);
         }
+        // Until it hears of that, a region returns no further seats and takes no grant.
+        for region in &changes.accepted_seats {
+            self.note_urgent(*region);
+        }
     }
 }
 
@@ -124,6 +131,7 @@ impl QuotaLeader {
     /// Plans the pools of sales that open soon, so that the regions have tickets beforehand. `now`
     /// is the time of day, `now_ms` the leader's own clock.
     pub fn plan_upcoming_sales(&mut self, state: &ReplicatedState, now: Timestamp, now_ms: u64) {
+        self.draws.now = Some(now);
         let changes = &mut self.pool_changes;
         let changed = std::mem::take(&mut changes.announced);
         let is_upcoming = |order: &&ConcertOrder| {
@@ -166,28 +174,12 @@ impl QuotaLeader {
         concerts: &[ConcertOrder],
     ) -> ChangedPools {
         let issuer = state.issuer();
-        let (span, pools) = self.pool_changes.log.page(cursor, POOLS_PER_PAGE_MAX);
-        let mut pools: BTreeSet<PoolId> = pools.into_iter().collect();
-        // The grants and floors of running sales do not wait for the last page.
-        if let Some(received) = self.reports.get(region).filter(|_| !span.is_last) {
-            pools.extend(received.pools_with_demand().take(POOLS_PER_PAGE_MAX));
-        }
+        let (span, slices) = self.page_of_slices(issuer, region, cursor);
+        let pools: Vec<PoolId> = slices.keys().copied().collect();
         let mut answer = SyncResponse::new(&issuer.current_registration(region), None);
         let record = issuer.regions().get(region);
         if record.is_some_and(|record| record.state != RegionState::WrittenOff) {
-            let slices = pools.iter().map(|pool| {
-                let slice = issuer.slice(region, pool);
-                let return_up_to = self.requested_return(region, pool);
-                SliceGrant {
-                    pool: *pool,
-                    granted: slice.granted,
-                    floor: slice.floor,
-                    return_up_to,
-                    accepted: None,
-                    seats: None,
-                }
-            });
-            answer.slices = slices.collect();
+            answer.slices = slices.into_values().collect();
         }
         let of_concerts = concerts.iter().flat_map(|order| issuer.pools_of(order.concert));
         let of_concerts = of_concerts.map(|(pool, _)| *pool);
@@ -196,5 +188,37 @@ impl QuotaLeader {
             .chain(of_concerts)
             .filter_map(|id| Some((id, PoolStock::of(issuer, &*state.pool(&id)?))));
         ChangedPools { answer, stock: stock.collect(), span }
+    }
+
+    /// A region's slices of the next page of changed pools. Large sets of seats end it early.
+    fn page_of_slices(
+        &self,
+        issuer: &Issuer,
+        region: &RegionId,
+        cursor: Option<ChangeCursor>,
+    ) -> (ChangeSpan, BTreeMap<PoolId, SliceGrant>) {
+        let (log, no_pool) = (&self.pool_changes.log, Pool::new(Tickets::ZERO));
+        let slice_of = |id: PoolId| {
+            let pool = issuer.pools().get(&id).unwrap_or(&no_pool);
+            (id, pool.slice_grant(id, region, self.requested_return(region, &id)))
+        };
+        let mut size = PageSize::default();
+        let mut fits = |(_, slice): &(PoolId, SliceGrant)| size.admits(slice.seats.as_ref());
+
+        let (mut span, pools) = log.page(cursor, POOLS_PER_PAGE_MAX);
+        let changed = pools.iter().copied().map(slice_of);
+        let mut slices: BTreeMap<_, _> = changed.take_while(&mut fits).collect();
+        if slices.len() < pools.len() {
+            span = log.page(cursor, slices.len()).0;
+        }
+
+        // The grants and floors of running sales do not wait for the last page.
+        if let Some(received) = self.reports.get(region).filter(|_| !span.is_last) {
+            let running = received.pools_with_demand().take(POOLS_PER_PAGE_MAX);
+            let running = running.filter(|pool| !slices.contains_key(pool)).map(slice_of);
+            let running: Vec<_> = running.filter(fits).collect();
+            slices.extend(running);
+        }
+        (span, slices)
     }
 }

@@ -16,6 +16,8 @@ use super::{
     pool_changes::PoolChanges,
     provider_calls,
     received_report::ReceivedReport,
+    seat_grants::AwaitedGrants,
+    seated_draws::DrawProgress,
 };
 use crate::{
     limits::{DEMAND_MAX_TICKETS, SILENT_AFTER_HEARTBEATS},
@@ -46,6 +48,8 @@ pub struct QuotaLeader {
     /// Pools to plan without tolerance and cooldown, because an operator asked for it.
     pub(super) forced_pools: BTreeSet<PoolId>,
     pub(super) manual_transfers: ManualTransfers,
+    pub(super) awaited_grants: AwaitedGrants,
+    pub(super) draws: DrawProgress,
     move_history: MoveHistory,
     /// Buyers without a decision, as each region counted them last.
     waiting_buyers: BTreeMap<RegionId, u64>,
@@ -70,6 +74,8 @@ impl QuotaLeader {
             urgent_pools: BTreeSet::new(),
             forced_pools: BTreeSet::new(),
             manual_transfers: ManualTransfers::default(),
+            awaited_grants: AwaitedGrants::default(),
+            draws: DrawProgress::default(),
             move_history: MoveHistory::default(),
             waiting_buyers: BTreeMap::new(),
             elected_ms: 0,

@@ -6,7 +6,7 @@ use quota_protocol::{
     Issuer, PoolId, QuotaCommand, RegionId, Tickets,
     command::FloorUpdate,
     issuer::{Pool, RegionState, ReportedChanges},
-    policy::{self, GatePlan, PlannedMove, PoolView, RegionStock, plan_gate},
+    policy::{self, GatePlan, PlannedMove, PlannerMemory, PoolView, RegionStock, plan_gate},
 };
 
 use super::QuotaLeader;
@@ -39,7 +39,9 @@ impl QuotaLeader {
             for pool in self.manual_transfers.pools() {
                 self.pool_changes.note(pool, now_ms);
             }
-            commands.extend(self.manual_transfers.grants(issuer, now_ms));
+            self.urgent_pools.extend(self.awaited_grants.take_ended(issuer, now_ms));
+            let transfers = self.manual_transfers.grants(issuer, now_ms);
+            commands.extend(self.awaited_grants.add_seats(issuer, transfers, now_ms));
             let grants = self.plan_due_pools(state, now_ms, &mut round.asked);
             // Floors come first if they fit: the next leader need not wait for a report whose
             // floor is in the log.
@@ -95,6 +97,9 @@ impl QuotaLeader {
         );
         let mut commands = Vec::new();
         for id in pools {
+            if self.awaited_grants.contains(&id) {
+                continue;
+            }
             match state.pool(&id) {
                 Some(pool) => commands.extend(self.plan_moves(state, &id, &pool, now_ms, asked)),
                 None => drop(self.requested_returns.remove(&id)),
@@ -139,22 +144,27 @@ impl QuotaLeader {
         asked: &mut Vec<RegionId>,
     ) -> Vec<QuotaCommand> {
         let issuer = state.issuer();
-        let view = self.pool_view(state, id, pool, now_ms);
-        let memory = self.planner_memory.entry(*id).or_default();
-        let mut commands = Vec::new();
+        let mut view = self.pool_view(state, id, pool, now_ms);
+        let (mut commands, mut seats) = (Vec::new(), BTreeMap::new());
         let moves = if let Some(capacity) = capacity_to_plan(state, id, pool) {
             let GatePlan { total, moves } = plan_gate(&view, pool.total, capacity, &self.policy);
             if total != pool.total {
                 commands.push(QuotaCommand::SetTotal { pool: *id, from: pool.total, to: total });
             }
             moves
+        } else if pool.seats.is_some() {
+            let planned = self.plan_seats(state, id, pool, &mut view);
+            seats = planned.seats;
+            planned.moves
         } else {
+            let memory = self.planner_memory.entry(*id).or_default();
             let (moves, next) = policy::plan_moves(&view, memory, &self.policy);
             *memory = next;
             moves
         };
         let has_queue = view.regions.values().any(|stock| !stock.demand.queued.is_zero());
-        if !moves.is_empty() || has_queue || memory.expects_demand() {
+        let expects_demand = self.planner_memory.get(id).is_some_and(PlannerMemory::expects_demand);
+        if !moves.is_empty() || has_queue || expects_demand {
             self.pool_changes.plan(*id, now_ms);
         }
 
@@ -168,7 +178,7 @@ impl QuotaLeader {
                         epoch,
                         pool: *id,
                         granted,
-                        seats: None,
+                        seats: seats.remove(&region),
                     });
                 }
                 PlannedMove::RequestReturn { region, return_up_to } => {
@@ -234,8 +244,9 @@ impl QuotaLeader {
             let row = report.and_then(|received| received.row(id));
             let mut demand =
                 row.filter(|_| !is_settling).map(|row| row.demand.clone()).unwrap_or_default();
-            // Reports differ in age, and many visitors of a gate arrive within a heartbeat.
-            if let Some(received) = report.filter(|_| is_gate) {
+            // Reports differ in age, and many visitors of a gate arrive within a heartbeat. The
+            // same holds for the buyers of the best seats.
+            if let Some(received) = report.filter(|_| is_gate || pool.seats.is_some()) {
                 let age_ms = now_ms.saturating_sub(received.at_ms);
                 demand.waited_ms = demand.waited_ms.saturating_add(age_ms);
             }

@@ -200,6 +200,10 @@ impl EventLoop {
                 let spare = self.serves().then(|| self.claim_tickets(pool, wanted));
                 drop(reply.send(spare.ok_or_else(|| self.not_leader())));
             }
+            NodeRequest::Drawn { region, draws } => {
+                let now_ms = view::now_ms(self.started);
+                self.leader.note_drawn(self.driver.machine(), region, &draws, now_ms);
+            }
             NodeRequest::Stop { reply } => self.stop_reply = Some(reply),
         }
     }

@@ -7,7 +7,7 @@ use std::{
 
 use parking_lot::RwLock;
 use quota_protocol::policy::RebalancingPolicy;
-use quota_protocol::{PoolId, Tickets};
+use quota_protocol::{ConcertId, PoolId, RegionId, Tickets};
 use thiserror::Error;
 use tokio::sync::oneshot;
 
@@ -179,6 +179,11 @@ impl NodeHandle {
     pub fn report_snapshot(&self, to: u64, arrived: bool) -> bool {
         let reported = self.requests.try_send(NodeRequest::SnapshotSent { to, arrived });
         !matches!(reported, Err(mpsc::TrySendError::Full(_)))
+    }
+
+    /// Reports the draws whose winners a region has computed. It repeats them with its vitals.
+    pub fn report_drawn(&self, region: RegionId, draws: Vec<ConcertId>) {
+        drop(self.requests.try_send(NodeRequest::Drawn { region, draws }));
     }
 
     /// Carries out an operator's request. A repetition with the same id has no further effect.

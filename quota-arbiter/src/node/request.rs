@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, time::Instant};
 
 use arbiter_api::{ChangeCursor, ChangeSpan, ConcertOrder, ProviderCalls, ReplyMeta};
 use quota_protocol::{
-    DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId, RegionReport, Tickets,
+    ConcertId, DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId, RegionReport, Tickets,
 };
 use tokio::sync::oneshot;
 
@@ -29,6 +29,7 @@ pub(super) enum NodeRequest {
     Members { change: MembershipChange, reply: ReplySender<Result<(), MembershipRefused>> },
     TransferRequest { to: Option<u64>, reply: ReplySender<Option<u64>> },
     ClaimTickets { pool: PoolId, wanted: Tickets, reply: ReplySender<Tickets> },
+    Drawn { region: RegionId, draws: Vec<ConcertId> },
     Stop { reply: ReplySender<()> },
 }
 

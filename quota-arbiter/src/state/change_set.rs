@@ -15,6 +15,8 @@ pub struct ChangeSet {
     pub granted: Vec<(RegionId, PoolId, Tickets)>,
     /// Tickets returned.
     pub returned: Vec<(RegionId, PoolId, Tickets)>,
+    /// Regions whose return of numbered seats was accepted.
+    pub accepted_seats: Vec<RegionId>,
     /// Tickets that regions reported as sold.
     pub sold: Vec<SoldTickets>,
     /// Regions that were registered, drained, resumed or written off.
@@ -46,10 +48,11 @@ impl ChangeSet {
                 self.granted.push((*region, *pool, *tickets));
             }
             (
-                QuotaCommand::AcceptReturn { region, pool, .. },
+                QuotaCommand::AcceptReturn { region, pool, seats, .. },
                 CommandOutcome::Returned(tickets),
             ) => {
                 self.returned.push((*region, *pool, *tickets));
+                self.accepted_seats.extend(seats.is_some().then_some(*region));
             }
             (
                 QuotaCommand::Register(DatabaseRegistration { region, .. })
@@ -74,6 +77,6 @@ impl ChangeSet {
     /// Regions whose answer has changed.
     pub fn regions_to_notify(&self) -> BTreeSet<RegionId> {
         let granted = self.granted.iter().map(|(region, ..)| *region);
-        granted.chain(self.regions.iter().copied()).collect()
+        granted.chain(self.regions.iter().chain(&self.accepted_seats).copied()).collect()
     }
 }

@@ -11,6 +11,9 @@ mod endgame;
 mod gate;
 mod planner;
 mod seat_returns;
+#[cfg(test)]
+mod seat_tests;
+mod seats;
 mod targets;
 #[cfg(test)]
 mod tests;
@@ -19,4 +22,5 @@ mod view;
 pub use gate::{GatePlan, plan_gate};
 pub use planner::{PlannerMemory, plan_moves};
 pub use seat_returns::seats_to_return;
+pub use seats::{SeatMoves, SeatSupply, draw_margin, plan_seat_moves};
 pub use view::{PlannedMove, PoolView, RebalancingPolicy, RegionStock};

@@ -10,6 +10,9 @@ use crate::{counters::SliceCounters, ids::RegionId, message::QueueDemand, ticket
 pub struct RebalancingPolicy {
     /// Tickets that an allocator decides in one batch.
     pub batch: Tickets,
+    /// Replaces `batch` in a pool with numbered seats. The seats that a region keeps for its next
+    /// buyers are the best of their time, so it keeps few.
+    pub seat_batch: Tickets,
     /// Lowest weight of a region with an operator's weight of 1, even without demand.
     pub weight_floor: Tickets,
     /// How far into the future demand counts.
@@ -31,6 +34,7 @@ impl Default for RebalancingPolicy {
     fn default() -> Self {
         Self {
             batch: Tickets::from_u32(200),
+            seat_batch: Tickets::from_u32(10),
             weight_floor: Tickets::from_u32(10),
             horizon_ms: 30_000,
             heartbeat_ms: 1_000,

@@ -10,7 +10,7 @@ use arbiter_api::{
     vitals::{VitalsBody, VitalsReply},
 };
 use axum::{Extension, Json, body::Body, extract::State};
-use region_api::Timestamp;
+use region_api::{Timestamp, wire::DrawState};
 
 use crate::{
     http::{
@@ -36,6 +36,12 @@ pub(in crate::http) async fn receive_vitals(
     if !status.leads {
         let leader = status.leader.clone().filter(|leader| leader.id != status.id);
         return Err(NodeUnavailable::NotLeader(leader).into());
+    }
+    let drawn = vitals.draws.iter().filter(|draw| draw.state >= DrawState::Drawn);
+    let drawn: Vec<_> = drawn.map(|draw| draw.draw).collect();
+    // Only a region's coordinator lists draws.
+    if !drawn.is_empty() {
+        context.node.report_drawn(region, drawn);
     }
     let console = &context.console;
     let answers_exports = vitals.answers_exports;

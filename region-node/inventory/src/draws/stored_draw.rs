@@ -1,5 +1,6 @@
 //! A draw as the database has it: its concerts, and its row once the entry has opened.
 
+use quota_protocol::policy::draw_margin;
 use region_api::draw::{BeaconSignature, DrawName, DrawTerms, TermsPool};
 use region_api::wire::{DrawSettings, DrawState, WinnersSummary};
 use region_api::{RegionName, Timestamp};
@@ -95,7 +96,7 @@ fn defined_terms(settings: &DrawSettings, concerts: &[ConcertRow]) -> DrawTerms 
         pools.extend(row.definition.tiers.iter().zip(totals).map(|(tier, &total)| TermsPool {
             concert: row.concert.clone(),
             tier: tier.tier.clone(),
-            total,
+            total: total.saturating_sub(tier.seats.as_ref().map_or(0, draw_margin)),
         }));
     }
     DrawTerms { draw: settings.name.clone(), round: settings.round(), pools }

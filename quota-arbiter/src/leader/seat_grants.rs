@@ -1,0 +1,115 @@
+//! Grants of pools with numbered seats.
+//!
+//! A grant names its seats. A second plan from the same state would name the same ones, and the
+//! issuer would ignore it. So a pool is not planned again until its grants are applied.
+
+use std::collections::BTreeMap;
+
+use quota_protocol::{
+    Issuer, PoolId, QuotaCommand, RegionId, SeatSet, Tickets,
+    issuer::Pool,
+    policy::{PlannedMove, PoolView, SeatMoves, SeatSupply, plan_seat_moves},
+};
+
+use super::{QuotaLeader, seated_draws::DrawPhase};
+use crate::{limits::SEAT_GRANTS_AWAITED_MS, state::ReplicatedState};
+
+/// The pools with seats that wait for their latest grants.
+#[derive(Debug, Default)]
+pub(super) struct AwaitedGrants(BTreeMap<PoolId, ProposedGrant>);
+
+/// The last grant of a plan.
+#[derive(Debug)]
+struct ProposedGrant {
+    region: RegionId,
+    granted: Tickets,
+    /// End of the pause that the policy asked for.
+    pause_ends_ms: u64,
+    expires_at_ms: u64,
+}
+
+impl AwaitedGrants {
+    pub(super) fn contains(&self, pool: &PoolId) -> bool {
+        self.0.contains_key(pool)
+    }
+
+    fn add(&mut self, pool: PoolId, (region, granted): (RegionId, Tickets), from_ms: u64) {
+        let expires_at_ms = from_ms + SEAT_GRANTS_AWAITED_MS;
+        self.0
+            .insert(pool, ProposedGrant { region, granted, pause_ends_ms: from_ms, expires_at_ms });
+    }
+
+    /// Removes the pools that can be planned again.
+    pub(super) fn take_ended(&mut self, issuer: &Issuer, now_ms: u64) -> Vec<PoolId> {
+        let ended = self.0.extract_if(.., |pool, grant| {
+            let is_applied = issuer.slice(&grant.region, pool).granted >= grant.granted;
+            now_ms >= if is_applied { grant.pause_ends_ms } else { grant.expires_at_ms }
+        });
+        ended.map(|(pool, _)| pool).collect()
+    }
+
+    /// Gives the best unallocated seats to the grants of operators' transfers. Leaves out those
+    /// that would be ignored now; each round has them again.
+    pub(super) fn add_seats(
+        &mut self,
+        issuer: &Issuer,
+        mut grants: Vec<QuotaCommand>,
+        now_ms: u64,
+    ) -> Vec<QuotaCommand> {
+        grants.retain_mut(|grant| {
+            let QuotaCommand::GrantUpTo { region, pool: id, granted, seats, .. } = grant else {
+                return true;
+            };
+            let pool = issuer.pools().get(id).filter(|pool| pool.seats.is_some());
+            let Some(pool) = pool else { return true };
+            let more = granted.saturating_sub(issuer.slice(region, id).granted);
+            let has_database = issuer.current_registration(region).identity.is_some();
+            if self.contains(id) || pool.frozen || pool.unallocated < more || !has_database {
+                return false;
+            }
+            *seats = pool.lowest_seats(more);
+            self.add(*id, (*region, *granted), now_ms);
+            true
+        });
+        grants
+    }
+}
+
+impl QuotaLeader {
+    /// Plans a pool with seats. The caller must propose its grants.
+    pub(super) fn plan_seats(
+        &mut self,
+        state: &ReplicatedState,
+        id: &PoolId,
+        pool: &Pool,
+        view: &mut PoolView,
+    ) -> SeatMoves {
+        let phase = self.draw_phase(state, &id.concert, view.now_ms);
+        let has_queue = view.regions.values().any(|stock| !stock.demand.queued.is_zero());
+        let is_held_back = match phase {
+            // The box office sells until the entry opens.
+            DrawPhase::Announced => !has_queue,
+            DrawPhase::Awaited => true,
+            DrawPhase::Drawn | DrawPhase::Over => false,
+        };
+        // An operator's transfer chooses its seats first.
+        if is_held_back || view.grantable < pool.unallocated {
+            view.grantable = Tickets::ZERO;
+        }
+        let none = SeatSet::EMPTY;
+        let seats = pool.seats.as_ref().filter(|_| !view.grantable.is_zero());
+        let grantable = seats.map_or(&none, |seats| &seats.unallocated);
+        let supply =
+            SeatSupply { grantable, total: pool.total, is_drawn: phase == DrawPhase::Drawn };
+
+        let memory = self.planner_memory.entry(*id).or_default();
+        let (planned, next) = plan_seat_moves(view, supply, memory, &self.policy);
+        *memory = next;
+        for planned_move in &planned.moves {
+            if let PlannedMove::Grant { region, granted } = *planned_move {
+                self.awaited_grants.add(*id, (region, granted), view.now_ms + planned.pause_ms);
+            }
+        }
+        planned
+    }
+}
