@@ -6,6 +6,7 @@ use std::{
     fmt,
 };
 
+use arbiter_api::PoolStock;
 use quota_arbiter::{
     leader::QuotaLeader,
     limits::{BACKGROUND_ENTRIES_MAX, ROUND_MIN_MS},
@@ -18,11 +19,17 @@ use quota_arbiter::{
     store::{StoredRaftState, WriteBatch},
 };
 use quota_protocol::{
-    CommandOutcome, QuotaCommand, RegionId, command::CommandRefused, holder::HaltReason,
-    policy::RebalancingPolicy, wire::RegisterResponse,
+    CommandOutcome, ConcertId, QuotaCommand, RegionId, Tickets, command::CommandRefused,
+    holder::HaltReason, policy::RebalancingPolicy, wire::RegisterResponse,
 };
+use region_api::Timestamp;
 
 use crate::messages::{ArbiterReply, RegionRequest, RequestResult};
+
+/// The time of day at a virtual time. A run begins on 2030-01-01.
+pub(crate) fn time_of_day(now_ms: u64) -> Timestamp {
+    Timestamp::from_ms(1_893_456_000_000 + now_ms)
+}
 
 /// A proposal, with the party that waits for its result.
 #[derive(Clone, Debug)]
@@ -43,6 +50,7 @@ pub(crate) enum ArbiterInput {
     SnapshotSent { to: u64, arrived: bool },
     Tick,
     Region(RegionRequest),
+    Drawn { region: RegionId, draw: ConcertId },
     Operator { number: u64, request: Box<OperatorRequest> },
     ChangeMembers(MembershipChange),
     TransferLeadership { to: u64 },
@@ -226,6 +234,9 @@ impl ArbiterProcess {
                     self.handle_region(request, now_ms, output);
                 }
             }
+            ArbiterInput::Drawn { region, draw } => {
+                self.leader.note_drawn(self.driver.machine(), region, &[draw], now_ms);
+            }
             ArbiterInput::Operator { number, request } => {
                 let pending = PendingProposal::OperatorRequest { number };
                 if !self.propose(now_ms, EntryPayload::Request(*request), pending) {
@@ -274,7 +285,12 @@ impl ArbiterProcess {
 
     fn sync_reply(&self, region: &RegionId) -> ArbiterReply {
         let issuer = self.driver.machine().issuer();
-        ArbiterReply::Sync(Box::new(self.leader.answer(issuer, region)))
+        let seated = issuer.pools().values().find(|pool| pool.seats.is_some());
+        let largest_order = seated.map(|pool| {
+            let PoolStock { unsold_at_most, longest_run, .. } = PoolStock::of(issuer, pool);
+            longest_run.map_or(unsold_at_most, Tickets::from_u32)
+        });
+        ArbiterReply::Sync { response: Box::new(self.leader.answer(issuer, region)), largest_order }
     }
 
     /// One round of the leader: proposes what the reports and the policy call for.
@@ -286,6 +302,7 @@ impl ArbiterProcess {
             return;
         }
         self.last_round_ms = now_ms;
+        self.leader.plan_upcoming_sales(self.driver.machine(), time_of_day(now_ms), now_ms);
         let round = self.leader.round(self.driver.machine(), now_ms);
         self.reply_to_polls(round.asked, output);
         for commands in round.entries {

@@ -11,12 +11,13 @@ use quota_protocol::{
     holder::BuyerOrder,
     invariant::{
         invariant_agreement, invariant_conservation, invariant_growth, invariant_no_oversell,
-        invariant_nothing_stranded, invariant_orders, invariant_row,
+        invariant_nothing_stranded, invariant_order_seats, invariant_orders, invariant_row,
+        invariant_slice_seats,
     },
     issuer::{RegionState, Slice},
 };
 
-use crate::arbiter::AppliedDigest;
+use crate::{arbiter::AppliedDigest, seat_auditor::SeatAuditor};
 
 /// Further problems are dropped: they are usually consequences of the first ones.
 const PROBLEMS_MAX: usize = 10;
@@ -36,6 +37,8 @@ pub(crate) struct Auditor {
     sales: BTreeMap<(RegionId, PoolId), CountedSales>,
     /// Last counters of each slice in each database.
     counters: BTreeMap<(DatabaseIdentity, PoolId), SliceCounters>,
+    pub(crate) seated_pool: Option<PoolId>,
+    seats: SeatAuditor,
     pub(crate) sold_order_count: u64,
     pub(crate) problems: Vec<String>,
 }
@@ -75,6 +78,7 @@ impl Auditor {
         }
         for (id, pool) in issuer.pools() {
             self.check(id, invariant_conservation(issuer, pool));
+            self.check(id, self.seats.check_longest_run(issuer, pool));
             for (region, slice) in &pool.slices {
                 let highest = self.slices.entry((*region, *id)).or_default();
                 highest.granted = highest.granted.max(slice.granted);
@@ -110,15 +114,27 @@ impl Auditor {
         }
     }
 
+    /// Checks the seats of a database after a flush of its disk.
+    pub(crate) fn check_seats(&mut self, database: &Holder) {
+        let Some(pool) = self.seated_pool else { return };
+        if let Some(seats) = database.seats(&pool) {
+            self.check(database.region(), invariant_slice_seats(&database.counters(&pool), seats));
+        }
+    }
+
     /// Records a committed sale. `total` is the highest known total of the pool.
     pub(crate) fn note_sale(
         &mut self,
-        region: RegionId,
+        database: &Holder,
         id: OrderId,
         order: &BuyerOrder,
         total: Tickets,
     ) {
-        let pool = order.pool;
+        let (region, pool) = (database.region(), order.pool);
+        if self.seated_pool == Some(pool) {
+            let result = self.seats.note_sale(database, id, order.tickets);
+            self.check(region, result);
+        }
         self.sold_order_count += 1;
         if self.sold_orders.insert((region, id), *order).is_some() {
             self.problem(format!("{region} sold order {id} twice"));
@@ -131,6 +147,7 @@ impl Auditor {
 
     /// Records a committed refund.
     pub(crate) fn note_refund(&mut self, region: RegionId, id: OrderId) {
+        self.seats.note_refund(region, id);
         match self.sold_orders.remove(&(region, id)) {
             Some(order) => self.sales_mut(region, order.pool).refunded += order.tickets,
             None => self.problem(format!("{region} refunded order {id}, which was not sold")),
@@ -138,14 +155,13 @@ impl Auditor {
     }
 
     fn sales_mut(&mut self, region: RegionId, pool: PoolId) -> &mut CountedSales {
-        let none = self.counted_sales(region, pool);
-        self.sales.entry((region, pool)).or_insert(none)
+        self.sales.entry((region, pool)).or_insert(no_sales(pool))
     }
 
     /// Sales of a region in all its databases, as an operator counts them after fencing.
     pub(crate) fn counted_sales(&self, region: RegionId, pool: PoolId) -> CountedSales {
-        let none = CountedSales { pool, sold: Tickets::ZERO, refunded: Tickets::ZERO, seats: None };
-        self.sales.get(&(region, pool)).cloned().unwrap_or(none)
+        let seats = (self.seated_pool == Some(pool)).then(|| self.seats.sold_by(region));
+        CountedSales { seats, ..self.sales.get(&(region, pool)).cloned().unwrap_or(no_sales(pool)) }
     }
 
     /// Prepares for the new log of arbiters that were restored from a backup.
@@ -179,11 +195,20 @@ impl Auditor {
                     self.problem(format!("at rest, {region} {id}: {counters:?}, but {sales:?}"));
                 }
                 self.check(format_args!("at rest, {region}"), invariant_orders(database));
+                self.check(format_args!("at rest, {region}"), invariant_order_seats(database));
                 counters_of_pool.push(counters);
             }
+            let databases = regions.iter().filter_map(|(_, database)| *database);
+            let free = databases.filter_map(|database| Some(&database.seats(id)?.free));
+            let result = self.seats.check_at_rest(pool, &free.collect::<Vec<_>>());
+            self.check(format_args!("at rest, {id}"), result);
             let counters = counters_of_pool.into_iter();
             let result = invariant_nothing_stranded(pool.unallocated, counters, pool.total);
             self.check(format_args!("at rest, {id}"), result);
         }
     }
+}
+
+fn no_sales(pool: PoolId) -> CountedSales {
+    CountedSales { pool, sold: Tickets::ZERO, refunded: Tickets::ZERO, seats: None }
 }

@@ -6,10 +6,10 @@
 //! restored from a backup. Accounts join in several regions, which apply one limit together. At the
 //! end of a run everything is healed, every ticket must be accounted for, and everybody must have a
 //! final answer. The [`auditor`] and the `people_auditor` judge a run without knowing why
-//! anything was done.
+//! anything was done. In every fourth seed, one of the two pools has numbered seats.
 //!
 //! The crate also measures what the protocol costs ([`commits_per_s`], [`heartbeat_cost`],
-//! [`log_sizes`]) and how fair a sale is ([`run_skewed_sale`]).
+//! [`log_sizes`]) and how fair a sale is ([`run_skewed_sale`], [`SeatedSale`]).
 
 mod arbiter;
 mod auditor;
@@ -17,12 +17,20 @@ mod log_sizes;
 mod messages;
 mod network;
 mod random;
+mod seat_auditor;
+mod seat_ranks;
+mod seated_concert;
+mod seated_sale;
 mod simulation;
+mod single_seats;
 mod skewed_sale;
 mod throughput;
 
 pub use log_sizes::{LogSizes, log_sizes};
-use simulation::Simulation;
+pub use seat_ranks::SeatRanks;
+pub use seated_sale::{SeatDemand, SeatedSale, SeatedSaleResults};
+use simulation::{Simulation, SimulationStart, seats::random_hall};
+pub use single_seats::{SingleSeatsResult, run_single_seats};
 pub use skewed_sale::{BuyerOdds, SaleResult, odds_error, odds_spread, run_skewed_sale};
 pub use throughput::{EmptyMachine, commits_per_s, heartbeat_cost};
 
@@ -73,7 +81,9 @@ pub struct RunResult {
 pub fn run(settings: SimulationSettings, seed: u64, trace: bool) -> RunResult {
     // Small enough that regions run out of tickets and need those of others.
     let batch = (settings.tickets / (settings.regions as u32 * 8)).max(2);
-    let mut simulation = Simulation::new(settings, batch, seed, trace);
+    let hall = seed.is_multiple_of(4).then(|| random_hall(settings.tickets, 1..=9, seed));
+    let start = SimulationStart { hall, ..SimulationStart::new(batch) };
+    let mut simulation = Simulation::start(settings, start, seed, trace);
     simulation.run_until(settings.chaos_ms);
     simulation.come_to_rest();
     simulation.trace(|| simulation.describe_pools());

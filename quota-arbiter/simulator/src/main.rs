@@ -1,6 +1,8 @@
 //! `simulate-quota`: runs seeds of the simulation and reports which of them failed. Prints one JSON
 //! object on standard output; progress and problems go to standard error.
 
+mod seat_options;
+
 use std::{
     io::Write,
     panic::catch_unwind,
@@ -53,6 +55,8 @@ struct Arguments {
     /// Run only the first seed, once, and print what happens on standard error
     #[arg(long, alias = "tell", conflicts_with = "json")]
     trace: bool,
+    #[command(flatten)]
+    seats: seat_options::SeatOptions,
 }
 
 /// Results of all seeds so far.
@@ -68,8 +72,22 @@ struct Totals {
 }
 
 fn main() -> anyhow::Result<ExitCode> {
-    let Arguments { seeds, first_seed, regions, tickets, chaos_s, people, threads, trace, .. } =
-        Arguments::parse();
+    let Arguments {
+        seeds,
+        first_seed,
+        regions,
+        tickets,
+        chaos_s,
+        people,
+        threads,
+        trace,
+        seats,
+        ..
+    } = Arguments::parse();
+    if let Some(results) = seats.run(first_seed..first_seed.saturating_add(seeds)) {
+        writeln!(std::io::stdout(), "{}", seat_options::report(&results))?;
+        return Ok(exit_code(results.problems.is_empty()));
+    }
     let settings = SimulationSettings {
         regions: regions as usize,
         tickets,

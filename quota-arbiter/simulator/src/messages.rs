@@ -1,7 +1,7 @@
 //! Messages that regions and operators exchange with the arbiters.
 
 use quota_protocol::{
-    CommandOutcome, DatabaseRegistration, RegionId, RegionReport,
+    CommandOutcome, DatabaseRegistration, RegionId, RegionReport, Tickets,
     wire::{RegisterResponse, SyncResponse},
 };
 
@@ -23,7 +23,11 @@ pub(crate) enum RegionRequest {
 /// Reply to a region.
 #[derive(Clone, Debug)]
 pub(crate) enum ArbiterReply {
-    Sync(Box<SyncResponse>),
+    Sync {
+        response: Box<SyncResponse>,
+        /// The largest order that the pool with seats may still serve.
+        largest_order: Option<Tickets>,
+    },
     Register(Box<RegisterResponse>),
 }
 

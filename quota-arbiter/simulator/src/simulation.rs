@@ -10,6 +10,7 @@ mod operator;
 mod people;
 mod people_auditor;
 pub(crate) mod region;
+pub(crate) mod seats;
 
 use std::{
     cmp::Reverse,
@@ -21,7 +22,7 @@ use quota_arbiter::{
     state::ReplicatedState,
     store::StoredRaftState,
 };
-use quota_protocol::{Holder, HolderAction, PoolId, Tickets, policy::RebalancingPolicy};
+use quota_protocol::{Holder, HolderAction, PoolId, SeatSet, Tickets, policy::RebalancingPolicy};
 
 use self::{
     limit_checks::{LimitAnswer, LimitQuestion},
@@ -148,6 +149,29 @@ impl Ord for ScheduledEvent {
     }
 }
 
+/// The arbiters and the tickets with which a run begins.
+pub(crate) struct SimulationStart {
+    pub(crate) policy: RebalancingPolicy,
+    pub(crate) state: ReplicatedState,
+    pub(crate) pools: Vec<PoolId>,
+    /// The seats of the first pool, if they are numbered.
+    pub(crate) hall: Option<SeatSet>,
+}
+
+impl SimulationStart {
+    /// Empty arbiters, and two pools without seats.
+    pub(crate) fn new(batch: u32) -> Self {
+        let batch = Tickets::from_u32(batch);
+        let (seat_batch, heartbeat_ms) = (batch, HEARTBEAT_MS);
+        Self {
+            policy: RebalancingPolicy { batch, seat_batch, heartbeat_ms, ..Default::default() },
+            state: ReplicatedState::default(),
+            pools: ["demo/A", "demo/B"].iter().filter_map(|pool| pool.parse().ok()).collect(),
+            hall: None,
+        }
+    }
+}
+
 pub(crate) struct Simulation {
     pub(crate) settings: SimulationSettings,
     pub(crate) seed: u64,
@@ -174,11 +198,17 @@ pub(crate) struct Simulation {
     pub(crate) people_auditor: PeopleAuditor,
     pub(crate) operator: Operator,
     pub(crate) pools: Vec<PoolId>,
+    /// Initial seats of the first pool, if they are numbered.
+    pub(crate) hall: Option<SeatSet>,
     /// Initial number of tickets in each pool.
     pub(crate) total: Tickets,
     /// No more faults happen.
     pub(crate) is_calm: bool,
     pub(crate) has_refunds: bool,
+    /// Regions reject the buyers of seats whom the arbiters' stock can no longer serve.
+    pub(crate) rejects_early: bool,
+    pub(crate) pays_per_mille: u64,
+    pub(crate) added_hold_ms: u64,
     pub(crate) buyers_to_come: u64,
     pub(crate) last_order: u64,
     pub(crate) last_account: u64,
@@ -190,7 +220,12 @@ pub(crate) struct Simulation {
 }
 
 impl Simulation {
-    pub(crate) fn new(settings: SimulationSettings, batch: u32, seed: u64, trace: bool) -> Self {
+    pub(crate) fn start(
+        settings: SimulationSettings,
+        SimulationStart { policy, state, pools, hall }: SimulationStart,
+        seed: u64,
+        trace: bool,
+    ) -> Self {
         let regions = (0..settings.regions).filter_map(|index| {
             let id = format!("region-{index}").parse().ok()?;
             Some(SimulatedRegion::new(index, id))
@@ -212,18 +247,18 @@ impl Simulation {
             arbiter_processes: 0,
             regions: regions.collect(),
             backups: BTreeMap::new(),
-            policy: RebalancingPolicy {
-                batch: Tickets::from_u32(batch),
-                heartbeat_ms: HEARTBEAT_MS,
-                ..RebalancingPolicy::default()
-            },
+            policy,
             auditor: Auditor::default(),
             people_auditor: PeopleAuditor::default(),
             operator: Operator::default(),
-            pools: ["demo/A", "demo/B"].iter().filter_map(|pool| pool.parse().ok()).collect(),
+            pools,
+            hall,
             total: Tickets::from_u32(settings.tickets),
             is_calm: false,
             has_refunds: true,
+            rejects_early: false,
+            pays_per_mille: 750,
+            added_hold_ms: 0,
             buyers_to_come: u64::from(settings.tickets) * 2,
             last_order: 0,
             last_account: 0,
@@ -231,7 +266,8 @@ impl Simulation {
             last_round: 0,
             last_sale_ms: 0,
         };
-        simulation.add_arbiters(&ReplicatedState::default());
+        simulation.auditor.seated_pool = simulation.seated_pool();
+        simulation.add_arbiters(&state);
         for region in 0..settings.regions {
             let delay_ms = simulation.random.below(HEARTBEAT_MS);
             simulation.schedule(delay_ms, Event::Heartbeat { region });
@@ -247,6 +283,14 @@ impl Simulation {
             simulation.schedule(delay_ms, Event::LoseRegion { region });
         }
         simulation
+    }
+
+    /// Prepares a sale to planned buyers, without faults and refunds.
+    pub(crate) fn avoid_faults(&mut self) {
+        (self.is_calm, self.has_refunds, self.buyers_to_come) = (true, false, 0);
+        for region in &mut self.regions {
+            region.batch_orders = 500;
+        }
     }
 
     /// Starts three arbiters that found a cluster with the given state.
@@ -336,6 +380,11 @@ impl Simulation {
                 self.send_to_arbiter(arbiter, ArbiterInput::Region(request));
             }
             Event::Reply { region, reply } => {
+                if let ArbiterReply::Sync { largest_order: Some(most), .. } = &reply
+                    && self.rejects_early
+                {
+                    self.regions[region].queue.retain(|buyer| buyer.quantity <= *most);
+                }
                 self.regions[region].receive(reply);
                 self.begin_commit(region);
             }
@@ -430,6 +479,9 @@ impl Simulation {
     }
 
     pub(crate) fn send_heartbeat(&mut self, region: usize) {
+        if let Some(pool) = self.seated_pool() {
+            self.regions[region].return_seats(pool, self.now_ms);
+        }
         let Some(request) = self.regions[region].heartbeat(self.now_ms) else { return };
         // Only the leader replies.
         let arbiters = self.arbiters.keys().copied().collect::<Vec<_>>();

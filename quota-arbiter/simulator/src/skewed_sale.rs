@@ -7,7 +7,7 @@ use quota_protocol::{OrderId, PoolId, Tickets};
 use crate::{
     SimulationSettings,
     random::SeededRandom,
-    simulation::{Event, Simulation, region::QueuedBuyer},
+    simulation::{Event, Simulation, SimulationStart, region::QueuedBuyer},
 };
 
 /// Opening of the sale, when all regions are registered and have their first tickets.
@@ -107,13 +107,8 @@ pub fn run_skewed_sale(
         limit_defect: None,
     };
     let batch = if one_pool { tickets } else { (tickets / 50).max(4) };
-    let mut simulation = Simulation::new(settings, batch, seed, false);
-    simulation.is_calm = true;
-    simulation.has_refunds = false;
-    simulation.buyers_to_come = 0;
-    for region in &mut simulation.regions {
-        region.batch_orders = 500;
-    }
+    let mut simulation = Simulation::start(settings, SimulationStart::new(batch), seed, false);
+    simulation.avoid_faults();
     let buyers = plan_buyers(regions, tickets, skew_per_mille, seed);
     let pool = simulation.pools[0];
     for PlannedBuyer { home, order, quantity, joined_ms } in &buyers {

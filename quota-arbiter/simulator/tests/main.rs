@@ -1,9 +1,10 @@
-//! Simulated clusters: faults, skewed sales, the size of the log, and the command line.
+//! Simulated clusters: faults, skewed and seated sales, the size of the log, and the command line.
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 mod command;
 mod gates;
 mod log_sizes;
+mod seated_sales;
 mod seeds;
 mod skewed_sales;

@@ -116,7 +116,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         "quota-arbiter",
         &["arbiter-raft", "common", "common-api", "quota-protocol", "region-api", "arbiter-api"],
     ),
-    ("quota-simulator", &["quota-protocol", "quota-arbiter", "sale"]),
+    ("quota-simulator", &["quota-protocol", "quota-arbiter", "arbiter-api", "region-api", "sale"]),
     ("sale-model", &["region-api", "sale"]),
     ("cluster", &["common", "region-api", "arbiter-api"]),
     ("sandbox", &["common", "region-api", "cluster"]),

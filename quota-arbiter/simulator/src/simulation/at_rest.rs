@@ -104,7 +104,8 @@ impl Simulation {
         }
         for (id, pool) in issuer.pools() {
             let available = self.regions.iter().map(|region| region.available(id));
-            let free = pool.unallocated + available.sum::<Tickets>();
+            let adjacent = self.unsold_seats(id).map(|it| Tickets::from_u32(it.longest_run()));
+            let free = adjacent.unwrap_or(pool.unallocated + available.sum::<Tickets>());
             let mut buyers = self.regions.iter().flat_map(|region| &region.queue);
             if let Some(buyer) = buyers.find(|buyer| buyer.pool == *id && buyer.quantity <= free) {
                 let quantity = buyer.quantity;

@@ -38,7 +38,7 @@ impl Simulation {
     /// Runs a region's allocator, and sends a report at once if it is urgent.
     pub(crate) fn allocate(&mut self, region: usize) {
         let now_ms = self.now_ms;
-        let served = self.regions[region].select_servable(now_ms);
+        let served = self.regions[region].select_servable(now_ms, self.hall.is_some());
         if self.settings.people > 0 {
             self.begin_check(region, served);
         } else {
@@ -72,11 +72,19 @@ impl Simulation {
     pub(crate) fn commit(&mut self, region: usize) {
         let id = self.regions[region].id;
         let count = self.regions[region].node.as_ref().map_or(0, |node| node.transactions.len());
+        let mut must_report = false;
         for _ in 0..count {
             let Some((action, result)) = self.regions[region].commit() else { break };
             self.add_to_hash(region as u64 ^ u64::from(result.is_ok()));
             if let Some(database) = &self.regions[region].database {
                 self.auditor.check_database(id, database);
+            }
+            // With seats, old reports cost fairness. So they are sent exactly when a node would.
+            if let HolderAction::Deliver(update) = &action
+                && self.hall.is_some()
+            {
+                must_report |= self.regions[region].note_seat_request(update);
+                must_report |= result == Ok(ActionEffect::Changed);
             }
             match result {
                 Ok(ActionEffect::Changed) => self.follow_up(region, &action),
@@ -86,6 +94,12 @@ impl Simulation {
         }
         if let Some(node) = &mut self.regions[region].node {
             node.is_committing = false;
+        }
+        if let Some(database) = &self.regions[region].database {
+            self.auditor.check_seats(database);
+        }
+        if must_report {
+            self.send_heartbeat(region);
         }
         self.end_check(region);
         self.begin_commit(region);
@@ -102,17 +116,19 @@ impl Simulation {
                 // Whether a buyer pays must not depend on the region or the time of the hold, so
                 // that runs with different settings have the same buyers.
                 let mut buyer = SeededRandom::new(order.get() as u64 ^ mix(self.seed));
-                let (delay_ms, action) = if buyer.per_mille(750) {
+                let (delay_ms, action) = if buyer.per_mille(self.pays_per_mille) {
                     (buyer.between(100, 2_500), HolderAction::Sell { order })
                 } else {
                     (buyer.between(1_500, 3_000), HolderAction::Release { order })
                 };
-                self.schedule(delay_ms, Event::OrderAction { region, action });
+                self.schedule(delay_ms + self.added_hold_ms, Event::OrderAction { region, action });
             }
             HolderAction::Sell { order } => {
                 let Some(sold) = self.order(region, &order) else { return };
                 let total = self.highest_total(&sold.pool);
-                self.auditor.note_sale(id, order, &sold, total);
+                if let Some(database) = &self.regions[region].database {
+                    self.auditor.note_sale(database, order, &sold, total);
+                }
                 self.last_sale_ms = self.now_ms;
                 if self.has_refunds && self.random.per_mille(60) {
                     // The event may arrive several times.

@@ -241,6 +241,9 @@ impl Simulation {
         let difference_max = u64::from(self.settings.tickets) / 10 + 1;
         let difference = Tickets::from_u32(self.random.between(1, difference_max) as u32);
         let raises = self.random.per_mille(500);
+        if self.seated_pool() == Some(pool) {
+            return self.change_seats(pool, difference, raises);
+        }
         let to = if raises { from + difference } else { from.saturating_sub(difference) };
         self.operator.highest_total = self.operator.highest_total.max(to);
         self.request(QuotaCommand::SetTotal { pool, from, to }, OperatorGoal::Change);

@@ -74,10 +74,8 @@ impl Simulation {
         self.operator.ignores_incarnations = mix(self.seed).is_multiple_of(2);
         for pool in self.pools.clone() {
             let total = self.total;
-            self.request(
-                QuotaCommand::CreatePool { pool, total, seats: None },
-                OperatorGoal::Change,
-            );
+            let seats = self.hall.clone().filter(|_| self.seated_pool() == Some(pool));
+            self.request(QuotaCommand::CreatePool { pool, total, seats }, OperatorGoal::Change);
         }
     }
 

@@ -13,7 +13,10 @@ use quota_protocol::{
     wire::{RegisterResponse, SyncResponse},
 };
 
-use super::limit_checks::{LimitMemory, LimitTables};
+use super::{
+    limit_checks::{LimitMemory, LimitTables},
+    seats::FreeTickets,
+};
 use crate::messages::{ArbiterReply, RegionRequest};
 
 /// A buyer in a region's queue.
@@ -62,6 +65,10 @@ pub(crate) struct RegionNode {
     pub(crate) reported_at_ms: u64,
     /// The allocator found no free tickets in its last round.
     was_empty: bool,
+    /// It found buyers whom it could not serve.
+    had_shortage: bool,
+    /// The total of returns that the latest answer requests of the pool with seats.
+    pub(crate) seats_asked_up_to: Tickets,
     /// The region's registration as last read from the arbiters.
     current: Option<CurrentRegistration>,
     pub(crate) limits: LimitMemory,
@@ -130,8 +137,10 @@ impl SimulatedRegion {
     pub(crate) fn commit(&mut self) -> Option<(HolderAction, Result<ActionEffect, ActionRefused>)> {
         let (epoch, action) = self.node.as_mut()?.transactions.pop_front()?;
         let result = self.database.as_mut()?.apply(epoch, &action);
-        if let (HolderAction::Hold { order, .. }, Ok(ActionEffect::Changed)) = (&action, &result) {
-            self.queue.retain(|buyer| buyer.order != *order);
+        if let (HolderAction::Hold { order, .. }, Ok(ActionEffect::Changed)) = (&action, &result)
+            && let Some(position) = self.queue.iter().position(|buyer| buyer.order == *order)
+        {
+            self.queue.remove(position);
         }
         Some((action, result))
     }
@@ -159,7 +168,7 @@ impl SimulatedRegion {
         self.requested = Tickets::ZERO;
     }
 
-    fn demand(&self, pool: &PoolId, now_ms: u64) -> QueueDemand {
+    pub(super) fn demand(&self, pool: &PoolId, now_ms: u64) -> QueueDemand {
         let buyers = || self.queue.iter().filter(|buyer| buyer.pool == *pool);
         let quantities = || buyers().map(|buyer| buyer.quantity);
         let mut head_quantities = quantities().take(HEAD_QUANTITIES_MAX).collect::<Vec<_>>();
@@ -177,9 +186,13 @@ impl SimulatedRegion {
     fn report(&self, now_ms: u64) -> Option<RegionReport> {
         let mut report = self.database.as_ref()?.report(|pool| self.demand(pool, now_ms))?;
         // A pool may have a queue here before the first grant creates its row.
-        let mut queued_pools = self.queue.iter().map(|buyer| buyer.pool).collect::<Vec<_>>();
+        let mut queued_pools = Vec::new();
+        for buyer in &self.queue {
+            if !queued_pools.contains(&buyer.pool) {
+                queued_pools.push(buyer.pool);
+            }
+        }
         queued_pools.sort();
-        queued_pools.dedup();
         for pool in queued_pools {
             if !report.pools.iter().any(|slice| slice.pool == pool) {
                 let (counters, demand) = (SliceCounters::ZERO, self.demand(&pool, now_ms));
@@ -218,7 +231,7 @@ impl SimulatedRegion {
             return;
         }
         match reply {
-            ArbiterReply::Sync(response) => self.receive_sync(*response),
+            ArbiterReply::Sync { response, .. } => self.receive_sync(*response),
             ArbiterReply::Register(response) => match *response {
                 RegisterResponse::Registered(accepted) => {
                     self.begin_transaction(HolderAction::Adopt(accepted));
@@ -249,7 +262,7 @@ impl SimulatedRegion {
         }
         match step {
             RegistrationStep::Registered => {
-                for slice in &update.slices {
+                for slice in update.slices.iter().filter(|slice| slice.accepted.is_none()) {
                     self.return_up_to(&slice.pool, slice.return_up_to);
                 }
                 self.begin_transaction(HolderAction::Deliver(update));
@@ -279,8 +292,9 @@ impl SimulatedRegion {
     }
 
     /// The allocator: selects the buyers at the head of the queue whom the free tickets serve.
-    /// Skips buyers that want more tickets than are free.
-    pub(crate) fn select_servable(&mut self, now_ms: u64) -> Vec<QueuedBuyer> {
+    /// Skips buyers that want more tickets than are free. With `reports_once`, only the
+    /// beginning of a shortage causes a report.
+    pub(crate) fn select_servable(&mut self, now_ms: u64, reports_once: bool) -> Vec<QueuedBuyer> {
         let mut served = Vec::new();
         let (Some(database), Some(node)) = (&self.database, &mut self.node) else { return served };
         let is_hold =
@@ -291,28 +305,30 @@ impl SimulatedRegion {
         {
             return served;
         }
-        let rows = database.rows().iter();
-        let mut free =
-            rows.map(|(pool, row)| (*pool, row.counters.available())).collect::<Vec<_>>();
-        let is_empty = free.iter().all(|(_, tickets)| tickets.is_zero());
+        let free = database.rows().iter().map(|(pool, row)| {
+            let seats = database.seats(pool).map(|seats| seats.free.clone());
+            FreeTickets::new(*pool, row.counters.available(), seats)
+        });
+        let mut free = free.collect::<Vec<_>>();
+        let all_taken = |free: &[FreeTickets]| free.iter().all(|free| free.most.is_zero());
+        let is_empty = all_taken(&free);
         let mut has_shortage = false;
         for buyer in self.queue.iter().filter(|buyer| !node.limits.is_busy(buyer.order, now_ms)) {
-            let free = free.iter_mut().find(|(pool, _)| *pool == buyer.pool);
-            let rest = free.and_then(|(_, free)| {
-                let rest = free.checked_sub(buyer.quantity)?;
-                Some((free, rest))
-            });
-            match rest {
-                Some((free, rest)) if served.len() < self.batch_orders => {
-                    *free = rest;
+            match free.iter_mut().find(|it| buyer.quantity <= it.most && it.pool == buyer.pool) {
+                Some(free) if served.len() < self.batch_orders => {
+                    free.take(buyer.quantity);
                     served.push(*buyer);
                 }
                 Some(_) => break,
                 None => has_shortage = true,
             }
+            if has_shortage && all_taken(&free) {
+                break;
+            }
         }
         let is_idle_again = node.was_empty && !is_empty && served.is_empty();
-        node.needs_report |= has_shortage || is_idle_again;
+        let was_short = std::mem::replace(&mut node.had_shortage, has_shortage);
+        node.needs_report |= (has_shortage && !(reports_once && was_short)) || is_idle_again;
         node.needs_report &= database.halted().is_none();
         node.was_empty = is_empty;
         served
