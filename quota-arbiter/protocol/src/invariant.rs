@@ -24,7 +24,7 @@ pub fn invariant_conservation(issuer: &Issuer, pool: &Pool) -> Result<(), Broken
         outstanding += granted.checked_sub(accepted).ok_or(over_granted)?;
     }
     let Pool { total, unallocated, .. } = *pool;
-    if issuer.recovering().is_none() && unallocated + outstanding != total {
+    if issuer.recovering().is_none() && !pool.is_disputed() && unallocated + outstanding != total {
         return Err(BrokenInvariant::Conservation { unallocated, outstanding, total });
     }
     invariant_seats(issuer, pool)
@@ -63,7 +63,8 @@ pub fn invariant_growth(
 }
 
 /// I5: each seat of a pool is unallocated or in exactly one slice, and each set has as many seats
-/// as its counters say. During a recovery some slices are outdated, so only sizes are checked.
+/// as its counters say. During a recovery some slices are outdated, so only sizes are checked. The
+/// same holds for a pool that the issuer has stopped because it [is disputed](Pool::is_disputed).
 ///
 /// # Errors
 /// If the invariant is broken.
@@ -74,7 +75,7 @@ pub fn invariant_seats(issuer: &Issuer, pool: &Pool) -> Result<(), BrokenInvaria
         let Slice { granted, accepted, .. } = pool.slices.get(region).copied().unwrap_or_default();
         check_count("a slice", seats.slice(region), granted.saturating_sub(accepted))?;
     }
-    if issuer.recovering().is_some() {
+    if issuer.recovering().is_some() || pool.is_disputed() {
         return Ok(());
     }
 

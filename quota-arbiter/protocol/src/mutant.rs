@@ -44,6 +44,10 @@ mod switch {
         WritesOffWithoutFencing,
         RepeatsIncarnation,
         FollowsOutdatedArbiters,
+        TakesSeatsFromBeforeReturn,
+        BeginsSecondReturn,
+        RecoversUndeliveredGrant,
+        WritesOffSoldSeat,
     }
 
     thread_local! {

@@ -43,8 +43,11 @@ impl SliceSeats {
         let more = slice.granted.checked_sub(counters.granted).filter(|more| !more.is_zero())?;
         let all = slice.seats.as_ref()?;
         let added = all.difference(&self.owned);
-        let is_consistent = all.contains_all(&self.owned) && Tickets::of_seats(&added) == more;
-        (slice.accepted == Some(counters.returned) && is_consistent).then_some(added)
+        // A set from before a return has the returned seats too, so each of the two tests shows it.
+        let is_current = (slice.accepted == Some(counters.returned)
+            && Tickets::of_seats(&added) == more)
+            || mutated!(TakesSeatsFromBeforeReturn);
+        (is_current && all.contains_all(&self.owned)).then_some(added)
     }
 }
 
@@ -97,7 +100,7 @@ impl Holder {
             return Err(ActionRefused::NothingAsked);
         }
         let seats = self.stored.seats.get_mut(pool).ok_or(ActionRefused::SeatsNotFree)?;
-        if seats.open_return().is_some() {
+        if seats.open_return().is_some() && !mutated!(BeginsSecondReturn) {
             return Err(ActionRefused::ReturnOpen);
         }
         if !seats.free.contains_all(returned) {

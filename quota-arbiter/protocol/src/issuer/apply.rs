@@ -75,7 +75,14 @@ impl Issuer {
             Some(pool) => return Err(CommandRefused::OtherTotal(pool.total)),
             None => {}
         }
-        self.pools.insert(id, Pool { seats: seats.map(PoolSeats::new), ..Pool::new(total) });
+        let mut pool = Pool::new(total);
+        if let Some(seats) = seats {
+            pool.seats = Some(PoolSeats::new(seats));
+            // The slices of a stopped concert may have seats that are in none of its pools.
+            let disputed = self.pools_of(id.concert).find(|(_, other)| other.is_disputed());
+            pool.forgotten = disputed.and_then(|(_, other)| other.forgotten.clone());
+        }
+        self.pools.insert(id, pool);
         Ok(CommandOutcome::Done)
     }
 

@@ -12,6 +12,8 @@ mod registration;
 mod registration_pages;
 mod removal;
 mod seat_recovery;
+#[cfg(test)]
+mod seat_tests;
 mod seats;
 mod state;
 mod transfers;

@@ -36,12 +36,10 @@ pub enum RecoveryRefused {
         total: Tickets,
     },
     /// A region holds seats that are not in the pool: they were moved there after the backup.
-    #[error("{region} holds the seats {seats} of {pool}, which lacks them; move them to this tier")]
+    #[error("a region holds the seats {seats} of {pool}, which lacks them; move them to this tier")]
     SeatsOutsideTier {
         /// The pool.
         pool: PoolId,
-        /// The region.
-        region: RegionId,
         /// The first of these seats.
         seats: SeatSet,
     },

@@ -56,8 +56,14 @@ impl Issuer {
                 continue;
             };
             let counters = database.rows.get(id).copied().unwrap_or_default();
-            (slice.granted, slice.accepted) = (counters.granted, counters.returned);
-            seats.set_slice(region, database.owned.get(id).cloned().unwrap_or_default());
+            let mut owned = database.owned.get(id).cloned().unwrap_or_default();
+            if mutated!(RecoversUndeliveredGrant) {
+                let undelivered = (slice.granted - counters.granted).get();
+                owned = owned.union(&seats.slice(region).difference(&owned).lowest(undelivered));
+            } else {
+                (slice.granted, slice.accepted) = (counters.granted, counters.returned);
+            }
+            seats.set_slice(region, owned);
         }
     }
 
@@ -90,7 +96,11 @@ impl Issuer {
         for counted in sales {
             let Some(pool) = self.pools.get_mut(&counted.pool) else { continue };
             let Some(seats) = &mut pool.seats else { continue };
-            seats.set_slice(region, counted.seats.clone().unwrap_or_default());
+            let mut sold = counted.seats.clone().unwrap_or_default();
+            if mutated!(WritesOffSoldSeat) {
+                sold = seats.slice(region).lowest(sold.count());
+            }
+            seats.set_slice(region, sold);
             pool.recount_seats();
         }
     }
@@ -117,10 +127,10 @@ impl Issuer {
                 conflicts.insert(concert, conflict);
                 continue;
             }
-            for RecoveredSlice { pool, region, held, all } in slices {
+            for RecoveredSlice { pool, held, all, .. } in slices {
                 let seats = first_runs(&held.difference(all));
                 if !seats.is_empty() {
-                    return Err(RecoveryRefused::SeatsOutsideTier { pool, region, seats });
+                    return Err(RecoveryRefused::SeatsOutsideTier { pool, seats });
                 }
             }
         }

@@ -125,6 +125,13 @@ impl Pool {
         self.seats.as_ref().map(|seats| seats.unallocated.lowest(tickets.get()))
     }
 
+    /// Whether a recovery found a seat of the pool's concert in two slices. Until another recovery
+    /// ends without that, the slices are claims that contradict each other.
+    pub fn is_disputed(&self) -> bool {
+        let conflict = self.forgotten.as_ref().and_then(|evidence| evidence.seats.as_deref());
+        matches!(conflict, Some(SeatConflict::HeldTwice { .. }))
+    }
+
     /// Moves the seats of a grant of `more` tickets into the region's slice.
     pub(super) fn grant_seats(
         &mut self,
@@ -167,7 +174,7 @@ pub(super) fn take_back_seats(
     region: &RegionId,
     more: Tickets,
     returned: Option<&SeatSet>,
-) -> Result<(), SeatConflict> {
+) -> Result<(), Box<SeatConflict>> {
     match (seats, returned) {
         (None, None) => Ok(()),
         (Some(seats), Some(returned))
@@ -178,7 +185,7 @@ pub(super) fn take_back_seats(
             seats.set_slice(region, seats.slice(region).difference(returned));
             Ok(())
         }
-        _ => Err(SeatConflict::WrongReturn(first_runs(returned.unwrap_or(&NO_SEATS)))),
+        _ => Err(SeatConflict::WrongReturn(first_runs(returned.unwrap_or(&NO_SEATS))).into()),
     }
 }
 

@@ -161,7 +161,7 @@ impl Issuer {
             return Ok(CommandIgnored::Reached.into());
         }
         if let Err(conflict) = take_back_seats(pool.seats.as_mut(), region, more, seats) {
-            let (region, seats) = (*region, Some(Box::new(conflict)));
+            let (region, seats) = (*region, Some(conflict));
             pool.forgotten =
                 Some(ForgottenGrant { region, pool: *id, database: returned, granted, seats });
             return Ok(CommandIgnored::Frozen.into());

@@ -85,7 +85,8 @@ impl ModelState {
         if is_waiting || !self.issuer.slice(&here.id, &pool()).granted.is_zero() {
             let sold = Tickets::from_u32(here.facts.sold);
             let refunded = Tickets::from_u32(here.facts.refunded);
-            sales.push(CountedSales { pool: pool(), sold, refunded, seats: None });
+            let seats = self.pool_seats().map(|_| here.facts.sold_seats.clone());
+            sales.push(CountedSales { pool: pool(), sold, refunded, seats });
         }
         let fenced = fenced.to_owned();
         self.issuer.apply(&QuotaCommand::WriteOff { region: here.id, fenced, sales })

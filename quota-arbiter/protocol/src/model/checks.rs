@@ -34,6 +34,7 @@ impl ModelState {
         if let Some(forgotten) = self.issuer.forgotten() {
             return Err(Violation(forgotten.to_string()));
         }
+        self.check_seats()?;
         let mut promised = Tickets::ZERO;
         for (index, region) in self.regions.iter().enumerate() {
             promised += Tickets::from_u32(region.facts.sold_net());
@@ -78,7 +79,10 @@ impl ModelState {
             }
         }
         for region in 0..state.regions.len() {
-            state.exchange_counters(region, bounds)?;
+            // A grant of seats that has crossed a return needs a second exchange.
+            for _ in 0..=u8::from(bounds.has_seats) {
+                state.exchange_counters(region, bounds)?;
+            }
         }
         state.check(None)?;
         let mut slices = Vec::new();
@@ -105,7 +109,8 @@ impl ModelState {
         }
         let issuer_pool = &state.issuer.pools()[&pool()];
         let (unallocated, total) = (issuer_pool.unallocated, issuer_pool.total);
-        Ok(invariant_nothing_stranded(unallocated, slices.into_iter(), total)?)
+        invariant_nothing_stranded(unallocated, slices.into_iter(), total)?;
+        state.check_seats_at_rest(bounds)
     }
 
     /// Registers the region's database. If it is refused for a good reason, destroys it and writes
@@ -191,14 +196,8 @@ impl ModelState {
                 let updates = vec![FloorUpdate { region: id, epoch, pool, counters }];
                 self.issuer.apply(&QuotaCommand::RaiseFloors { updates });
             }
-            let returned = counters.returned;
-            self.issuer.apply(&QuotaCommand::AcceptReturn {
-                region: id,
-                epoch,
-                pool,
-                returned,
-                seats: None,
-            });
+            let (region, returned, seats) = (id, counters.returned, slice.returning);
+            self.issuer.apply(&QuotaCommand::AcceptReturn { region, epoch, pool, returned, seats });
         }
         Ok(())
     }
@@ -208,6 +207,9 @@ impl fmt::Display for ModelState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let issuer_pool = &self.issuer.pools()[&pool()];
         write!(f, "total {}, unallocated {}", issuer_pool.total, issuer_pool.unallocated)?;
+        if let Some(seats) = &issuer_pool.seats {
+            write!(f, "\n{seats:?}")?;
+        }
         for region in &self.regions {
             write!(f, "\n{}: {:?}", region.id, self.issuer.regions()[&region.id])?;
             write!(f, "\n  {:?}", self.issuer.slice(&region.id, &pool()))?;
@@ -218,6 +220,9 @@ impl fmt::Display for ModelState {
                     write!(f, "\n  database {identity} {stored:?} {counters:?}")?;
                 }
                 None => write!(f, "\n  no database")?,
+            }
+            if let Some(seats) = region.seats() {
+                write!(f, "\n  {seats:?}")?;
             }
             write!(f, "\n  {:?}", region.facts)?;
         }

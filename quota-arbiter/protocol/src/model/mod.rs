@@ -11,6 +11,8 @@
 mod accidents;
 mod checks;
 mod search;
+mod seat_tests;
+mod seats;
 mod state;
 mod steps;
 mod tests;

@@ -7,6 +7,7 @@ use std::{
     sync::LazyLock,
 };
 
+use common_api::{SeatRun, SeatSet};
 use foldhash::quality::FixedState;
 
 use crate::{
@@ -40,6 +41,8 @@ pub(super) struct RegionBounds {
 #[derive(Clone, Debug)]
 pub(super) struct ModelBounds {
     pub(super) total: u32,
+    /// Whether the tickets are adjacent seats, numbered from 0.
+    pub(super) has_seats: bool,
     pub(super) regions: Vec<RegionBounds>,
     pub(super) total_changes: u32,
     pub(super) arbiter_restores: u32,
@@ -60,11 +63,12 @@ pub(super) struct AccidentCounts {
 }
 
 /// A return that was reported and may still arrive.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct SentReturn {
     pub(super) incarnation: Incarnation,
     pub(super) epoch: Epoch,
     pub(super) returned: Tickets,
+    pub(super) seats: Option<SeatSet>,
 }
 
 /// A report that may still arrive.
@@ -98,6 +102,8 @@ pub(super) struct RegionFacts {
     /// Sales and refunds that really happened, in all databases.
     pub(super) sold: u32,
     pub(super) refunded: u32,
+    /// Seats that are really sold and not refunded.
+    pub(super) sold_seats: SeatSet,
     /// Refunds that a restored backup has lost. Their repetition gives nobody money or tickets
     /// twice.
     pub(super) lost_refunds: u32,
@@ -165,6 +171,7 @@ impl ModelRegion {
             facts: RegionFacts {
                 sold: 0,
                 refunded: 0,
+                sold_seats: SeatSet::EMPTY,
                 lost_refunds: 0,
                 is_intact: true,
                 generation: 0,
@@ -212,10 +219,13 @@ impl ModelRegion {
             }
         }
         let acceptances = &self.acceptances;
+        let is_returning = self.seats().is_some_and(|seats| seats.open_return().is_some());
         self.updates.retain(|update| {
             if Some(update.epoch) == own_epoch {
                 return update.slices.iter().any(|slice| {
-                    slice.granted > counters.granted || slice.floor != SliceCounters::ZERO
+                    slice.granted > counters.granted
+                        || slice.floor != SliceCounters::ZERO
+                        || (is_returning && slice.accepted == Some(counters.returned))
                 });
             }
             let may_be_adopted = update.epoch == record.epoch
@@ -224,7 +234,7 @@ impl ModelRegion {
         });
         self.updates.sort_by_key(|update| {
             let slice = &update.slices[0];
-            (update.epoch, slice.granted, column_values(&slice.floor))
+            (update.epoch, slice.granted, column_values(&slice.floor), slice.accepted)
         });
         self.updates.dedup();
         self.returns.retain(|sent| sent.epoch == record.epoch && sent.returned > slice.accepted);
@@ -252,6 +262,9 @@ impl ModelRegion {
         for update in &self.updates {
             let slice = &update.slices[0];
             (update.incarnation, update.epoch, slice.granted, slice.floor).hash(hash);
+            if slice.accepted.is_some() {
+                (slice.accepted, &slice.seats).hash(hash);
+            }
         }
         (&self.returns, &self.reports).hash(hash);
         self.registrations.len().hash(hash);
@@ -263,6 +276,7 @@ impl ModelRegion {
         for accepted in &self.acceptances {
             let seed = accepted.seeds.values().next();
             (accepted.identity.copy, accepted.incarnation, accepted.epoch, seed).hash(hash);
+            accepted.seed_seats.values().next().hash(hash);
         }
         (self.accidents, self.databases, &self.facts).hash(hash);
     }
@@ -273,7 +287,8 @@ impl ModelState {
     pub(super) fn new(bounds: &ModelBounds) -> Self {
         let mut issuer = Issuer::default();
         let total = Tickets::from_u32(bounds.total);
-        issuer.apply(&QuotaCommand::CreatePool { pool: pool(), total, seats: None });
+        let seats = bounds.has_seats.then(|| SeatRun::new(0, bounds.total).into());
+        issuer.apply(&QuotaCommand::CreatePool { pool: pool(), total, seats });
         let mut state = Self {
             issuer,
             regions: (0..bounds.regions.len()).map(|i| Rc::new(ModelRegion::new(i))).collect(),
@@ -300,7 +315,8 @@ impl ModelState {
         if let Some(report) = region.report().filter(|_| may_return) {
             let RegionReport { incarnation, epoch, .. } = report;
             for pool in &report.pools {
-                let sent = SentReturn { incarnation, epoch, returned: pool.counters.returned };
+                let (returned, seats) = (pool.counters.returned, pool.returning.clone());
+                let sent = SentReturn { incarnation, epoch, returned, seats };
                 if !sent.returned.is_zero() && !region.returns.contains(&sent) {
                     region.returns.push(sent);
                 }
@@ -335,7 +351,15 @@ fn hash_holder(holder: &Holder, hash: &mut impl Hasher) {
     for row in holder.rows().values() {
         (row.counters, row.epoch, row.registered_as.copy, row.seeded).hash(hash);
     }
-    // Every order is for one ticket, so only the number of orders in each state matters.
+    if let Some(seats) = holder.seats(&pool()) {
+        seats.hash(hash);
+        for (id, order) in holder.orders() {
+            if matches!(order.state, OrderState::Held | OrderState::Sold) {
+                (order.state, holder.order_seats().get(id)).hash(hash);
+            }
+        }
+    }
+    // Without seats every order is for one ticket, so only the number in each state matters.
     let mut orders_by_state = [0_u32; 4];
     for order in holder.orders().values() {
         let index = match order.state {
@@ -354,7 +378,7 @@ fn hash_issuer(issuer: &Issuer, hash: &mut impl Hasher) {
     let waiting = issuer.recovering();
     waiting.map(|waiting| waiting.len()).hash(hash);
     for pool in issuer.pools().values() {
-        (pool.total, pool.unallocated).hash(hash);
+        (pool.total, pool.unallocated, &pool.seats).hash(hash);
         for (region, slice) in &pool.slices {
             (region.as_str(), slice).hash(hash);
         }

@@ -1,7 +1,10 @@
 //! The steps that are possible in a state. Each is one atomic event: a committed command, a
 //! transaction, the arrival of a message, or an accident.
 
-use super::state::{ModelBounds, ModelState};
+use super::{
+    seats::{SeatStep, with_seats},
+    state::{ModelBounds, ModelState},
+};
 use crate::{
     holder::{Holder, OrderState},
     ids::OrderId,
@@ -53,6 +56,7 @@ pub(super) enum ModelStep {
     /// again.
     RepeatRecovery,
     FinishRecovery,
+    Seats(SeatStep),
 }
 
 /// All steps that do not concern a message under way.
@@ -103,6 +107,9 @@ impl ModelState {
             | ModelStep::FinishRecovery => region == 0 && self.allows_arbiter_step(*step, bounds),
             _ => self.allows_region_step(region, *step, bounds),
         });
+        if bounds.has_seats {
+            steps = with_seats(steps, bounds.total);
+        }
         let numbers = |count: usize| 0..count as u8;
         steps.extend(numbers(here.updates.len()).map(ModelStep::DeliverUpdate));
         steps.extend(numbers(here.returns.len()).map(ModelStep::AcceptReturn));

@@ -10,7 +10,7 @@ use super::{
 use crate::mutant::{Mutant, with_mutant};
 
 /// A region that only holds and sells.
-const SELLER: RegionBounds = RegionBounds {
+pub(super) const SELLER: RegionBounds = RegionBounds {
     holds: 3,
     releases: 0,
     refunds: 0,
@@ -24,16 +24,17 @@ const SELLER: RegionBounds = RegionBounds {
 };
 
 /// A region in which everything happens except accidents.
-const TRADER: RegionBounds =
+pub(super) const TRADER: RegionBounds =
     RegionBounds { holds: 2, releases: 1, refunds: 1, returns: 1, ..SELLER };
 
-fn scale() -> u32 {
+pub(super) fn scale() -> u32 {
     std::env::var("QUOTA_MODEL_SCALE").ok().and_then(|scale| scale.parse().ok()).unwrap_or(0)
 }
 
-fn bounds(total: u32, regions: &[RegionBounds]) -> ModelBounds {
+pub(super) fn bounds(total: u32, regions: &[RegionBounds]) -> ModelBounds {
     ModelBounds {
         total,
+        has_seats: false,
         regions: regions.to_vec(),
         total_changes: 0,
         arbiter_restores: 0,
@@ -47,7 +48,7 @@ fn describe(found: &Counterexample) -> String {
     format!("{}\n{}{}", found.violation.0, steps.collect::<String>(), found.state)
 }
 
-fn expect_no_violation(bounds: &ModelBounds) {
+pub(super) fn expect_no_violation(bounds: &ModelBounds) {
     let began = Instant::now();
     match search(bounds, SearchOrder::DepthFirst) {
         Ok(size) => println!("{size:?} in {:.1} s", began.elapsed().as_secs_f32()),
@@ -188,12 +189,16 @@ fn one_of_three_regions_has_accidents() {
 
 /// Bounds with restored arbiters. All messages are kept: the arbiters reuse the epochs since their
 /// backup, so an epoch alone does not show that a message is old.
-fn arbiters_restored(total: u32, arbiter_restores: u32, regions: &[RegionBounds]) -> ModelBounds {
+pub(super) fn arbiters_restored(
+    total: u32,
+    arbiter_restores: u32,
+    regions: &[RegionBounds],
+) -> ModelBounds {
     ModelBounds { arbiter_restores, drop_useless_messages: false, ..bounds(total, regions) }
 }
 
 /// Bounds with arbiters restored twice, also by an operator who does not know of the first time.
-fn arbiters_restored_twice(regions: &[RegionBounds]) -> ModelBounds {
+pub(super) fn arbiters_restored_twice(regions: &[RegionBounds]) -> ModelBounds {
     ModelBounds { unknown_incarnation: true, ..arbiters_restored(1, 2, regions) }
 }
 
@@ -228,7 +233,7 @@ fn arbiters_are_restored_twice_around_a_write_off() {
 }
 
 /// Searches for the shortest counterexample with the defect enabled.
-fn expect_violation(mutant: Mutant, bounds: &ModelBounds) {
+pub(super) fn expect_violation(mutant: Mutant, bounds: &ModelBounds) {
     match with_mutant(mutant, || search(bounds, SearchOrder::BreadthFirst)) {
         Ok(size) => panic!("{mutant:?} is not detected: {size:?}"),
         Err(found) => {

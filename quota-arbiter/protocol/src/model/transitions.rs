@@ -30,28 +30,18 @@ impl ModelState {
             ModelStep::Grant => {
                 let granted = self.issuer.slice(&id, &pool()).granted + ONE;
                 let epoch = self.issuer.current_registration(&id).epoch;
-                self.apply(&QuotaCommand::GrantUpTo {
-                    region: id,
-                    epoch,
-                    pool: pool(),
-                    granted,
-                    seats: None,
-                })
+                let (pool, seats) = (pool(), None);
+                self.apply(&QuotaCommand::GrantUpTo { region: id, epoch, pool, granted, seats })
             }
             ModelStep::DeliverUpdate(number) => {
                 let update = self.regions[region].updates[usize::from(number)].clone();
                 return self.deliver(region, &HolderAction::Deliver(update));
             }
             ModelStep::AcceptReturn(number) => {
-                let sent = self.regions[region].returns[usize::from(number)];
-                let SentReturn { incarnation, epoch, returned } = sent;
-                let command = QuotaCommand::AcceptReturn {
-                    region: id,
-                    epoch,
-                    pool: pool(),
-                    returned,
-                    seats: None,
-                };
+                let sent = self.regions[region].returns[usize::from(number)].clone();
+                let SentReturn { incarnation, epoch, returned, seats } = sent;
+                let (region, pool) = (id, pool());
+                let command = QuotaCommand::AcceptReturn { region, epoch, pool, returned, seats };
                 // Arbiters ignore reports of another incarnation, and a proposal does not outlive
                 // their log.
                 incarnation == self.issuer.incarnation() && self.apply(&command)
@@ -79,6 +69,7 @@ impl ModelState {
                 self.total_changes += 1;
                 self.apply(&QuotaCommand::SetTotal { pool: pool(), from, to })
             }
+            ModelStep::Seats(step) => self.take_seat_step(region, step),
             ModelStep::FinishRecovery => self.apply(&QuotaCommand::FinishRecovery),
             ModelStep::BackUpArbiters
             | ModelStep::RestoreArbiters
@@ -89,7 +80,7 @@ impl ModelState {
     }
 
     /// Applies a command. Returns whether the issuer accepted it.
-    fn apply(&mut self, command: &QuotaCommand) -> bool {
+    pub(super) fn apply(&mut self, command: &QuotaCommand) -> bool {
         matches!(
             self.issuer.apply(command),
             CommandOutcome::Done
@@ -142,6 +133,12 @@ impl ModelState {
             return false;
         }
         let facts = &mut region.facts;
+        if let HolderAction::Sell { order } | HolderAction::Refund { order } = &action
+            && let Some(run) = database.order_seats().get(order)
+        {
+            facts.note_seats(step, *run);
+            return true;
+        }
         match step {
             ModelStep::Sell => facts.sold += 1,
             ModelStep::Refund if facts.lost_refunds > 0 => facts.lost_refunds -= 1,
