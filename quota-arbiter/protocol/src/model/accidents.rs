@@ -138,7 +138,8 @@ impl ModelState {
 
     fn back_up_arbiters(&mut self) -> bool {
         let generations = self.regions.iter().map(|region| region.facts.generation).collect();
-        self.issuer_backup = Some(IssuerBackup { issuer: self.issuer.clone(), generations });
+        self.issuer_backup =
+            Some(Rc::new(IssuerBackup { issuer: self.issuer.clone(), generations }));
         true
     }
 
@@ -151,7 +152,7 @@ impl ModelState {
 
     /// All arbiters are lost and start again from a backup. Their old messages may still arrive.
     fn restore_arbiters(&mut self, bounds: &ModelBounds, last: Incarnation, random: u32) -> bool {
-        let Some(backup) = self.issuer_backup.clone() else { return false };
+        let Some(backup) = self.issuer_backup.as_deref().cloned() else { return false };
         self.issuer = backup.issuer;
         self.arbiter_restores += 1;
         for (region, generation) in self.regions.iter_mut().zip(backup.generations) {

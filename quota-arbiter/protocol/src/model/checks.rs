@@ -34,7 +34,9 @@ impl ModelState {
         if let Some(forgotten) = self.issuer.forgotten() {
             return Err(Violation(forgotten.to_string()));
         }
-        self.check_seats()?;
+        if let Some(seats) = &issuer_pool.seats {
+            self.check_seats(seats)?;
+        }
         let mut promised = Tickets::ZERO;
         for (index, region) in self.regions.iter().enumerate() {
             promised += Tickets::from_u32(region.facts.sold_net());

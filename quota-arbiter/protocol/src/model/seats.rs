@@ -111,8 +111,7 @@ impl ModelState {
     }
 
     /// No seat is promised twice, no order is apart, and I5 holds in the regions.
-    pub(super) fn check_seats(&self) -> Result<(), Violation> {
-        let Some(pool_seats) = self.pool_seats() else { return Ok(()) };
+    pub(super) fn check_seats(&self, pool_seats: &PoolSeats) -> Result<(), Violation> {
         let (mut promised, mut promises) = (SeatSet::EMPTY, 0);
         for region in &self.regions {
             promised = promised.union(&region.facts.sold_seats);

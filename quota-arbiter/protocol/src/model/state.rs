@@ -144,7 +144,7 @@ pub(super) struct ModelState {
     /// Shared between states until one of them changes a region.
     pub(super) regions: Vec<Rc<ModelRegion>>,
     pub(super) total_changes: u32,
-    pub(super) issuer_backup: Option<IssuerBackup>,
+    pub(super) issuer_backup: Option<Rc<IssuerBackup>>,
     pub(super) arbiter_restores: u32,
 }
 

@@ -92,15 +92,18 @@ impl ModelState {
 
     /// Delivers a message of the arbiters to a region's database.
     fn deliver(&mut self, region: usize, message: &HolderAction) -> Result<bool, Violation> {
-        let region = Rc::make_mut(&mut self.regions[region]);
-        let Some(database) = &mut region.database else { return Ok(false) };
+        // Most messages change nothing, and then the rest of the region need not be copied.
+        let region = &mut self.regions[region];
+        let Some(mut database) = region.database.clone() else { return Ok(false) };
         match database.apply(Epoch::default(), message) {
-            Ok(ActionEffect::Changed) => Ok(true),
             Ok(ActionEffect::Unchanged) | Err(_) => Ok(false),
             Ok(ActionEffect::Halted(reason)) if region.facts.is_intact => {
                 Err(Violation(format!("a database that lost nothing halts: {reason}")))
             }
-            Ok(ActionEffect::Halted(_)) => Ok(true),
+            Ok(ActionEffect::Changed | ActionEffect::Halted(_)) => {
+                Rc::make_mut(region).database = Some(database);
+                Ok(true)
+            }
         }
     }
 
