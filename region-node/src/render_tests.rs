@@ -4,6 +4,7 @@ mod draws;
 mod gates;
 #[path = "../documents/src/sample.rs"]
 mod sample;
+mod seats;
 mod tickets;
 
 use documents::texts::PageLanguage;

@@ -17,6 +17,7 @@ mod master_keys;
 mod money;
 mod order_numbers;
 mod requests;
+mod seat_drawings;
 mod seats;
 mod tokens;
 mod values;

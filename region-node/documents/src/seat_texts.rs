@@ -57,7 +57,9 @@ fn name_row(language: &PageLanguage, seats: &[&Seat]) -> Option<HtmlText> {
     let names = join(language, "seat-names-gap", seats.iter().map(|seat| as_typed(&seat.seat)))?;
     let names =
         language.fill("seat-names", [("count", seats.len().into()), ("seats", names.into())]);
-    join(language, "seat-parts-gap", [section, row, Some(names)].into_iter().flatten())
+    let in_row = join(language, "seat-parts-gap", row.into_iter().chain([names]))?;
+    let Some(section) = section else { return Some(in_row) };
+    Some(language.fill("seat-place", [("section", section.into()), ("seats", in_row.into())]))
 }
 
 /// Whether a section's name, such as `114` or `B2`, needs the word "Section" to be understood.
@@ -105,7 +107,8 @@ mod tests {
                 TicketSeat { place, admits: None, companions: Vec::new() }
             };
             let texts = in_all_languages(&names.split(' ').map(seat).collect::<Vec<_>>());
-            assert_eq!(Vec::from_iter(texts.iter().map(|it| it.names.to_string())), expected);
+            let names = texts.iter().map(|it| it.names.without_tags().to_string());
+            assert_eq!(Vec::from_iter(names), expected);
             assert!(texts.iter().all(|it| it.spaces.is_empty()));
         }
         assert_eq!(in_all_languages(&[]), []);

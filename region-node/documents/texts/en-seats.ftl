@@ -6,7 +6,9 @@ seat-names = { $count ->
     [one] Seat { $seats }
    *[other] Seats { $seats }
  }
-# Between the numbers of seats, between section, row and seats, and between two rows.
+# A page keeps row and seats on one line if they fit.
+seat-place = { $section }, <span class="in-row">{ $seats }</span>
+# Between the numbers of seats, between row and seats, and between two rows.
 seat-names-gap = {", "}
 seat-parts-gap = {", "}
 seat-rows-gap = {"; "}
@@ -33,5 +35,5 @@ seat-map-stage = Stage
 door-section = Section
 door-row = Row
 door-seat = Seat
-door-admits = Wheelchair space. People to admit:
+door-admits = Wheelchair space.<br> People to admit:
 door-companions = Companions:

@@ -3,7 +3,9 @@
 seat-in-section = { $section } 区
 seat-in-row = { $row } 排
 seat-names = { $seats } 座
-# Between the numbers of seats, between section, row and seats, and between two rows.
+# A page keeps row and seats on one line if they fit.
+seat-place = { $section }，<span class="in-row">{ $seats }</span>
+# Between the numbers of seats, between row and seats, and between two rows.
 seat-names-gap = 、
 seat-parts-gap = ，
 seat-rows-gap = ；

@@ -58,7 +58,7 @@ impl<'a> SeatsInHall<'a> {
         // In a small hall the ring passes between two seats.
         let gap = (projection.seat_width as i32 * 2 / 3).max(RING_DISTANCE_MIN);
         let (width, height) = (width + 2 * gap, height + 2 * gap);
-        let names = SeatTexts::new(language, seats)?.names;
+        let names = SeatTexts::new(language, seats)?.names.without_tags();
         Some(SeatPicture {
             hall,
             marks: projection.dots(self.map, &marked),

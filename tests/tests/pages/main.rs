@@ -23,6 +23,7 @@ mod promoter;
 mod purchases;
 mod rare_states;
 mod requests;
+mod seats;
 mod seller;
 mod shop;
 mod sign_in;

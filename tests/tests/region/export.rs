@@ -29,7 +29,7 @@ async fn try_export(region: &TestRegion, words: &str) -> Output {
     command.output().await.unwrap()
 }
 
-async fn export(region: &TestRegion, words: &str) -> Vec<CsvLine> {
+pub(super) async fn export(region: &TestRegion, words: &str) -> Vec<CsvLine> {
     let output = try_export(region, words).await;
     assert!(output.status.success(), "{output:?}");
     let file = String::from_utf8(output.stdout).unwrap();

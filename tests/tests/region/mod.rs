@@ -60,6 +60,7 @@ mod seller;
 mod sessions;
 mod shared_account;
 mod start_and_stop;
+mod ticket_seats;
 mod tls;
 mod traces;
 mod transfers;
