@@ -175,6 +175,10 @@ pub const CONSOLE_SESSIONS_MAX: usize = 1_000;
 /// Lifetime of a session in the console: the night of a sale.
 pub const CONSOLE_SESSION_TIME: Duration = Duration::from_secs(12 * 3_600);
 
+/// A form of an operator who is logged in: the largest definition with seats, or the sold seats of
+/// several stadiums, with every comma as three characters.
+pub const CONSOLE_FORM_MAX_BYTES: usize = 4 * 1024 * 1024;
+
 /// Unfinished transfers ordered by operators.
 pub const MANUAL_TRANSFERS_MAX: usize = 1_000;
 

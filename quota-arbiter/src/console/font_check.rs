@@ -8,6 +8,7 @@ use std::{
 
 use arbiter_api::ConcertOrder;
 use parking_lot::Mutex;
+use region_api::{SeatMap, seat_map::SeatNames};
 
 use super::{
     layout::list_text,
@@ -20,9 +21,10 @@ use crate::limits::{READINESS_WATCH_TIME, WATCHED_CHARACTERS_MAX};
 pub(crate) struct WatchedCharacters(Mutex<BTreeMap<char, Instant>>);
 
 impl WatchedCharacters {
-    pub(crate) fn watch(&self, order: &ConcertOrder) {
+    pub(crate) fn watch(&self, order: &ConcertOrder, seat_map: Option<&SeatMap>) {
         let now = Instant::now();
-        self.0.lock().extend(printed_characters(order).into_iter().map(|letter| (letter, now)));
+        let printed = printed_characters(order, seat_map);
+        self.0.lock().extend(printed.into_iter().map(|letter| (letter, now)));
     }
 
     pub(crate) fn recent(&self) -> String {
@@ -33,18 +35,22 @@ impl WatchedCharacters {
 }
 
 /// The characters on a concert's tickets, without ASCII, which every node has.
-fn printed_characters(order: &ConcertOrder) -> BTreeSet<char> {
+fn printed_characters(order: &ConcertOrder, seat_map: Option<&SeatMap>) -> BTreeSet<char> {
     let concert = &order.definition;
     let tiers = concert.tiers.iter().map(|tier| &tier.title);
     let categories = concert.tiers.iter().flat_map(|tier| &tier.prices);
     let texts = [&concert.title, &concert.venue, &concert.address].into_iter().chain(tiers);
     let texts = texts.chain(categories.flat_map(|it| [&it.title, &it.proof]));
-    texts.flat_map(|text| text.chars()).filter(|letter| !letter.is_ascii()).collect()
+    let places = seat_map.into_iter().flat_map(|map| &map.plan().blocks).flat_map(|block| {
+        let seats = if let SeatNames::List(names) = &block.seats { &names[..] } else { &[] };
+        [&block.section, &block.row].into_iter().chain(seats)
+    });
+    texts.chain(places).flat_map(|text| text.chars()).filter(|letter| !letter.is_ascii()).collect()
 }
 
 impl ReadinessFacts<'_> {
     pub(crate) fn fonts(&self) -> CheckOutcome {
-        let printed = printed_characters(self.order);
+        let printed = printed_characters(self.order, self.sale.seat_map.as_ref());
         for (region, node) in self.nodes() {
             let missing = node.fonts.missing.chars().filter(|letter| printed.contains(letter));
             let named = missing.map(|letter| format!("{letter} (U+{:04X})", u32::from(letter)));

@@ -158,12 +158,11 @@ impl ReadinessFacts<'_> {
         let shares = stocked.map(|region| format!("{} {}", region.region, grouped(region.unsold)));
         let (shares, show) = (list_text(shares), format!("cargo ops quota show {name}"));
         if total == 0 || self.sale.is_sold_out() {
-            let fix = "Raise the total of a tier:";
-            failed(
-                "There are no tickets to sell".to_owned(),
-                fix,
-                Some("cargo ops quota total --help"),
-            )
+            let (fix, command) = match self.order.definition.seat_map {
+                Some(_) => ("Put more seats on sale:", "cargo ops seats move --help"),
+                None => ("Raise the total of a tier:", "cargo ops quota total --help"),
+            };
+            failed("There are no tickets to sell".to_owned(), fix, Some(command))
         } else if !self.sale.frozen.is_empty() {
             let thaw = format!("cargo ops quota thaw {name}");
             failed("Its tickets do not move".to_owned(), "Allow grants again:", Some(&thaw))

@@ -15,7 +15,7 @@ use arbiter_api::{
     overview::{ConcertFigures, NextOpening, SalesCurve},
 };
 use quota_protocol::{ChannelId, ConcertId, PoolId, RegionId, issuer::Pool};
-use region_api::Timestamp;
+use region_api::{SeatMap, Timestamp};
 
 pub(crate) use super::region_facts::RegionFacts;
 use super::{
@@ -45,6 +45,8 @@ pub(crate) struct SaleFacts {
     pub(crate) busiest: Vec<ConcertFigures>,
     /// The selected concert, if there is only one.
     pub(crate) only: Option<ConcertOrder>,
+    /// Its map, if it has numbered seats.
+    pub(crate) seat_map: Option<SeatMap>,
     /// How long the sale that opened or was resumed last has been going on. `None` if all sales are
     /// paused or in a draw.
     pub(crate) opened_ms: Option<u64>,
@@ -129,6 +131,8 @@ impl SaleFacts {
             on_sale: on_sale().count(),
             busiest: Vec::new(),
             only: only.map(|tally| tally.order.clone()),
+            seat_map: only
+                .and_then(|it| view.state().seat_maps().of(&it.order.definition).cloned()),
             opened_ms: opened_at.max().map(|at| now.ms().saturating_sub(at.ms())),
             next_opening: next_opening(&orders, now),
             total: 0,

@@ -50,7 +50,7 @@ pub(super) async fn show_readiness(
     });
     let identity = context.certificates.load_full();
     let expires_at = identity.key.cert.iter().filter_map(common::certificates::expires_at).min();
-    context.console.checks.characters.watch(order);
+    context.console.checks.characters.watch(order, sale.seat_map.as_ref());
     let entry_opens_at = order.definition.draw.as_ref().map(|draw| draw.entry_opens_at);
     if entry_opens_at.is_some() {
         *context.console.checks.draw_shown_at.lock() = Some(Instant::now());

@@ -206,3 +206,19 @@ fn one_arbiter_and_one_region_without_a_provider_are_ready_for_a_free_concert() 
     assert_eq!(open_checks(smallest, one_arbiter), [""; 0]);
     assert_eq!(open_checks(|_, _| {}, one_arbiter), ["Provider's limit", "Arbiters"]);
 }
+
+#[test]
+fn fonts_must_have_the_characters_in_the_names_of_seats() {
+    let plan = json!({"version": 1, "blocks": [{"section": "밤", "row": "1", "seats": ["证"]}]});
+    let map = region_api::SeatMap::from_json(plan.to_string().as_bytes()).unwrap();
+    for (missing, expected) in [("", &[][..]), ("밤", &["Fonts"]), ("证", &["Fonts"])] {
+        let change = |sale: &mut SaleFacts, _: &mut ConcertOrder| {
+            sale.seat_map = Some(map.clone());
+            for region in &mut sale.regions {
+                let fonts = &mut region.vitals.0[0].fonts;
+                (fonts.checked, fonts.missing) = ("밤证".to_owned(), missing.to_owned());
+            }
+        };
+        assert_eq!(open_checks(change, |_| {}), expected, "{missing}");
+    }
+}

@@ -13,7 +13,7 @@ use http::StatusCode;
 use quota_protocol::{
     PoolId, QuotaCommand, RegionId, Tickets, command::CountedSales, issuer::RegionState,
 };
-use region_api::Code;
+use region_api::{Code, SeatSet};
 
 use super::{
     roles::ConsoleRole,
@@ -38,6 +38,8 @@ use crate::{
 const SOLD_FIELD: &str = "sold ";
 /// The same for refunded tickets.
 const REFUNDED_FIELD: &str = "refunded ";
+/// The same for the seats that stay sold. Only pools with seats have it.
+const SEATS_FIELD: &str = "seats ";
 
 /// Pools in the form of a write-off. Nobody types more, and 150 make a page of 100 kB.
 const FORM_POOLS_MAX: usize = 100;
@@ -70,6 +72,7 @@ struct PoolFields {
     /// Tickets that the region has reported as sold.
     sold: Tickets,
     refunded: Tickets,
+    has_seats: bool,
 }
 
 impl RegionPage {
@@ -79,12 +82,17 @@ impl RegionPage {
         let record = issuer.regions().get(&region)?;
         let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
         let (mut unsold_tickets, mut pools) = (Tickets::ZERO, Vec::new());
-        for id in issuer.pools().keys() {
+        for (id, pool) in issuer.pools() {
             let slice = issuer.slice(&region, id);
             unsold_tickets += unsold(&slice);
             if !slice.granted.is_zero() {
                 let (sold, refunded) = (slice.floor.sold, slice.floor.refunded);
-                pools.push(PoolFields { pool: *id, sold, refunded });
+                pools.push(PoolFields {
+                    pool: *id,
+                    sold,
+                    refunded,
+                    has_seats: pool.seats.is_some(),
+                });
             }
         }
         let sales = view.sales().of_region(&region);
@@ -186,8 +194,9 @@ fn write_off_request(region: &RegionId, form: &ConsoleForm) -> Result<WriteOffRe
         let Some(pool) = name.strip_prefix(SOLD_FIELD) else { continue };
         let refunded = tickets(form, &format!("{REFUNDED_FIELD}{pool}"))?;
         let sold = tickets(form, name)?;
+        let seats = seats(form, &format!("{SEATS_FIELD}{pool}"))?;
         let pool: PoolId = pool.parse().map_err(|error| Refusal::invalid(name, error))?;
-        sales.push(CountedSales { pool, sold, refunded, seats: None });
+        sales.push(CountedSales { pool, sold, refunded, seats });
     }
     let fenced = form.text("fenced").to_owned();
     let request_id = form.text("request_id").to_owned();
@@ -200,6 +209,13 @@ fn tickets(form: &ConsoleForm, name: &str) -> Result<Tickets, Refusal> {
     let number = form.text(name).parse::<u64>().ok();
     let tickets = number.and_then(|number| Tickets::new(number).ok());
     tickets.ok_or_else(|| Refusal::invalid(name, "must be a number of tickets"))
+}
+
+/// `None` if the form has no such field.
+fn seats(form: &ConsoleForm, name: &str) -> Result<Option<SeatSet>, Refusal> {
+    let parsed =
+        form.names().any(|field| field == name).then(|| form.text(name).parse::<SeatSet>());
+    parsed.transpose().map_err(|error| Refusal::invalid(name, error))
 }
 
 /// The result of a command as a page.
@@ -233,6 +249,7 @@ mod tests {
             ("request_id", "8f9c3c1e-3f0a-4d0e-9d57-0a4f1c9b8f11"),
             ("sold demo/A", "312"),
             ("refunded demo/A", "4"),
+            ("seats demo/A", "0-299, 301-308"),
             ("sold demo/B", "0"),
             ("refunded demo/B", "0"),
         ];
@@ -244,7 +261,10 @@ mod tests {
             (request.fenced.as_str(), request.sales[0].refunded.get()),
             ("disks destroyed", 4)
         );
+        let seats = request.sales.iter().map(|row| row.seats.as_ref().map(SeatSet::count));
+        assert_eq!(Vec::from_iter(seats), [Some(308), None]);
         for (field, wrong) in [
+            ("seats demo/A", "row 1"),
             ("region", "west"),
             ("region", ""),
             ("fenced", " "),

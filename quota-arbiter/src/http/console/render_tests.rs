@@ -63,6 +63,7 @@ pub(super) fn selling() -> SaleFacts {
         on_sale: 1,
         busiest: vec![concert],
         only: None,
+        seat_map: None,
         opened_ms: Some(571_000),
         next_opening: None,
         total: 8_000,

@@ -25,7 +25,7 @@ use uuid::Uuid;
 use crate::{
     console::layout::page,
     http::{ApiContext, Refusal, body, connection::ClientConnection},
-    limits::{CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX},
+    limits::{CONSOLE_FORM_MAX_BYTES, CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX},
     operator_tokens::TokenOwner,
 };
 
@@ -128,15 +128,20 @@ impl ConsoleForm {
     }
 }
 
-impl<S: Send + Sync> FromRequest<S> for ConsoleForm {
+impl FromRequest<Arc<ApiContext>> for ConsoleForm {
     type Rejection = Refusal;
 
-    async fn from_request(request: Request, _: &S) -> Result<Self, Refusal> {
+    async fn from_request(request: Request, context: &Arc<ApiContext>) -> Result<Self, Refusal> {
         if !is_from_own_page(request.headers()) {
             let detail = "the form was not sent by a page of this console: open /console again";
             return Err(Refusal::new(Code::Forbidden, detail));
         }
-        let body = body::read(request.into_body(), OPERATOR_BODY_MAX_BYTES).await?;
+        let size_max_bytes =
+            match context.console_sessions.operator(request.headers(), Instant::now()) {
+                Some(_) => CONSOLE_FORM_MAX_BYTES,
+                None => OPERATOR_BODY_MAX_BYTES,
+            };
+        let body = body::read(request.into_body(), size_max_bytes).await?;
         Ok(Self(url::form_urlencoded::parse(&body).into_owned().collect()))
     }
 }

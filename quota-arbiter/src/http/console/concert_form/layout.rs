@@ -88,6 +88,11 @@ fn notes(purpose: FormPurpose, base: &ConcertDefinition) -> Vec<&'static str> {
             "This concert has a draw, whose settings stay as they are. Tiers and limits cannot \
              change from the opening of its entry until it is done.",
         ),
+        (
+            base.seat_map.is_some(),
+            "This concert has numbered seats. Its map and the seats of its tiers stay as they are. \
+             A tier that you add here has no seats.",
+        ),
     ];
     notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect()
 }
@@ -200,7 +205,7 @@ impl FormLayout<'_> {
         let mut parts = vec![
             self.field(&row.field("title"), Line, "Title", ""),
             self.field(&row.field("price"), Amount, &price_label, ""),
-            self.field(&row.field("total"), Number, "Number of tickets", ""),
+            self.total_field(row).into(),
             group(GroupKind::Fold, "Fee, short name, hiding", rare),
         ];
 
@@ -330,6 +335,16 @@ impl FormLayout<'_> {
 
     fn field(&self, id: &str, kind: FieldKind, label: &str, hint: &str) -> FormPart {
         self.plain_field(id, kind, label, hint).into()
+    }
+
+    fn total_field(&self, row: &FormRow) -> FormField {
+        let field = self.plain_field(&row.field("total"), Number, "Number of tickets", "");
+        let seated = self.form.base.tiers.get(row.number).filter(|tier| tier.seats.is_some());
+        let Some(tier) = seated else { return field };
+        let unit = if tier.wheelchair { "wheelchair space" } else { "seat" };
+        let program = common::program_name::name();
+        let hint = format!("One for each {unit}. Change these with “{program} seats move”.");
+        FormField { is_fixed: true, hint, ..field }
     }
 
     fn name_field(&self, row: &FormRow) -> FormField {

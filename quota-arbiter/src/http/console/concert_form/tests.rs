@@ -316,6 +316,36 @@ fn any_definition() -> impl Strategy<Value = ConcertDefinition> {
     })
 }
 
+#[test]
+fn an_edit_and_a_copy_keep_the_seats_and_show_their_number_as_fixed() {
+    let price = json!({ "amount": 900, "currency": "EUR" });
+    let seated = definition(json!({
+        "concert": "play", "title": "Play", "sale_opens_at": "2047-01-10T09:00:00Z",
+        "seat_map": region_api::SeatMapId::of(b"hall"),
+        "tiers": [
+            { "tier": "A", "price": price, "total": 6, "seats": "0-3,5-6" },
+            { "tier": "W", "price": price, "total": 1, "seats": "8", "wheelchair": true },
+            { "tier": "standing", "price": price, "total": 50 },
+        ],
+    }));
+    let edit = typed(ConcertForm::edit(seated.clone()), &[("title", "Another play")]);
+    let copy = [("time_zone", "UTC"), ("sale_opens_at", "2048-01-10T09:00")];
+    for form in [&edit, &typed(ConcertForm::copy(seated.clone()), &copy)] {
+        let saved = read(form).unwrap();
+        assert_eq!((saved.seat_map, &saved.tiers), (seated.seat_map, &seated.tiers));
+    }
+
+    let html = ConcertFormPage::new(&edit, &FormMistakes::default(), "").render().unwrap();
+    let is_fixed = |tier: usize| {
+        let (_, input) = html.split_once(&format!("name=\"tier-{tier}-total\"")).unwrap();
+        input.split_once('>').unwrap().0.contains("readonly")
+    };
+    assert_eq!([0, 1, 2].map(is_fixed), [true, true, false]);
+    assert_eq!(html.matches(" seats move").count(), 2);
+    let mistakes = read(&typed(edit, &[("tier-0-total", "7")])).unwrap_err();
+    assert_eq!(mistakes.at("tier-0-total"), Some("Must be 6, as many as its seats."));
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 64, rng_seed: RngSeed::Fixed(1), ..Default::default()
