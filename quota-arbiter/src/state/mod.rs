@@ -22,6 +22,8 @@ mod pools;
 mod replicated_state;
 mod revoked_keys;
 mod sale_commands;
+#[cfg(test)]
+mod seat_tests;
 mod seats;
 mod settlement;
 mod sold_tickets;

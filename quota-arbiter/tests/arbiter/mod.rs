@@ -10,4 +10,5 @@ mod faults;
 mod malformed_bodies;
 mod normal_operation;
 mod roles;
+mod seats;
 mod silent_connections;
