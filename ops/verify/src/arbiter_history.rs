@@ -174,8 +174,8 @@ fn check_snapshots(
     let (mut replay, mut confirmed) = (LogReplay::from(&log.base), 0);
     for (id, base) in others {
         replay.advance(log, base.index)?;
-        if (&base.issuer, &base.concerts, &base.channels)
-            == (&replay.issuer, &replay.concerts, &replay.channels)
+        if (&base.issuer, &base.concerts, &base.channels, &base.seat_maps)
+            == (&replay.issuer, &replay.concerts, &replay.channels, &replay.seat_maps)
         {
             confirmed += usize::from(base.index > log.base.index);
         } else {

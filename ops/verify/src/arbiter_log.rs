@@ -6,13 +6,14 @@
 
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::channels::{ChannelBooks, ChannelCall};
+use arbiter_api::seat_maps::SeatMaps;
 use arbiter_api::{CommittedLogItem, CommittedLogPage, ConcertOrder, LogBaseState, TicketPlace};
 use cluster::ArbiterAccess;
 use cluster::arbiter_client::ArbiterClient;
 use quota_protocol::{ChannelId, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
-use region_api::Timestamp;
-use region_api::wire::ConcertDefinition;
 use region_api::wire::settlement::SettlementRequest;
+use region_api::wire::{ConcertDefinition, SeatMove};
+use region_api::{SeatMap, Timestamp};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashSet};
@@ -20,7 +21,7 @@ use std::collections::{BTreeMap, HashSet};
 /// Index of the state that every new cluster starts with.
 pub const INITIAL_INDEX: u64 = 1;
 /// Latest supported format of snapshots.
-const SNAPSHOT_VERSION: u64 = 4;
+const SNAPSHOT_VERSION: u64 = 6;
 
 /// Log of one arbiter.
 #[derive(Debug, Clone)]
@@ -58,6 +59,8 @@ pub struct ReplayBase {
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
     /// The counters of channels.
     pub channels: ChannelBooks,
+    /// The stored seat maps.
+    pub seat_maps: SeatMaps,
     /// Concerts whose settlement has begun, so that operators cannot change them.
     pub settling: HashSet<ConcertId>,
     /// The concerts that are settled, so that operators cannot reopen them.
@@ -76,6 +79,7 @@ impl Default for ReplayBase {
             issuer: Issuer::default(),
             concerts: BTreeMap::new(),
             channels: ChannelBooks::default(),
+            seat_maps: SeatMaps::default(),
             settling: HashSet::new(),
             settled: HashSet::new(),
             cancelled: HashSet::new(),
@@ -94,6 +98,8 @@ impl ReplayBase {
             concerts: BTreeMap<ConcertId, ConcertOrder>,
             #[serde(default)]
             channels: ChannelBooks,
+            #[serde(default)]
+            seat_maps: SeatMaps,
             requests: BTreeMap<String, Value>,
         }
         let version = page.state.get("version").and_then(Value::as_u64);
@@ -113,6 +119,7 @@ impl ReplayBase {
             founded: state.founded,
             issuer: state.issuer,
             channels: state.channels,
+            seat_maps: state.seat_maps,
             concerts: state
                 .concerts
                 .into_iter()
@@ -265,6 +272,18 @@ pub enum LoggedOrder {
     ConfirmChannel {
         /// The channel.
         channel: ChannelId,
+    },
+    /// Stores a seat map.
+    PutSeatMap {
+        /// The map.
+        map: SeatMap,
+    },
+    /// Moves unallocated seats to a tier, or takes them out of sale.
+    MoveSeats {
+        /// Concert name.
+        concert: ConcertId,
+        /// The seats, and where they go.
+        moved: SeatMove,
     },
     /// Sets the address of an arbiter.
     PutMember {

@@ -7,6 +7,8 @@ mod tests;
 use crate::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
 use arbiter_api::channels::{ChannelBooks, ChannelCall};
 use arbiter_api::concerts::{define_total, needs_pools, tier_totals};
+use arbiter_api::pools::{announced_pool, create_command, set_seats_command, tier_seats};
+use arbiter_api::seat_maps::SeatMaps;
 use arbiter_api::totals::{TotalChange, change_total, pool_total};
 use arbiter_api::{SetTotalRequest, TicketPlace};
 use quota_protocol::command::CommandRefused;
@@ -15,8 +17,8 @@ use quota_protocol::issuer::Pool;
 use quota_protocol::{CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::body::Checked as _;
 use region_api::wire::settlement::{SettlementRequest, SettlementStage};
-use region_api::wire::{ConcertDefinition, ReopenRequest};
-use region_api::{ConcertName, SeatSet, Timestamp};
+use region_api::wire::{ConcertDefinition, ReopenRequest, SeatMove};
+use region_api::{ConcertName, SeatMap, SeatSet, Timestamp};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -40,6 +42,8 @@ pub struct LogReplay {
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
     /// The counters of channels.
     pub channels: ChannelBooks,
+    /// The stored seat maps.
+    pub seat_maps: SeatMaps,
     /// Index of the last applied entry.
     pub index: u64,
     /// The latest write-off of each region.
@@ -60,6 +64,7 @@ impl LogReplay {
             issuer,
             concerts,
             channels,
+            seat_maps,
             settling,
             settled,
             cancelled,
@@ -69,6 +74,7 @@ impl LogReplay {
             issuer,
             concerts,
             channels,
+            seat_maps,
             index,
             founded,
             settling,
@@ -86,8 +92,7 @@ impl LogReplay {
         }
         let defined =
             self.concerts.get(&id.concert).filter(|_| !self.issuer.is_removed(&id.concert));
-        let (_, total) = tier_totals(id.concert, defined?).find(|(pool, _)| pool == id)?;
-        Some(Cow::Owned(Pool::new(total)))
+        announced_pool(defined?, id).map(Cow::Owned)
     }
 
     /// Applies the entries after the current index, up to `to`. Fails if an entry is unknown or
@@ -134,11 +139,22 @@ impl LogReplay {
                 None => self.issuer.pools().iter().collect(),
             };
             for (id, pool) in pools {
-                invariant_conservation(&self.issuer, pool)
+                self.check_pool(id, pool)
                     .map_err(|broken| format!("after entry {}: {id}: {broken}", item.index))?;
             }
         }
         self.index = self.index.max(to);
+        Ok(())
+    }
+
+    /// Checks that each ticket and each seat of a pool is in one place, and that it has the seats
+    /// of its tier.
+    fn check_pool(&self, id: &PoolId, pool: &Pool) -> Result<(), String> {
+        invariant_conservation(&self.issuer, pool).map_err(|broken| broken.to_string())?;
+        let defined = self.concerts.get(&id.concert).and_then(|concert| tier_seats(concert, id));
+        if defined != pool.seats.as_ref().map(|seats| &seats.all) {
+            return Err("the pool has other seats than its tier".to_owned());
+        }
         Ok(())
     }
 
@@ -165,7 +181,7 @@ impl LogReplay {
         let Some(definition) = self.concerts.get(&concert) else { return };
         if self.issuer.pools_of(concert).next().is_none() {
             for (pool, total) in tier_totals(concert, definition) {
-                self.issuer.apply(&QuotaCommand::CreatePool { pool, total, seats: None });
+                self.issuer.apply(&create_command(definition, pool, total));
             }
         }
     }
@@ -182,10 +198,13 @@ impl LogReplay {
             | LoggedOrder::ChangeConcert { concert, .. }
             | LoggedOrder::CorrectCurrencies { concert, .. }
             | LoggedOrder::CancelConcert { concert }
+            | LoggedOrder::MoveSeats { concert, .. }
             | LoggedOrder::Move { pool: PoolId { concert, .. }, .. }
             | LoggedOrder::Quota(QuotaCommand::SetTotal { pool: PoolId { concert, .. }, .. })
                 if self.settling.contains(concert) => {}
-            LoggedOrder::AdvanceSettlement(request) => self.advance_settlement(request),
+            LoggedOrder::AdvanceSettlement(request) => self.advance_settlement(request, at_ms),
+            LoggedOrder::PutSeatMap { map } => self.put_seat_map(map, at_ms),
+            LoggedOrder::MoveSeats { concert, moved } => self.move_seats(*concert, moved),
             LoggedOrder::Quota(QuotaCommand::SetTotal { pool, from, to }) => {
                 self.set_total(pool, SetTotalRequest { from: *from, to: *to })
             }
@@ -267,6 +286,18 @@ impl LogReplay {
         }
     }
 
+    fn put_seat_map(&mut self, map: &SeatMap, at_ms: u64) {
+        // A refused map changes nothing.
+        let _ = self.seat_maps.put(map, Timestamp::from_ms(at_ms), self.concerts.values());
+    }
+
+    fn move_seats(&mut self, concert: ConcertId, moved: &SeatMove) {
+        if let Some(definition) = self.concerts.get_mut(&concert) {
+            // A refused move changes nothing.
+            let _ = self.seat_maps.move_seats(&mut self.issuer, concert, definition, moved);
+        }
+    }
+
     fn import_concerts(
         &mut self,
         definitions: &[ConcertDefinition],
@@ -289,13 +320,8 @@ impl LogReplay {
         if left >= tickets && !tickets.is_zero() && self.issuer.regions().contains_key(&region) {
             let granted = self.issuer.slice(&region, pool).granted + tickets;
             let epoch = self.issuer.current_registration(&region).epoch;
-            self.apply(&QuotaCommand::GrantUpTo {
-                region,
-                epoch,
-                pool: *pool,
-                granted,
-                seats: None,
-            });
+            let seats = self.pool(pool).and_then(|known| known.lowest_seats(tickets));
+            self.apply(&QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted, seats });
         }
     }
 
@@ -316,7 +342,7 @@ impl LogReplay {
     }
 
     /// The arbiters propose only requests that are allowed, but a reopening may come first.
-    fn advance_settlement(&mut self, request: &SettlementRequest) {
+    fn advance_settlement(&mut self, request: &SettlementRequest, at_ms: u64) {
         for concert in request.concerts.iter().filter_map(|name| name.as_str().parse().ok()) {
             if request.stage == SettlementStage::Settling {
                 self.settling.insert(concert);
@@ -329,6 +355,9 @@ impl LogReplay {
                 }
                 self.issuer.apply(&QuotaCommand::RemovePools { concert });
             }
+        }
+        if request.stage == SettlementStage::Archived {
+            self.seat_maps.remove_unused(Timestamp::from_ms(at_ms), self.concerts.values());
         }
     }
 
@@ -374,6 +403,7 @@ impl LogReplay {
         let allowed = !self.issuer.is_removed(&concert)
             && definition.check_name(&name).is_ok()
             && definition.check().is_ok()
+            && self.seat_maps.check_definition(&self.issuer, concert, before, definition).is_ok()
             && before.is_none_or(|before| {
                 definition.check_change(before).is_ok()
                     && self.channels.check_definition(concert, before, definition).is_ok()
@@ -393,12 +423,13 @@ impl LogReplay {
     ) {
         let has_pools =
             self.issuer.pools_of(concert).next().is_some() || needs_pools(&definition, now);
-        let mut commands = Vec::new();
+        let mut commands = Vec::from_iter(set_seats_command(&self.issuer, concert, &definition));
         for (pool, to) in tier_totals(concert, &definition).filter(|_| has_pools) {
             let known = self.issuer.pools().get(&pool);
             let to = known.map_or(to, |known| pool_total(&definition, known.total, to));
             commands.push(match known {
-                None => QuotaCommand::CreatePool { pool, total: to, seats: None },
+                None => create_command(&definition, pool, to),
+                Some(known) if known.seats.is_some() => continue,
                 Some(known) if self.issuer.unallocated_with_total(known, to).is_err() => return,
                 Some(known) => QuotaCommand::SetTotal { pool, from: known.total, to },
             });
@@ -406,6 +437,7 @@ impl LogReplay {
         for command in commands {
             self.issuer.apply(&command);
         }
+        self.seat_maps.note_use(self.concerts.get(&concert), &definition);
         self.concerts.insert(concert, definition);
     }
 }

@@ -81,7 +81,16 @@ pub(crate) async fn authorize_request(
         (&Method::PUT, _) => PUT_BODY_MAX_BYTES,
         _ => region_api::limits::BODY_MAX_BYTES,
     };
-    let body = app.admission.bodies.read_body(body, max_bytes).await?;
+    let mut body = app.admission.bodies.read_body(body, max_bytes).await?;
+    // Only its seats may make a definition larger than other bodies.
+    let is_definition = parts.method == Method::PUT && route == "/v1/concerts/{concert}";
+    if is_definition && !String::from_utf8_lossy(&body).contains("\"seat_map\"") {
+        body = app
+            .admission
+            .bodies
+            .read_body(axum::body::Body::from(body), PUT_BODY_MAX_BYTES)
+            .await?;
+    }
     Ok(next.run(Request::from_parts(parts, body.into())).await)
 }
 
