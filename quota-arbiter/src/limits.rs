@@ -121,6 +121,8 @@ pub const NODES_PER_REGION_MAX: usize = 128;
 
 /// How long an operator waits for the regions' answers about an order: several of their vitals.
 pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
+/// Wait for the regions' sold seats. They arrive like the result of a search.
+pub const TAKEN_SEATS_TIMEOUT: Duration = ORDER_SEARCH_TIMEOUT;
 
 /// How long a download waits for one page of an export: a node's pause after failed vitals, its
 /// measurements and its query.

@@ -26,6 +26,7 @@ pub mod revoked_keys;
 pub mod role;
 pub mod seat_maps;
 pub mod sync;
+pub mod taken_seats;
 pub mod totals;
 pub mod vitals;
 

@@ -14,6 +14,7 @@ use crate::{
     export::{ExportAnswer, ExportQuestion},
     limits::{OPERATOR_BODY_MAX_BYTES, REPORTED_DRAWS_MAX, REPORTED_QUEUES_MAX, TEXT_MAX_CHARS},
     order_search::{OrderAnswer, OrderQuestion},
+    taken_seats::{SeatAnswer, SeatQuestion},
 };
 
 /// Body of the request.
@@ -27,6 +28,9 @@ pub struct VitalsBody {
     /// The answer to [`VitalsReply::export`] of the previous reply.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub export: Option<ExportAnswer>,
+    /// The answer to [`VitalsReply::seats`] of the previous reply.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatAnswer>,
 }
 
 /// The state of one node, and of its region as the node sees it.
@@ -225,6 +229,9 @@ pub struct VitalsReply {
     /// A page of an export that an operator waits for. No other node was asked for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub export: Option<ExportQuestion>,
+    /// A concert whose map an operator waits for. One at a time, because answers are large.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatQuestion>,
     /// All keys whose certificates the node must refuse in calls between regions.
     #[serde(default)]
     pub revoked_keys: Vec<crate::KeyFingerprint>,
@@ -235,7 +242,7 @@ impl Checked for VitalsBody {
         if self.vitals.node.len() > TEXT_MAX_CHARS {
             return Err(InvalidField::new("vitals.node", "is too long"));
         }
-        // The leader keeps this part. Only the page of an export may make the body larger.
+        // The leader keeps this part. Only the answers may make the body larger.
         if serde_json::to_vec(&self.vitals).map_or(0, |it| it.len()) > OPERATOR_BODY_MAX_BYTES {
             return Err(InvalidField::new("vitals", "is too large"));
         }

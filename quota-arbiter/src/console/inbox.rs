@@ -2,15 +2,22 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
+use arbiter_api::taken_seats::TakenSeats;
+use quota_protocol::ConcertId;
+use region_api::wire::OrderHistory;
 use tokio::sync::MutexGuard;
 
-use super::{export_pages, node_reports, order_search, plan_check, reported_checks, sale_facts};
+use super::{
+    export_pages, node_reports, plan_check, region_questions::RegionQuestions, reported_checks,
+    sale_facts,
+};
 
 /// Everything that reaches the console beside the log and the heartbeats. Only in memory.
 #[derive(Default)]
 pub struct ConsoleInbox {
     pub(crate) nodes: node_reports::NodeReports,
-    pub(crate) searches: order_search::OrderSearches,
+    pub(crate) searches: RegionQuestions<String, Vec<OrderHistory>>,
+    pub(crate) taken_seats: RegionQuestions<ConcertId, TakenSeats>,
     pub(crate) exports: export_pages::ExportPages,
     pub(crate) checks: reported_checks::ReportedChecks,
     pub(crate) plans: plan_check::ReportedPlans,

@@ -12,12 +12,13 @@ pub(crate) mod gate_facts;
 mod inbox;
 pub(crate) mod layout;
 pub(crate) mod node_reports;
-pub(crate) mod order_search;
 pub(crate) mod plan_check;
 pub(crate) mod readiness;
 mod region_facts;
+mod region_questions;
 pub(crate) mod reported_checks;
 pub(crate) mod sale_facts;
 pub(crate) mod sales_overview;
+pub(crate) mod seat_chart;
 
 pub use inbox::ConsoleInbox;

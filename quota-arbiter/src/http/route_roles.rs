@@ -37,6 +37,7 @@ pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /console/concerts/{concert}", OperatorRole::ALL),
     ("GET /console/concerts/{concert}/readiness", OperatorRole::ALL),
     ("GET /console/concerts/{concert}/report", OperatorRole::ALL),
+    ("GET /console/concerts/{concert}/seats", OperatorRole::ALL),
     ("GET /console/login", OperatorRole::ALL),
     ("POST /console/login", OperatorRole::ALL),
     ("POST /console/logout", OperatorRole::ALL),

@@ -1,5 +1,5 @@
 //! The vitals task: reports this node's health to the arbiters' leader, for the operators' console,
-//! and answers operators' searches for orders and their questions for pages of exports. Every node
+//! and answers operators' questions for orders, sold seats and pages of exports. Every node
 //! runs one, and it owns its samples.
 //!
 //! The leader's answers also name the revoked certificates.
@@ -17,6 +17,7 @@ use crate::operators::export;
 use arbiter_api::export::{ExportAnswer, ExportQuestion};
 use arbiter_api::limits::{PAYING_COUNTED_MAX, REPORTED_QUEUES_MAX};
 use arbiter_api::order_search::{OrderAnswer, OrderQuestion};
+use arbiter_api::taken_seats::{SeatAnswer, SeatQuestion};
 use arbiter_api::vitals::{
     ClockOffset, FontCoverage, NodeCapacity, NodeVitals, ProviderCallResult, ProviderVitals,
     QueueVitals, RegionFault, VitalsBody, VitalsReply,
@@ -68,6 +69,7 @@ struct VitalsTask<'a> {
     certificates: Option<(Instant, Option<Timestamp>)>,
     answers: Vec<OrderAnswer>,
     export: Option<ExportAnswer>,
+    seats: Option<SeatAnswer>,
     /// A check of the provider that is under way.
     provider_check: JoinSet<()>,
     fonts: FontCoverage,
@@ -104,6 +106,7 @@ impl<'a> VitalsTask<'a> {
             certificates: None,
             answers: Vec::new(),
             export: None,
+            seats: None,
             provider_check: JoinSet::new(),
             fonts: FontCoverage::default(),
             font_check: JoinSet::new(),
@@ -122,7 +125,8 @@ impl<'a> VitalsTask<'a> {
         self.client.refresh();
         let vitals = self.measure().await;
         let answers = std::mem::take(&mut self.answers);
-        let body = VitalsBody { vitals, answers, export: self.export.take() };
+        let body =
+            VitalsBody { vitals, answers, export: self.export.take(), seats: self.seats.take() };
         self.leader_clock = None;
         let asked = Instant::now();
         let VitalsReply {
@@ -133,6 +137,7 @@ impl<'a> VitalsTask<'a> {
             characters_to_print,
             questions,
             export,
+            seats,
             revoked_keys,
         } = self.client.send_vitals(&body).await?;
         let round_trip = asked.elapsed().saturating_sub(Duration::from_millis(waited_ms));
@@ -152,6 +157,13 @@ impl<'a> VitalsTask<'a> {
             match timeout(VITALS_QUERY_TIMEOUT, find_orders(self.app, &text)).await {
                 Ok(Ok(orders)) => self.answers.push(OrderAnswer { id, orders }),
                 Ok(Err(_)) | Err(_) => tracing::warn!("quota.order_search_failed"),
+            }
+        }
+        if let Some(SeatQuestion { id, concert }) = seats {
+            let taken = console::find_taken_seats(&self.app.db, concert.as_str());
+            match timeout(VITALS_QUERY_TIMEOUT, taken).await {
+                Ok(Ok(taken)) => self.seats = Some(SeatAnswer { id, taken }),
+                Ok(Err(_)) | Err(_) => tracing::warn!(%concert, "quota.taken_seats_unread"),
             }
         }
         if let Some(question) = export {

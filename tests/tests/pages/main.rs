@@ -11,6 +11,7 @@
 mod accessibility;
 mod codes;
 mod console;
+mod console_seats;
 mod cookie_client;
 mod door;
 mod draws;

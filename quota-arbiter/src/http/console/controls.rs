@@ -29,6 +29,7 @@ use crate::{
 pub(super) struct ConcertControls {
     pub(super) concert: ConcertId,
     pub(super) is_gate: bool,
+    pub(super) has_seats: bool,
     pub(super) is_paused: bool,
     pub(super) has_ended: bool,
     pub(super) is_cancelled: bool,
@@ -47,6 +48,7 @@ impl ConcertControls {
         Self {
             concert: order.concert,
             is_gate: order.definition.gate.is_some(),
+            has_seats: order.definition.seat_map.is_some(),
             is_paused: order.paused,
             has_ended: order.has_ended(now),
             is_cancelled: order.cancelled_at.is_some(),

@@ -28,6 +28,7 @@ mod report_page;
 mod roles;
 #[cfg(test)]
 mod scale_tests;
+mod seats_page;
 mod sessions;
 mod vitals;
 
@@ -74,6 +75,7 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
         .route("/console/concerts/{concert}/export", post(export::download_export))
         .route("/console/concerts/{concert}/report", get(report_page::show_report))
+        .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
         .route("/console/order", get(order_search::show_form).post(order_search::find_order))
         .route("/console/regions/{region}", get(region_page::show_region))

@@ -15,6 +15,7 @@ use super::sessions::{ConsoleForm, ConsoleOperator};
 use crate::{
     console::layout::{list_text, page, second_text},
     http::{ApiContext, Refusal},
+    limits::ORDER_SEARCH_TIMEOUT,
     node::ReadConsistency,
 };
 
@@ -92,7 +93,8 @@ pub(super) async fn find_order(
     let (regions, written_off) = read.await?;
     tracing::info!(operator, "console.order_searched");
     let awaited = context.console.nodes.recent().into_keys().collect();
-    let answers = context.console.searches.ask(text, &awaited).await;
+    let answers =
+        context.console.searches.ask(text.to_owned(), &awaited, ORDER_SEARCH_TIMEOUT).await;
     let missing = regions.iter().filter(|region| !answers.contains_key(region)).collect::<Vec<_>>();
     let is_cut = answers.values().any(|orders| orders.len() >= FOUND_ORDERS_MAX);
     let orders = answers.into_iter().flat_map(|(region, orders)| {

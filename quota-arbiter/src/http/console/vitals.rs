@@ -6,7 +6,9 @@ use std::{
 };
 
 use arbiter_api::{
-    limits::{REGION_BODY_MAX_BYTES, VITALS_WAIT_MS},
+    limits::{FOUND_ORDERS_MAX, REGION_BODY_MAX_BYTES, VITALS_WAIT_MS},
+    order_search::{OrderAnswer, OrderQuestion},
+    taken_seats::{SeatAnswer, SeatQuestion},
     vitals::{VitalsBody, VitalsReply},
 };
 use axum::{Extension, Json, body::Body, extract::State};
@@ -31,7 +33,8 @@ pub(in crate::http) async fn receive_vitals(
 ) -> Result<Json<VitalsReply>, Refusal> {
     let (arrived, received_at) = (Instant::now(), SystemTime::now());
     let region = authorized_region(&role, &path)?;
-    let VitalsBody { vitals, answers, export } = body::parse(body, REGION_BODY_MAX_BYTES).await?;
+    let VitalsBody { vitals, answers, export, seats } =
+        body::parse(body, REGION_BODY_MAX_BYTES).await?;
     let status = context.node.status();
     if !status.leads {
         let leader = status.leader.clone().filter(|leader| leader.id != status.id);
@@ -46,24 +49,33 @@ pub(in crate::http) async fn receive_vitals(
     let console = &context.console;
     let answers_exports = vitals.answers_exports;
     console.nodes.note(region, vitals, arrived);
-    console.searches.note_answers(region, answers);
+    for OrderAnswer { id, mut orders } in answers {
+        orders.truncate(FOUND_ORDERS_MAX);
+        console.searches.note_answer(region, id, orders);
+    }
+    if let Some(SeatAnswer { id, taken }) = seats {
+        console.taken_seats.note_answer(region, id, taken);
+    }
     if let Some(answer) = export {
         console.exports.note_answer(region, answer);
     }
 
-    let wait = Duration::from_millis(VITALS_WAIT_MS);
-    let questions = tokio::select! {
-        biased;
-        questions = console.searches.wait_for_questions(&region, wait) => questions,
-        () = console.exports.wait_for_question(region), if answers_exports => Vec::new(),
-    };
+    tokio::select! {
+        () = console.searches.wait_for_question(region) => {}
+        () = console.taken_seats.wait_for_question(region) => {}
+        () = console.exports.wait_for_question(region), if answers_exports => {}
+        () = tokio::time::sleep(Duration::from_millis(VITALS_WAIT_MS)) => {}
+    }
+    let questions = console.searches.open_for(region).into_iter();
+    let seats = console.taken_seats.open_for(region).pop();
     Ok(Json(VitalsReply {
         received_at: Timestamp::from_datetime(received_at.into()),
         waited_ms: arrived.elapsed().as_millis() as u64,
         check_provider: console.checks.is_watched(),
         check_beacon: console.checks.is_draw_watched(),
         characters_to_print: console.checks.characters.recent(),
-        questions,
+        questions: questions.map(|(id, text)| OrderQuestion { id, text }).collect(),
+        seats: seats.map(|(id, concert)| SeatQuestion { id, concert }),
         export: answers_exports.then(|| console.exports.take_question(region)).flatten(),
         revoked_keys: context.node.status().revoked_keys.clone(),
     }))

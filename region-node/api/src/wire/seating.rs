@@ -146,7 +146,7 @@ impl ConcertDefinition {
     }
 
     /// The seats of all wheelchair tiers.
-    fn spaces_on_sale(&self) -> SeatSet {
+    pub fn spaces_on_sale(&self) -> SeatSet {
         let tiers = self.tiers.iter().filter(|tier| tier.wheelchair);
         tiers.filter_map(|tier| tier.seats.as_ref()).flat_map(SeatSet::iter).collect()
     }

@@ -1,8 +1,9 @@
-//! Reads for the operators' console: the database's clock, the buyers who pay, and the reservations
-//! that an operator searches for. [`super::order_history`] reads their steps.
+//! Reads for the operators' console: the database's clock, the buyers who pay, sold seats, and the
+//! reservations that an operator searches for. [`super::order_history`] reads their steps.
 
 use super::buyer_overview::BuyerReservation;
 use arbiter_api::limits::FOUND_ORDERS_MAX;
+use arbiter_api::taken_seats::TakenSeats;
 use region_api::{EmailAddress, RegionName, ReservationId};
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, to_i64};
@@ -16,6 +17,16 @@ statements! {
 SELECT count(*) AS holds FROM (
     SELECT FROM reservation WHERE state IN ('held', 'expiring') ORDER BY hold_expires_at LIMIT $1
 ) holds";
+
+    TAKEN_SEATS finds ["reservation_active(concert_id)"] = "
+SELECT (SELECT range_agg(run) FROM quota q, unnest(q.owned_seats - q.free_seats) run
+        WHERE q.concert_id = c.concert_id) AS taken,
+       (SELECT range_agg(int4range(first_seat, first_seat + quantity)) FROM (
+            SELECT first_seat, quantity FROM reservation r
+            WHERE r.concert_id = c.concert_id AND r.state IN ('held', 'expiring')
+            ORDER BY r.user_hash
+        ) holds WHERE first_seat IS NOT NULL) AS held
+FROM concert c WHERE c.concert = $1";
 
     BY_TICKET finds ["ticket_pkey(ticket_id)"] = "
 SELECT concert_id, entry FROM ticket WHERE ticket_id = $1";
@@ -40,6 +51,15 @@ pub async fn read_clock(db: &Db) -> Result<u64, DbError> {
 /// Counts the reservations with tickets on hold, up to `most`.
 pub async fn count_holds(db: &Db, most: u32) -> Result<u64, DbError> {
     Ok(db.query_one(COUNT_HOLDS.sql, &[&i64::from(most)]).await?.number("holds"))
+}
+
+/// The seats of a concert that are sold or on hold here; none if the region does not have it yet.
+pub async fn find_taken_seats(db: &Db, concert: &str) -> Result<TakenSeats, DbError> {
+    let Some(row) = db.query_opt(TAKEN_SEATS.sql, &[&concert]).await? else {
+        return Ok(TakenSeats::default());
+    };
+    let held = row.seats("held")?.unwrap_or_default();
+    Ok(TakenSeats { sold: row.seats("taken")?.unwrap_or_default().difference(&held), held })
 }
 
 /// The reservations with this ticket id, payment id or e-mail address.

@@ -1,0 +1,93 @@
+//! `/console/concerts/{concert}/seats`: the hall with its sold seats. The log says which region has
+//! a seat, and the regions say what became of it.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use axum::{extract::State, response::Response};
+use http::StatusCode;
+use quota_protocol::{ConcertId, RegionId, issuer::RegionState};
+use region_api::{SeatMap, SeatSet, Timestamp, wire::ConcertDefinition};
+
+use super::sessions::ConsoleOperator;
+use crate::{
+    console::{
+        layout::{list_text, page, second_text},
+        seat_chart::{RegionSeats, SeatChart, SeatState, SeatStates},
+    },
+    http::{ApiContext, Refusal, body::PathSegments},
+    limits::TAKEN_SEATS_TIMEOUT,
+    node::{NodeView, ReadConsistency},
+};
+
+#[derive(askama::Template)]
+#[template(path = "seats.html")]
+struct SeatsPage {
+    concert: ConcertId,
+    title: String,
+    as_of: Timestamp,
+    /// Regions with seats that did not answer.
+    missing: String,
+    /// Sold and free, and the other states that a seat has.
+    states: Vec<SeatState>,
+    chart: SeatChart,
+}
+
+/// What the log says about a concert's seats.
+struct SeatedConcert {
+    definition: ConcertDefinition,
+    map: SeatMap,
+    slices: BTreeMap<RegionId, RegionSeats>,
+    as_of: Timestamp,
+}
+
+impl SeatedConcert {
+    fn of(view: &NodeView<'_>, concert: ConcertId) -> Option<Self> {
+        let (state, issuer) = (view.state(), view.state().issuer());
+        let definition = state.concert(&concert)?.definition.clone();
+        let map = state.seat_maps().get(&definition.seat_map?)?.clone();
+        let mut slices = BTreeMap::new();
+        let pools = issuer.pools_of(concert).filter_map(|(_, pool)| pool.seats.as_ref());
+        for (region, seats) in pools.flat_map(|pool| &pool.slices) {
+            let record = issuer.regions().get(region);
+            let is_written_off = record.is_some_and(|it| it.state == RegionState::WrittenOff);
+            let none = RegionSeats { seats: SeatSet::EMPTY, is_written_off };
+            let slice = slices.entry(*region).or_insert(none);
+            slice.seats = slice.seats.union(seats);
+        }
+        slices.retain(|_, slice| !slice.seats.is_empty());
+        Some(Self { definition, map, slices, as_of: view.meta().as_of })
+    }
+}
+
+/// `GET /console/concerts/{concert}/seats`
+pub(super) async fn show_seats(
+    State(context): State<Arc<ApiContext>>,
+    _: ConsoleOperator,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let concert: ConcertId = path.get(0, "concert")?;
+    let read =
+        context.node.read(ReadConsistency::Leader, move |view| SeatedConcert::of(view, concert));
+    let SeatedConcert { definition, map, mut slices, as_of } =
+        read.await?.ok_or_else(|| Refusal::not_found("concert with seats"))?;
+
+    let reporting = context.console.nodes.recent();
+    let is_awaited = |(region, slice): &(&RegionId, &RegionSeats)| {
+        reporting.contains_key(region) && !slice.is_written_off
+    };
+    let awaited = slices.iter().filter(is_awaited).map(|(region, _)| *region).collect();
+    let answers = context.console.taken_seats.ask(concert, &awaited, TAKEN_SEATS_TIMEOUT).await;
+
+    // Drawing a stadium takes a tenth of a second.
+    let draw = move || {
+        let chart = SeatChart::new(&map, &SeatStates::new(&definition, &map, &slices, &answers));
+        slices.retain(|region, slice| !slice.is_written_off && !answers.contains_key(region));
+        let is_shown = |state: &SeatState| {
+            chart.counts[*state as usize] > 0 || matches!(state, SeatState::Sold | SeatState::Free)
+        };
+        let states = SeatState::ALL.into_iter().filter(is_shown).collect();
+        let (title, missing) = (definition.title, list_text(slices.into_keys()));
+        page(StatusCode::OK, &SeatsPage { concert, title, as_of, missing, states, chart })
+    };
+    tokio::task::spawn_blocking(draw).await.map_err(Refusal::internal)
+}

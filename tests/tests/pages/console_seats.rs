@@ -1,0 +1,50 @@
+//! The console's map has the seats of all regions, and names a region that does not answer.
+
+use harness::{TestCluster, TestClusterSpec};
+use tests::buyer::{Buyer, pay, reservation};
+use tests::seats::{BALCONY, create_in_cluster, hall, seated_definition};
+use tests::wait_until;
+use uuid::Uuid;
+
+use super::console::log_in;
+use super::shop::concert_definition;
+
+async fn hold(cluster: &TestCluster, region: usize, tier: &str, quantity: u32) -> (Buyer, String) {
+    let buyer = Buyer::at(cluster.regions[region].node.public).await;
+    let id = reservation(&buyer.ask_for("play", tier, Uuid::new_v4(), quantity).await);
+    buyer.until(&id, &["held"]).await;
+    (buyer, id)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_operator_sees_the_sold_seats_of_all_regions() {
+    let regions = vec!["east", "west"];
+    let spec = TestClusterSpec { regions, arbiters: 1, ..Default::default() };
+    let mut cluster = TestCluster::start(spec).await.unwrap();
+    let definition = concert_definition("The Tempest", seated_definition());
+    create_in_cluster(&cluster, "play", &hall(), definition).await;
+    for (region, tier, quantity) in [(0, "A", 3), (1, "W", 1)] {
+        let (buyer, id) = hold(&cluster, region, tier, quantity).await;
+        pay(cluster.http(), &cluster.sandbox_url, &buyer.payment(&id).await).await;
+        buyer.until(&id, &["sold"]).await;
+    }
+    hold(&cluster, 1, "B", 2).await;
+
+    let (mut browser, console) = log_in(&cluster, "console-seats").await;
+    browser.open(&format!("{console}/concerts/play")).await;
+    browser.tap("a", "map of sold seats").await;
+    browser.wait_for_heading("Seats: The Tempest").await;
+    let shows = async |text: &str| {
+        browser.reload().await;
+        browser.text().await.contains(text)
+    };
+    // The wheelchair space has two companion seats.
+    wait_until("both regions answer", async || shows("6 sold\n2 on hold\n35 free").await).await;
+    browser.find("tr", &format!("{BALCONY}0218")).await;
+
+    cluster.regions[0].node.kill();
+    wait_until("east is missed", async || shows("No answer from east").await).await;
+    browser.find(".legend .sold", "3 sold").await;
+    browser.find(".legend .not-known", "not known").await;
+    browser.inspect_wide("lost-region").await;
+}
