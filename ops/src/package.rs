@@ -458,6 +458,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/refunds.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/roles.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sale-day.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/seats.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settings.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settlement.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/shop.md
