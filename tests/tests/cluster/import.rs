@@ -7,6 +7,7 @@ use harness::cluster::home::ClusterHome;
 use harness::{TestCluster, TestClusterSpec, program};
 use serde_json::{Value, json};
 use std::fmt::Write as _;
+use tests::wait_until;
 
 /// More than two requests, and more than one page of the arbiters' list.
 const CONCERTS: usize = 2 * IMPORT_CONCERTS_MAX + 100;
@@ -175,6 +176,25 @@ async fn operators_with_tokens_edit_a_presale(test_cluster: &TestCluster, file: 
     }
 }
 
+async fn the_best_seats_of_the_theatre_are_recalled_for_the_house(test_cluster: &TestCluster) {
+    let run = async |line: &str| run_ops(test_cluster, &Vec::from_iter(line.split(' '))).await;
+    wait_until("the region has the best seats", async || {
+        let screen = run_ops_text(test_cluster, &["quota", "show", "theatre"]).await;
+        screen.contains("A: seats in east: 0-")
+    })
+    .await;
+    let best = "seats move theatre --numbers 0-3 --to house --price 0EUR --hidden";
+    let said = String::from_utf8(run(best).await.stderr).unwrap();
+    assert!(said.contains("Stalls, row A, seat 6 to 9") && said.contains("--recall"), "{said}");
+
+    let recall = format!("{best} --recall");
+    wait_until("the seats have moved", async || run(&recall).await.status.success()).await;
+    let tiers = test_cluster.quota("theatre").await.unwrap().tiers;
+    let total = |name| tiers.iter().find(|it| it.tier.as_str() == name).unwrap().total.get();
+    assert_eq!((total("A"), total("house")), (106, 4));
+    assert!(tiers.iter().all(|tier| !tier.frozen));
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_demo_has_evenings_in_several_cities_and_their_dates_can_change_after_the_sale() {
     let spec = TestClusterSpec {
@@ -188,6 +208,7 @@ async fn the_demo_has_evenings_in_several_cities_and_their_dates_can_change_afte
     assert!(screen.contains("19:30 KST") && screen.contains("21:00 GMT"), "{screen}");
     assert_eq!(listed(test_cluster, &["harbour reykjavík"]).await.0, ["demo-reykjavik"]);
     assert!(screen.contains("demo-draw at "), "{screen}");
+    the_best_seats_of_the_theatre_are_recalled_for_the_house(test_cluster).await;
 
     run_ops_json(test_cluster, &["concert", "close", "demo"]).await;
     let dates = ["--time-zone", "America/Los_Angeles", "--starts", "2047-06-12 20:00"];

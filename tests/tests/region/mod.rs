@@ -54,6 +54,7 @@ mod repeated_requests;
 mod return_terms;
 mod roles;
 mod saved_cards;
+mod seat_commands;
 mod seat_maps;
 mod secrets;
 mod seller;

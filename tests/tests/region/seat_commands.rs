@@ -1,0 +1,53 @@
+//! `ops seats` and `ops concert create --seat-map` in a standalone region.
+
+use harness::cluster::home::source_root;
+use harness::{TestRegion, TestRegionSpec};
+use serde_json::{Value, json};
+use tests::buyer::Buyer;
+
+use super::fixtures::*;
+
+async fn run(test_region: &TestRegion, line: &str) -> Value {
+    run_ops(test_region, &Vec::from_iter(line.split(' '))).await
+}
+
+async fn refusal(test_region: &TestRegion, line: &str) -> String {
+    let output = try_ops(test_region, &Vec::from_iter(line.split(' '))).await;
+    assert!(!output.status.success(), "{line}");
+    String::from_utf8(output.stderr).unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_imported_hall_is_sold_without_the_seats_that_were_moved() {
+    let region = &TestRegion::start(TestRegionSpec::default()).await.unwrap();
+    let [hall, access] = ["seats", "access"]
+        .map(|name| source_root().join(format!("ops/{name}.example.csv")).display().to_string());
+    let import = ["seats", "import", &hall, "--access", &access, "--dry-run"];
+    let checked = run_ops(region, &import).await;
+    assert_eq!([&checked["seats"], &checked["rows"], &checked["blocks"]], [16, 3, 5]);
+
+    let create = format!(
+        "concert create demo --seat-map {} --tier A=Stalls@59.00EUR --tier Balcony@35.00EUR \
+         --tier W=wheelchair@35.00EUR",
+        checked["seat_map"].as_str().unwrap()
+    );
+    assert!(refusal(region, &create).await.contains("seats import FILE"));
+    assert_eq!(run_ops(region, &import[..5]).await, checked);
+    run(region, &create).await;
+
+    let best = "seats move demo --section stalls --row A --seat 1-3";
+    run(region, &format!("{best} --to house --price 0EUR --hidden")).await;
+    run(region, "seats move demo --category Balcony --seat 5-7 --out-of-sale").await;
+    run(region, "seats move demo --row B --seat 1 --to A").await;
+    run(region, &format!("{create} --tier house@0EUR")).await;
+    let tiers = [("A", 7), ("Balcony", 2), ("W", 1), ("house", 3)];
+    let tiers = tiers.into_iter().chain([("(companions)", 1), ("(out of sale)", 2)]);
+    let tiers = Vec::from_iter(tiers.map(|(name, seats)| json!({"name": name, "seats": seats})));
+    assert_eq!(run(region, "seats show demo").await["tiers"], json!(tiers));
+
+    let buyer = Buyer::new(region).await;
+    let held = buyer.until(&buyer.join(3).await, &["held"]).await;
+    assert_eq!([&held["seats"][0]["row"], &held["seats"][0]["seat"]], ["A", "4"]);
+    let said = refusal(region, "seats move demo --section Stalls --row A --to house").await;
+    assert!(said.contains("Stalls, row A, seat 4"), "{said}");
+}
