@@ -75,8 +75,8 @@ statements! {
     STORED finds ["sale_to_roll_up_pkey(concert_id)"] = concat!(select_region!(), ",
        q.concert, q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
        q.seeded, q.has_seats, q.returning_seats,
-       CASE WHEN q.reads_seats THEN q.owned_seats END AS owned_seats,
-       CASE WHEN q.reads_seats THEN q.free_seats END AS free_seats,
+       CASE WHEN q.reads_seats THEN packed_seats(q.owned_seats) END AS owned_seats,
+       CASE WHEN q.reads_seats THEN packed_seats(q.free_seats) END AS free_seats,
        q.epoch AS quota_epoch, q.registered_identity AS quota_identity
 FROM region r LEFT JOIN (
   SELECT found.* FROM unnest(coalesce($1::text[], ARRAY(

@@ -43,7 +43,7 @@ WITH hold AS MATERIALIZED (
         status = CASE WHEN $4 IS NOT NULL AND status = 'open' THEN 'cancelled' ELSE status END
     WHERE intent = ANY (ARRAY(SELECT intent FROM expired))
 ), counters AS (
-    UPDATE quota q SET released = q.released + sums.tickets, free_seats = q.free_seats + sums.seats
+    UPDATE quota q SET released = q.released + sums.tickets, free_seats = sums.seats + q.free_seats
     FROM (SELECT tier, sum(quantity)::bigint AS tickets, range_agg(seats) AS seats
           FROM expired GROUP BY tier) sums
     WHERE q.concert_id = $1 AND q.tier = sums.tier

@@ -88,7 +88,7 @@ WITH chosen AS MATERIALIZED (
     INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
     SELECT $1, $2, 'refund', tier, entry, tickets, seats FROM chosen
 ), counters AS (
-    UPDATE quota q SET refunded = q.refunded + sums.tickets, free_seats = q.free_seats + sums.seats,
+    UPDATE quota q SET refunded = q.refunded + sums.tickets, free_seats = sums.seats + q.free_seats,
         sold = q.sold + (SELECT coalesce(sum(tickets), 0) FROM to_roll_up s WHERE s.tier = q.tier)
     FROM (SELECT tier, sum(tickets) AS tickets, range_agg(seats) AS seats
           FROM chosen GROUP BY tier) sums

@@ -20,7 +20,7 @@ FROM (
     WHERE t.concert_id = $1 AND t.tier = $2 AND t.refund_id IS NULL
 ) returned
 JOIN quota q ON q.concert_id = $1 AND q.tier = $2
-CROSS JOIN LATERAL unnest(q.free_seats + returned.seats) run
+CROSS JOIN LATERAL unnest(returned.seats + q.free_seats) run
 WHERE run && returned.seats";
 }
 
