@@ -8,13 +8,15 @@ use crate::arbiter_history::{ARBITERS, ArbiterEvidence, ReplayedHistory};
 use crate::concert_books::ConcertBooks;
 use crate::ledger;
 use crate::problems::ProblemList;
+use crate::quota_lookup::{is_written_off, pool_id};
 use crate::replay::LogReplay;
+use crate::seat_owners::seats_fit;
 use quota_protocol::invariant::{
     invariant_agreement, invariant_growth, invariant_no_oversell, invariant_nothing_stranded,
     invariant_row,
 };
-use quota_protocol::issuer::{Issuer, RegionState, Slice};
-use quota_protocol::{PoolId, RegionId, SliceCounters, Tickets, TierId};
+use quota_protocol::issuer::{RegionState, Slice};
+use quota_protocol::{PoolId, RegionId, SliceCounters, Tickets};
 use region_api::wire::QuotaCounters;
 use std::collections::BTreeMap;
 
@@ -216,7 +218,9 @@ pub fn invariant_all_tickets(
             problems.add("invariant_nothing_stranded", ARBITERS, format!("{id}: {broken}"));
         }
         let free = pool.unallocated + rows.iter().map(|(_, row)| row.available()).sum::<Tickets>();
-        if smallest_demand(books, &id).is_none_or(|least| least > free.get()) {
+        if smallest_demand(books, &id)
+            .is_none_or(|least| least > free.get() || !seats_fit(books, &history.after, &id, least))
+        {
             continue;
         }
         // Tickets stay where they are while a region drains or is isolated, or while grants are
@@ -239,13 +243,6 @@ pub fn invariant_all_tickets(
         result.undecided.insert(id, why);
     }
     result
-}
-
-pub(crate) fn is_written_off(issuer: &Issuer, region: &RegionId) -> bool {
-    issuer
-        .regions()
-        .get(region)
-        .is_some_and(|registered| registered.state == RegionState::WrittenOff)
 }
 
 /// True if the leader has had no report from some region for too long.
@@ -291,13 +288,6 @@ fn slice_rows(books: &ConcertBooks) -> Vec<(i16, PoolId, SliceCounters)> {
             Some((number, id, slice_counters(ledger)?))
         })
         .collect()
-}
-
-pub(crate) fn pool_id(books: &ConcertBooks, tier: &str) -> Option<PoolId> {
-    Some(PoolId {
-        concert: books.state.concert.as_str().parse().ok()?,
-        tier: TierId::new(tier).ok()?,
-    })
 }
 
 /// `None` if a counter is negative, which the checks of single regions report.

@@ -27,6 +27,7 @@ pub mod payments;
 pub mod problems;
 pub mod proof;
 pub mod provider;
+mod quota_lookup;
 pub mod replay;
 pub mod reservations;
 pub mod seat_ledger;

@@ -5,10 +5,10 @@
 
 use crate::arbiter_history::ReplayedHistory;
 use crate::concert_books::ConcertBooks;
-use crate::cross_region::{is_written_off, pool_id};
 use crate::evidence::AuditEvidence;
 use crate::ledger::tier_counters;
 use crate::problems::ProblemList;
+use crate::quota_lookup::{is_written_off, pool_id};
 use crate::replay::LogReplay;
 use crate::seat_ledger::{RegionSeats, SeatReplay, quote};
 use quota_protocol::{PoolId, RegionId};
@@ -270,6 +270,28 @@ pub fn account_for_seats(
         }
     }
     tiers
+}
+
+/// Whether a pool and its regions together have so many adjacent seats. True without seats.
+pub(crate) fn seats_fit(
+    books: &[ConcertBooks],
+    replay: &LogReplay,
+    id: &PoolId,
+    size: u64,
+) -> bool {
+    let Some(pool) = replay.issuer.pools().get(id).and_then(|pool| pool.seats.as_ref()) else {
+        return true;
+    };
+    let mut available = pool.unallocated.clone();
+    for books in books.iter().filter(|books| books.state.concert.as_str() == id.concert.as_str()) {
+        let quota = books.state.quota.iter().find(|row| pool_of(books, row.tier) == Some(*id));
+        let region = books.state.region.as_str().parse::<RegionId>().ok();
+        // A written-off database has free seats that are no longer in its slice.
+        if let Some((free, region)) = quota.and_then(|row| row.free_seats.as_ref()).zip(region) {
+            available = available.union(&free.intersection(pool.slice(&region)));
+        }
+    }
+    u64::from(available.longest_run()) >= size
 }
 
 fn add_pool(sum: &mut TierSeats, id: &PoolId, replay: &LogReplay) {

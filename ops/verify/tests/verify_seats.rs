@@ -12,7 +12,7 @@ use verify::arbiter_history::{ArbiterEvidence, ReplayedHistory, invariant_logs};
 use verify::arbiter_log::{ArbiterLog, ReplayBase};
 use verify::concert_books::ConcertBooks;
 use verify::problems::ProblemList;
-use verify::{seat_ledger, seat_owners};
+use verify::{cross_region, seat_ledger, seat_owners};
 
 const NOW: &str = "2030-01-01T00:00:00Z";
 const EAST: usize = 0;
@@ -149,20 +149,24 @@ fn correct_sale() -> Sale {
 }
 
 impl Sale {
-    fn read(&self, problems: &mut ProblemList) -> (Vec<ConcertBooks>, Option<ReplayedHistory>) {
+    fn arbiter_evidence(&self) -> ArbiterEvidence {
         let item = |(index, work): (u64, &Value)| {
             json!({"index": index, "term": 1, "proposed_at": NOW,
                 "work": work})
         };
         let entries = serde_json::from_value((2..).zip(&self.log).map(item).collect()).unwrap();
         let (base, read_to) = (ReplayBase::default(), self.log.len() as u64 + 1);
-        let evidence = ArbiterEvidence {
+        ArbiterEvidence {
             logs: vec![ArbiterLog { id: 1, base, first_index: 1, entries, read_to }],
             unreachable_arbiters: Vec::new(),
             index_before_ledgers: read_to,
             quota_views: Vec::new(),
             at_rest: true,
-        };
+        }
+    }
+
+    fn read(&self, problems: &mut ProblemList) -> (Vec<ConcertBooks>, Option<ReplayedHistory>) {
+        let evidence = self.arbiter_evidence();
         (serde_json::from_value(json!(self.books)).unwrap(), invariant_logs(&evidence, problems))
     }
 
@@ -247,6 +251,26 @@ fn a_standalone_region_owns_the_seats_of_its_definition() {
         let (books, _) = sale.read(&mut problems);
         seat_owners::invariant_standalone_seats(&books[WEST], &mut problems);
         assert_eq!(problems.into_problems().len(), expected, "{defined}");
+    }
+}
+
+#[test]
+fn seats_are_stranded_only_if_the_waiting_party_could_sit_together() {
+    // Without the last grant, the seats 1, 7-8 and 10-12 are available.
+    for (party, expected) in [(3, 1), (4, 0)] {
+        let (mut sale, mut problems) = (correct_sale(), ProblemList::default());
+        sale.log.pop();
+        sale.books[EAST]["waitlist"] = json!([{"entry": 3, "tier": 0, "min_quantity": party,
+            "arrival_ms": 1, "user_hash": Uuid::nil(), "quantity": party, "any_quantity": false,
+            "tiers": [0]}]);
+        let (books, history) = sale.read(&mut problems);
+        let (evidence, history) = (sale.arbiter_evidence(), history.unwrap());
+        let found = cross_region::invariant_all_tickets(&books, &evidence, &history, &mut problems);
+        assert_eq!(
+            [found.stranded.len(), problems.into_problems().len()],
+            [expected; 2],
+            "{party}"
+        );
     }
 }
 

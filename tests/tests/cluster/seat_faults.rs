@@ -203,7 +203,6 @@ impl SeatedSale {
 
     async fn restore_the_arbiters(&mut self) {
         self.ops.text("arbiter backup --out backup").await;
-        self.ops.text("quota move play A 16 --from pool --to west").await;
         let orders =
             join_all([EAST, WEST].repeat(6).into_iter().map(|at| self.join("play", at, 4)));
         self.pay_all(&orders.await).await;
@@ -215,6 +214,7 @@ impl SeatedSale {
             self.ops.json("arbiter status").await["cluster"]["awaited"].is_null()
         })
         .await;
+        self.cluster.wait_until_ready().await.unwrap();
         let orders =
             join_all([EAST, WEST].repeat(6).into_iter().map(|at| self.join("play", at, 4)));
         self.pay_all(&orders.await).await;
