@@ -7,7 +7,9 @@ mod tests;
 use crate::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
 use arbiter_api::channels::{ChannelBooks, ChannelCall};
 use arbiter_api::concerts::{define_total, needs_pools, tier_totals};
-use arbiter_api::pools::{announced_pool, create_command, set_seats_command, tier_seats};
+use arbiter_api::pools::{
+    announced_pool, create_command, follows_seats, seat_commands, tier_seats,
+};
 use arbiter_api::seat_maps::SeatMaps;
 use arbiter_api::totals::{TotalChange, change_total, pool_total};
 use arbiter_api::{SetTotalRequest, TicketPlace};
@@ -423,13 +425,13 @@ impl LogReplay {
     ) {
         let has_pools =
             self.issuer.pools_of(concert).next().is_some() || needs_pools(&definition, now);
-        let mut commands = Vec::from_iter(set_seats_command(&self.issuer, concert, &definition));
+        let mut commands = seat_commands(&self.issuer, concert, &definition);
         for (pool, to) in tier_totals(concert, &definition).filter(|_| has_pools) {
             let known = self.issuer.pools().get(&pool);
             let to = known.map_or(to, |known| pool_total(&definition, known.total, to));
             commands.push(match known {
                 None => create_command(&definition, pool, to),
-                Some(known) if known.seats.is_some() => continue,
+                Some(known) if follows_seats(&definition, &pool, known) => continue,
                 Some(known) if self.issuer.unallocated_with_total(known, to).is_err() => return,
                 Some(known) => QuotaCommand::SetTotal { pool, from: known.total, to },
             });

@@ -49,7 +49,7 @@ pub fn create_command(
 
 /// The command that gives the existing pools of a concert the seats of a definition, and with them
 /// their totals. `None` if they have these seats.
-pub fn set_seats_command(
+pub(crate) fn set_seats_command(
     issuer: &Issuer,
     concert: ConcertId,
     definition: &ConcertDefinition,
@@ -60,4 +60,28 @@ pub fn set_seats_command(
     });
     let pools: BTreeMap<_, _> = changed.collect();
     (!pools.is_empty()).then_some(QuotaCommand::SetSeats { pools })
+}
+
+/// The commands for the existing pools of a concert that have seats, or get some, by a checked
+/// definition. In this order, a seat leaves its pool before it enters another.
+pub fn seat_commands(
+    issuer: &Issuer,
+    concert: ConcertId,
+    definition: &ConcertDefinition,
+) -> Vec<QuotaCommand> {
+    let changing_to = |has_seats: bool| {
+        tier_totals(concert, definition)
+            .filter(move |(id, _)| tier_seats(definition, id).is_some() == has_seats)
+            .filter(move |(id, _)| {
+                issuer.pools().get(id).is_some_and(|pool| pool.seats.is_some() != has_seats)
+            })
+            .map(|(id, total)| create_command(definition, id, total))
+    };
+    let moved = set_seats_command(issuer, concert, definition);
+    changing_to(false).chain(moved).chain(changing_to(true)).collect()
+}
+
+/// Whether [`seat_commands`] sets the total of an existing pool.
+pub fn follows_seats(definition: &ConcertDefinition, id: &PoolId, pool: &Pool) -> bool {
+    pool.seats.is_some() || tier_seats(definition, id).is_some()
 }

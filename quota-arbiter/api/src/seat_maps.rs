@@ -14,8 +14,9 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
+    concerts::tier_totals,
     limits::{SEAT_MAPS_MAX_BYTES, UNUSED_MAP_KEPT_MIN_MS, UNUSED_MAP_KEPT_MS},
-    pools::{seats_by_pool, set_seats_command},
+    pools::{seats_by_pool, set_seats_command, tier_seats},
 };
 
 /// All stored maps.
@@ -164,7 +165,7 @@ impl SeatMaps {
     ) -> Result<(), InvalidField> {
         match before.filter(|_| issuer.pools_of(concert).next().is_some()) {
             // An operator must be able to repeat what the backup lacks.
-            Some(before) if issuer.recovering().is_some() => check_kinds_stay(before, new)?,
+            Some(_) if issuer.recovering().is_some() => check_kinds(issuer, concert, new)?,
             Some(before) => new.check_seats_stay(before)?,
             None => {}
         }
@@ -206,17 +207,18 @@ impl SeatMaps {
     }
 }
 
-/// A pool has seats from its creation on, or never.
-fn check_kinds_stay(
-    before: &ConcertDefinition,
+/// A pool has seats from its first grant on, or never.
+fn check_kinds(
+    issuer: &Issuer,
+    concert: ConcertId,
     new: &ConcertDefinition,
 ) -> Result<(), InvalidField> {
-    let mut tiers = before.tiers.iter().zip(&new.tiers);
-    let Some(index) = tiers.position(|(old, new)| old.seats.is_some() != new.seats.is_some())
-    else {
-        return Ok(());
+    let is_refused = |(id, _): (PoolId, Tickets)| {
+        let has_seats = issuer.pools().get(&id).is_some_and(|pool| pool.seats.is_some());
+        has_seats != tier_seats(new, &id).is_some() && !issuer.may_change_kind(&id)
     };
-    let message = "an existing tier cannot change between seats and no seats";
+    let Some(index) = tier_totals(concert, new).position(is_refused) else { return Ok(()) };
+    let message = "a tier whose tickets were granted cannot change between seats and no seats";
     Err(InvalidField::new(format!("tiers[{index}].seats"), message))
 }
 

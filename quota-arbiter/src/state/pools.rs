@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use arbiter_api::{
     ConcertOrder,
     concerts::{needs_pools, tier_totals},
-    pools::{announced_pool, create_command, set_seats_command},
+    pools::{announced_pool, create_command, follows_seats, seat_commands},
     totals::pool_total,
 };
 use quota_protocol::{
@@ -103,13 +103,13 @@ impl ReplicatedState {
         if !self.has_pools(concert) && !needs_pools(definition, now) {
             return Ok(Vec::new());
         }
-        let mut commands = Vec::from_iter(set_seats_command(&self.issuer, *concert, definition));
+        let mut commands = seat_commands(&self.issuer, *concert, definition);
         for (pool, to) in tier_totals(*concert, definition) {
             let Some(known) = self.issuer.pools().get(&pool) else {
                 commands.push(create_command(definition, pool, to));
                 continue;
             };
-            if known.seats.is_some() {
+            if follows_seats(definition, &pool, known) {
                 continue;
             }
             let to = pool_total(definition, known.total, to);

@@ -267,12 +267,32 @@ fn after_a_restore_an_operator_repeats_the_changes_of_seats_that_the_backup_lack
     };
     assert!(!finish(&mut arbiters));
 
-    arbiters.refuse(put_demo(&["1-3", "-"]), "between seats and no seats");
+    arbiters.refuse(put_demo(&["-", "5-6"]), "between seats and no seats");
     arbiters.accept(put_demo(&["1-3", "0,5", "6"]));
     arbiters.accept(move_seats("7", Some("A")));
     assert!(finish(&mut arbiters));
     assert_eq!(arbiters.seats(), ["1-3,7", "0,5", "6"]);
     assert_eq!(arbiters.state.issuer().forgotten(), None);
+}
+
+#[test]
+fn after_a_restore_tiers_without_a_known_grant_get_or_lose_their_seats() {
+    let mut arbiters = SeatArbiters::with(OPENS_MS, &["-", "0-3", "5-8"]);
+    let (backup, east) = (arbiters.state.to_json(), vec!["east".parse().unwrap()]);
+    arbiters.state = ReplicatedState::restored(&backup, Incarnation::default(), 1, east).unwrap();
+
+    // Each of the other tiers gets seats that the one after it has had.
+    arbiters.accept(put_demo(&["0-1", "2-3,5", "-"]));
+    let row =
+        json!({"granted": 1, "returned": 0, "held_in": 0, "released": 0, "sold": 0, "refunded": 0});
+    let rows = json!({"demo/A": row, "demo/C": row});
+    arbiters.register(json!({"epoch": 1, "rows": rows, "owned": {"demo/A": "1"}}));
+    arbiters.apply(json!({"quota": ["finish_recovery"]}));
+
+    assert_eq!(arbiters.state.issuer().recovering(), None);
+    assert_eq!(arbiters.seats(), ["0-1", "2-3,5"]);
+    let unallocated = arbiters.state.issuer().pools().values().map(|pool| pool.unallocated.get());
+    assert_eq!(Vec::from_iter(unallocated), [1, 3, 49]);
 }
 
 #[test]

@@ -70,7 +70,13 @@ impl Issuer {
             return Err(CommandRefused::PoolsRemoved(id.concert));
         }
         self.check_seats_of_new_pool(id, total, seats)?;
-        match self.pools.get(&id) {
+        let may_change_kind = self.may_change_kind(&id);
+        match self.pools.get_mut(&id) {
+            Some(pool) if may_change_kind && pool.seats.is_some() != seats.is_some() => {
+                (pool.total, pool.unallocated) = (total, total);
+                pool.seats = seats.map(PoolSeats::new);
+                return Ok(CommandOutcome::Done);
+            }
             Some(pool) if pool.total == total => return Ok(CommandOutcome::Unchanged),
             Some(pool) => return Err(CommandRefused::OtherTotal(pool.total)),
             None => {}

@@ -273,6 +273,26 @@ fn a_recovery_waits_until_seats_that_moved_after_the_backup_are_moved_again() {
 }
 
 #[test]
+fn only_a_recovery_takes_the_seats_of_a_pool_away_and_only_without_a_grant() {
+    let mut issuer = Checked::new();
+    let without_seats = |pool| QuotaCommand::CreatePool {
+        pool: id(pool),
+        total: Tickets::from_u32(9),
+        seats: None,
+    };
+    assert_eq!(issuer.apply(without_seats(B)), refused(SeatsRefused::OtherSeats(id(B))));
+
+    issuer.begin_recovery();
+    issuer.register("east", &[(A, set("0"))]);
+    assert_eq!(issuer.apply(without_seats(A)), refused(SeatsRefused::OtherSeats(id(A))));
+    assert_eq!(issuer.apply(without_seats(B)), CommandOutcome::Done);
+    let shared = SeatsRefused::Shared { pool: id(A), seats: set("3") };
+    assert_eq!(issuer.create(B, set("3-4")), refused(shared));
+    assert_eq!(issuer.create(B, set("4")), CommandOutcome::Done);
+    assert_eq!(issuer.seats(B).unallocated, set("4"));
+}
+
+#[test]
 fn a_seat_in_two_slices_stops_its_concert_until_another_recovery() {
     for west_pool in [A, B] {
         let mut issuer = Checked::new();

@@ -190,6 +190,14 @@ pub(super) fn take_back_seats(
 }
 
 impl Issuer {
+    /// Whether [`crate::QuotaCommand::CreatePool`] may turn a pool without seats into one with
+    /// seats, or back: in a recovery, while no grant of it is known. Restored arbiters may have
+    /// created it from a definition that was changed after their backup.
+    pub fn may_change_kind(&self, id: &PoolId) -> bool {
+        let mut slices = self.pools.get(id).into_iter().flat_map(|pool| pool.slices.values());
+        self.recovery.is_some() && slices.all(|slice| slice.granted.is_zero())
+    }
+
     pub(super) fn check_seats_of_new_pool(
         &self,
         id: PoolId,
@@ -200,8 +208,13 @@ impl Issuer {
             return Err(SeatsRefused::TotalFollowsSeats);
         }
         if let Some(pool) = self.pools.get(&id) {
-            let is_same = pool.seats.as_ref().map(|seats| &seats.all) == seats;
-            return if is_same { Ok(()) } else { Err(SeatsRefused::OtherSeats(id)) };
+            let present = pool.seats.as_ref().map(|seats| &seats.all);
+            if present == seats {
+                return Ok(());
+            }
+            if present.is_some() == seats.is_some() || !self.may_change_kind(&id) {
+                return Err(SeatsRefused::OtherSeats(id));
+            }
         }
         let Some(seats) = seats else { return Ok(()) };
         let others = self.pools_of(id.concert);
