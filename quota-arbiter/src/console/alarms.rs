@@ -204,7 +204,8 @@ fn recovery(facts: &SaleFacts) -> Option<ConsoleAlarm> {
         (
             format!("The arbiters were restored and wait for {names}"),
             "Start the nodes of these regions. Write off a region whose database is lost: follow \
-             the link at its name."
+             the link at its name. A region that runs waits for the seats of a concert if its log \
+             has `quota.seating_differs`."
                 .to_owned(),
         )
     };

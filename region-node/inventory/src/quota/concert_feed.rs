@@ -4,6 +4,10 @@
 //! A map that does not arrive at once delays only its own concerts. Their orders are skipped, the
 //! region reads on with a cursor in memory, and returns to the stored cursor after each attempt.
 //!
+//! An order is also skipped if the numbers of seats that were granted here would mean other seats.
+//! Restored arbiters may send one. The region registers with them only after an operator has
+//! corrected it.
+//!
 //! Invariant: the stored cursor never passes an order that was skipped.
 
 use arbiter_api::ConcertOrder;
@@ -23,8 +27,10 @@ use super::sync::SyncContext;
 /// The state of one sync session.
 #[derive(Default)]
 pub(super) struct ConcertFeed {
-    /// Concerts whose latest order was skipped.
+    /// Concerts whose latest order was skipped for lack of its map.
     skipped: BTreeSet<ConcertId>,
+    /// Concerts whose latest order contradicts the tickets that were granted here.
+    contradicted: BTreeSet<ConcertId>,
     /// An order after the stored cursor was skipped.
     has_gap: bool,
     /// How far the region has read beyond that order.
@@ -44,16 +50,22 @@ impl ConcertFeed {
         &self.skipped
     }
 
+    /// Whether the arbiters have another map or kind of tier than the tickets that are here.
+    pub(super) fn is_contradicted(&self) -> bool {
+        !self.contradicted.is_empty()
+    }
+
     /// Stores a page of concerts. If time runs out before its end, returns the version reached.
     pub(super) async fn store_page(
         &mut self,
         context: &SyncContext,
         client: &ArbiterClient,
-        orders: Vec<ConcertOrder>,
+        mut orders: Vec<ConcertOrder>,
     ) -> Result<Option<u64>, DbError> {
         if orders.is_empty() {
             return Ok(None);
         }
+        self.skip_contradictions(&context.services.db, &mut orders).await?;
         let missing = self.fetch_maps(&context.services.db, client, &orders).await?;
         let lacks_map =
             |order: &ConcertOrder| map_of(order).is_some_and(|id| missing.contains(&id));
@@ -80,10 +92,30 @@ impl ConcertFeed {
     ) -> Result<(), DbError> {
         if self.has_gap {
             // Only after the last page, so that the concerts in later pages get their turn.
-            self.has_gap = has_page || self.is_fetching();
+            // A corrected order is a new change, so a contradiction need not be read again.
+            let awaits_correction = self.is_contradicted() && self.skipped.is_empty();
+            self.has_gap = has_page || self.is_fetching() || awaits_correction;
             self.ahead = self.has_gap.then_some(reached);
         } else if reached != stored || has_page {
             holder::store_concerts_cursor(db, reached).await?;
+        }
+        Ok(())
+    }
+
+    async fn skip_contradictions(
+        &mut self,
+        db: &Db,
+        orders: &mut Vec<ConcertOrder>,
+    ) -> Result<(), DbError> {
+        let contradicted = holder::contradicted_concerts(db, orders).await?;
+        for order in orders.extract_if(.., |order| contradicted.contains(&order.concert)) {
+            tracing::error!(concert.id = %order.concert, "quota.seating_differs");
+            self.skipped.remove(&order.concert);
+            self.contradicted.insert(order.concert);
+            self.has_gap = true;
+        }
+        for order in orders {
+            self.contradicted.remove(&order.concert);
         }
         Ok(())
     }

@@ -519,6 +519,14 @@ impl<'a> SyncSession<'a> {
         registration: &CurrentRegistration,
     ) -> Result<NextExchange, SyncError> {
         let state = holder::read(&self.db).await?;
+        // Restored arbiters must first agree on the seats, and any page may show that they do not.
+        if state.stored.registration.is_some_and(|it| it.incarnation != registration.incarnation) {
+            if self.has_more_concerts && !state.returning.is_empty() {
+                return Ok(NextExchange::AtOnce);
+            } else if self.concerts.is_contradicted() {
+                return Ok(NextExchange::AfterHeartbeat);
+            }
+        }
         db_fail_point!("quota.before_register");
         let request = state.holder().registration_request(registration);
         let rows = request.database.as_ref().map_or(0, |database| database.rows.len());

@@ -124,6 +124,41 @@ async fn a_map_that_does_not_arrive_delays_only_its_own_concert() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_region_keeps_its_seating_and_holds_up_a_recovery_until_the_arbiters_have_it_too() {
+    let arbiter = TestArbiter::start().await;
+    let (former_hall, seated) = (hall_with_rows(&[6]), definition_with_seats(&hall(), &["0-5"], 2));
+    arbiter.store_map(&former_hall);
+    arbiter.store_map(&hall());
+    arbiter.define(&seated);
+    let database = testing::database().await.unwrap();
+    let mut region = Region::new(database.address().clone(), &arbiter, None).await;
+    region.registered().await;
+    arbiter.grant_seats(pool("A"), "0-3");
+    wait_for_seats(&region, "A", "0-3", "0-3").await;
+
+    let is_awaited = || arbiter.state.lock().issuer.recovering().is_some_and(|it| !it.is_empty());
+    for in_backup in [definition_with_seats(&former_hall, &["0-5"], 2), definition(&[6])] {
+        arbiter.announce(order("demo", in_backup));
+        let incarnation = arbiter.state.lock().issuer.incarnation().following(1);
+        let recovery = QuotaCommand::BeginRecovery { incarnation, regions: Vec::new() };
+        arbiter.state.lock().issuer.apply(&recovery);
+        wait_until("the region knows of the restore", async || {
+            region.own().await.stored.incarnation == incarnation
+        })
+        .await;
+        region.stop().await;
+        region.start().await;
+        let heard = arbiter.state.lock().heard;
+        wait_until("it asks again", async || arbiter.state.lock().heard > heard + 4).await;
+        assert!(is_awaited());
+        assert_eq!(stored_definition(&region).await.unwrap().seat_map, Some(hall().id()));
+
+        arbiter.announce(order("demo", seated.clone()));
+        wait_until("the region registers", async || !is_awaited()).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_that_missed_the_seats_of_a_closed_concert_takes_and_returns_them() {
     let arbiter = TestArbiter::start().await;
     arbiter.announce(order("demo", definition(&[5])));

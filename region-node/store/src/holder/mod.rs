@@ -26,7 +26,7 @@ pub use copied_data::{
     store_backup_regions, store_concerts_cursor, store_draining, store_global_stock,
     store_operator_actions, store_write_offs,
 };
-pub use seats::{free_seats, return_seats};
+pub use seats::{contradicted_concerts, free_seats, return_seats};
 pub(crate) use stored_state::STATEMENTS;
 pub use stored_state::{
     RegionHolderState, check_region_mode, last_ledger_id, moved_concerts, note_contact, pool_id,

@@ -9,13 +9,17 @@ use super::stored_state::{RegionHolderState, read_pools_in};
 use crate::concerts::concert_lock::{self, FencingSource};
 use crate::concerts::seated_quota::SeatedQuota;
 use crate::db::{Db, DbError, ReadColumns as _, db_fail_point, to_u64};
+use arbiter_api::ConcertOrder;
 use deadpool_postgres::Transaction;
 use quota_protocol::holder::SliceSeats;
 use quota_protocol::message::SliceGrant;
 use quota_protocol::{
-    ActionEffect, ActionRefused, GrantUpdate, HolderAction, PoolId, SeatSet, SliceCounters,
+    ActionEffect, ActionRefused, ConcertId, GrantUpdate, HolderAction, PoolId, SeatSet,
+    SliceCounters,
 };
-use region_api::wire::GrantSource;
+use region_api::wire::{ConcertDefinition, GrantSource};
+use std::collections::BTreeSet;
+use tokio_postgres::Row;
 
 const FREE_SEATS: &str = "
 SELECT free_seats FROM quota JOIN tier USING (concert_id, tier)
@@ -25,6 +29,39 @@ WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = $1) AND name 
 pub async fn free_seats(db: &Db, pool: &PoolId) -> Result<SeatSet, DbError> {
     let row = db.query_opt(FREE_SEATS, &[&pool.concert.as_str(), &pool.tier.as_str()]).await?;
     Ok(row.map(|row| row.seats("free_seats")).transpose()?.flatten().unwrap_or_default())
+}
+
+const GRANTED_TIERS: &str = "
+SELECT wanted.position, found.*
+FROM unnest($1::text[]) WITH ORDINALITY wanted (concert, position) CROSS JOIN LATERAL (
+    SELECT c.seat_map, t.name, t.seats IS NOT NULL AS has_seats, t.wheelchair IS TRUE AS wheelchair
+    FROM concert c JOIN tier t USING (concert_id) JOIN quota q USING (concert_id, tier)
+    WHERE c.concert = wanted.concert AND q.granted > 0 OFFSET 0
+) found";
+
+/// The concerts whose orders would change what the tickets granted here stand for: the map, or the
+/// kind of a tier. Arbiters send such an order if their backup is older than the first grant.
+pub async fn contradicted_concerts(
+    db: &Db,
+    orders: &[ConcertOrder],
+) -> Result<BTreeSet<ConcertId>, DbError> {
+    let names: Vec<&str> = orders.iter().map(|order| order.concert.as_str()).collect();
+    let rows = db.query(GRANTED_TIERS, &[&names]).await?;
+    let contradicted = rows.iter().filter_map(|row| {
+        let order = orders.get(row.number("position") as usize - 1)?;
+        let differs = order.archived_at.is_none() && contradicts(&order.definition, row);
+        differs.then_some(order.concert)
+    });
+    Ok(contradicted.collect())
+}
+
+fn contradicts(definition: &ConcertDefinition, granted: &Row) -> bool {
+    let (name, has_seats): (&str, bool) = (granted.get("name"), granted.get("has_seats"));
+    let (map, wheelchair): (Option<String>, bool) =
+        (granted.get("seat_map"), granted.get("wheelchair"));
+    let tier = definition.tiers.iter().find(|tier| tier.tier.as_str() == name);
+    (has_seats && definition.seat_map.map(String::from) != map)
+        || tier.is_some_and(|it| (it.seats.is_some(), it.wheelchair) != (has_seats, wheelchair))
 }
 
 /// Whether the counters allow a slice with seats to bring a grant or to end the open return.
