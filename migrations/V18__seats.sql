@@ -93,7 +93,9 @@ CROSS JOIN LATERAL (
 ) t
 WHERE t.issued_at <= w.written_off_at;
 
-CREATE OR REPLACE VIEW ticket_with_order AS
+-- `ticket_with_order` with the seat. That view stays as it is, because running nodes of an earlier
+-- version have prepared `SELECT *` on it.
+CREATE VIEW ticket_with_seat AS
 SELECT t.ticket_id, t.changed_in, c.concert, n.name AS tier, t.tier AS tier_no, t.number, t.status,
        t.issued_at, t.used_at, t.entry, r.arrival_ms, r.user_hash, r.quantity, r.identity_hash,
        r.signed_id, r.amount, n.price_currency, r.intent, t.refund_id,

@@ -3,6 +3,6 @@
 SELECT (to_jsonb(t) || jsonb_build_object(
            'region', (SELECT region FROM region), 'currency', price_currency, 'code', '',
            'reservation', coalesce(signed_id, ''), 'refunded', refund_id IS NOT NULL))::text AS ticket
-FROM ticket_with_order t
+FROM ticket_with_seat t
 UNION ALL
 SELECT (to_jsonb(t) || '{"code": ""}')::text FROM written_off_ticket t

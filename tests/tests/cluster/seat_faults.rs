@@ -64,7 +64,7 @@ impl SeatedSale {
         pay(self.cluster.http(), &self.cluster.sandbox_url, &payment).await;
         buyer.until(id, &["sold"]).await;
 
-        let select = "SELECT array_agg(seat) FROM ticket_with_order WHERE intent = $1";
+        let select = "SELECT array_agg(seat) FROM ticket_with_seat WHERE intent = $1";
         let sql = self.cluster.sql(*at).await.unwrap();
         let row = sql.query_one(select, &[&payment["intent"].as_str()]).await.unwrap();
         let seats: SeatSet = row.get::<_, Vec<i32>>(0).into_iter().map(i32::unsigned_abs).collect();

@@ -1,6 +1,7 @@
 //! Seats in the pages of the ledger, and in the count of a region's sales.
 
 use super::{connect, name, store_sale_in_first_schema};
+use harness::cluster::home::source_root;
 use harness::local::testing;
 use region_api::wire::ledger::LedgerRows;
 use region_api::wire::{LedgerCursor, LedgerPage};
@@ -70,5 +71,33 @@ async fn a_page_of_the_ledger_ends_early_if_its_rows_have_many_seats() {
     for expected in [first, second] {
         let page = receiver.recv().await.unwrap();
         assert_eq!((page.rows, page.next), (expected.rows, expected.next));
+    }
+}
+
+#[tokio::test]
+async fn a_node_that_knows_no_seats_still_reads_tickets_after_their_migration() {
+    let database = testing::database().await.unwrap();
+    let db = connect(&database).await;
+    let sql = db.client().await.unwrap();
+    let files = Vec::from_iter(std::fs::read_dir(source_root().join("migrations")).unwrap());
+    let migration = |version: u32| {
+        let prefix = format!("V{version}__");
+        let mut files = files.iter().flatten();
+        let file = files.find(|file| file.file_name().to_string_lossy().starts_with(&prefix));
+        std::fs::read_to_string(file.unwrap().path()).unwrap()
+    };
+    sql.batch_execute("SET statement_timeout = 0").await.unwrap();
+    for version in 1..18 {
+        sql.batch_execute(&migration(version)).await.unwrap();
+    }
+
+    let mut prepared = Vec::new();
+    for view in ["sold_ticket", "ticket_with_order"] {
+        prepared.push(sql.prepare(&format!("SELECT * FROM {view}")).await.unwrap());
+    }
+    sql.batch_execute(&migration(18)).await.unwrap();
+    for statement in &prepared {
+        // PostgreSQL refuses a prepared statement whose result has got another column.
+        assert!(sql.query(statement, &[]).await.unwrap().is_empty());
     }
 }

@@ -21,7 +21,7 @@ use uuid::Uuid;
 statements! {
     /// Includes all tickets of the last transaction.
     CHANGES finds ["ticket_changed(changed_in)", "reservation_pkey(concert_id, entry)"] = "
-SELECT * FROM ticket_with_order
+SELECT * FROM ticket_with_seat
 WHERE changed_in > $1
 ORDER BY changed_in FETCH FIRST ($2) ROWS WITH TIES";
 

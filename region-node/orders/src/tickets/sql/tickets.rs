@@ -17,7 +17,7 @@ statements! {
     READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
 SELECT asked.n, t.* FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
 CROSS JOIN LATERAL (
-    SELECT * FROM ticket_with_order t WHERE t.ticket_id = asked.ticket_id LIMIT 1
+    SELECT * FROM ticket_with_seat t WHERE t.ticket_id = asked.ticket_id LIMIT 1
 ) t";
 
     /// `$2` is the id of the message to the seller's system, or NULL if the region sends none.

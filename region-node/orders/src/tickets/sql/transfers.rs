@@ -35,7 +35,7 @@ WHERE ticket_id = $1";
 
     GIVEN_AWAY finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
 SELECT t.ticket_id FROM unnest($1::uuid[]) asked (ticket_id) CROSS JOIN LATERAL (
-    SELECT * FROM ticket_with_order t WHERE t.ticket_id = asked.ticket_id LIMIT 1
+    SELECT * FROM ticket_with_seat t WHERE t.ticket_id = asked.ticket_id LIMIT 1
 ) t WHERE t.owner_hash <> t.user_hash LIMIT 1";
 
     OF_OWNER finds ["ticket_owner(owner_hash)", "ticket_copy_owner(owner_hash)"] = "
