@@ -76,7 +76,7 @@ fn list_seats(
         _ => texts(&|number| order.refunded_numbers.contains(number)),
     };
     let returned = returned.map(|it| language.fill("seats-returned", [("seats", it.names.into())]));
-    let kept = texts(&|number| !order.returned_seats.contains(number));
+    let kept = texts(&|number| !order.seats_gone.contains(number));
     let kept = kept.into_iter().flat_map(|it| [it.names].into_iter().chain(it.spaces));
     Some(kept.chain(returned).flat_map(|line| ["\n".to_owned(), line.to_plain_text()]).collect())
 }
@@ -247,7 +247,7 @@ mod tests {
             quantity: 2,
             tickets: Vec::new(),
             seats: Vec::new(),
-            returned_seats: Vec::new(),
+            seats_gone: Vec::new(),
             amount: euros(24_000),
             hold_expires_at: at("2027-01-15T09:10:00Z"),
             returned: Some(euros(12_000)),
@@ -364,7 +364,7 @@ mod tests {
             let place = Seat { section: "<Box>".into(), row: "A".into(), seat: name.into() };
             TicketSeat { place, admits: None, companions: Vec::new() }
         };
-        for (event, refunded_numbers, returned_seats, lines) in [
+        for (event, refunded_numbers, seats_gone, lines) in [
             (OrderPaid, vec![], vec![], "<Box>, Row A, Seats 7, 8\n"),
             (ConcertMoved, vec![], vec![1], "<Box>, Row A, Seat 8\n"),
             (PaymentReturned, vec![], vec![], ""),
@@ -376,7 +376,7 @@ mod tests {
             ),
         ] {
             let (seats, sold) = (vec![seat("7"), seat("8")], order(ReservationState::Sold, "en"));
-            let order = ReservedOrder { seats, refunded_numbers, returned_seats, ..sold };
+            let order = ReservedOrder { seats, refunded_numbers, seats_gone, ..sold };
             let text = write(event, &order).unwrap().text;
             assert!(text.contains(&format!("Front seats, €240.00\n{lines}\n")), "{text}");
         }

@@ -2,6 +2,7 @@
 
 use super::payment_region::{LONG_HOLD_MS, PRICE, PaymentRegion};
 use inventory::holds::release::expire_holds;
+use orders::notifications::sql::order;
 use orders::payments::refunds::sql::cancellation::void_batch;
 use orders::payments::refunds::sql::manual_refund::{RefundRequester, refund_order};
 use orders::payments::refunds::sql::waiting_buyers::load_run_after_return;
@@ -91,6 +92,27 @@ async fn a_refund_frees_just_the_seats_of_its_tickets() {
     region.wait_for_state(entry, "refunded").await;
     assert_eq!(region.seats(FREE).await, ["0-2,4-7"]);
     assert_eq!(region.ledger_seats("refund").await, ["3,5", "2,4"]);
+}
+
+#[tokio::test]
+async fn a_mail_leaves_out_the_seats_that_were_returned_or_given_away() {
+    let region = region_with_row().await;
+    region.start_background();
+    let entry = region.sell_seats(0, 4).await.0.to_i64();
+    let by = RefundRequester::Operator { name: "ann", why: "ill", numbers: Some(&[1]) };
+    refund_order(&region.db, region.concert_id, entry, by, &NoFencing).await.unwrap();
+
+    // Ticket 2 is given away, and ticket 3 has come back to its buyer.
+    let transfers = "
+        INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
+        SELECT concert_id, entry, user_hash, 'id', 'Ann', 'ann@example.com', 'en' FROM reservation;
+        UPDATE ticket SET owner_hash = gen_random_uuid(), transfers = 1 WHERE number = 2;
+        UPDATE ticket SET owner_hash = (SELECT user_hash FROM reservation), transfers = 2
+        WHERE number = 3";
+    region.sql.batch_execute(transfers).await.unwrap();
+    let mut order = order::load(&region.db, region.concert_id, entry, None).await.unwrap().unwrap();
+    order.seats_gone.sort_unstable();
+    assert_eq!(order.seats_gone, [1, 2]);
 }
 
 #[tokio::test]

@@ -23,9 +23,10 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
        r.state::text, r.quantity, r.amount, r.lines, c.time_zone,
        c.seat_map, r.first_seat, t.wheelchair IS TRUE AS wheelchair,
        CASE WHEN r.first_seat IS NOT NULL THEN
-           (SELECT array_agg(i.number) FILTER (WHERE i.refund_id IS NOT NULL) FROM ticket i
-            WHERE i.concert_id = r.concert_id AND i.entry = r.entry)
-       END AS returned_seats,
+           (SELECT array_agg(i.number)
+                       FILTER (WHERE i.refund_id IS NOT NULL OR i.owner_hash <> r.user_hash)
+            FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry)
+       END AS seats_gone,
        coalesce(c.address, '') AS address,
        CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
            AS hold_expires_at,
@@ -83,8 +84,8 @@ pub struct ReservedOrder {
     pub tickets: Vec<Uuid>,
     /// The seat of each ticket; empty in a tier without seats.
     pub seats: Vec<TicketSeat>,
-    /// Numbers of the tickets whose seats were returned in any refund, from 1.
-    pub returned_seats: Vec<i16>,
+    /// Numbers of the tickets whose seats were returned or given away, from 1.
+    pub seats_gone: Vec<i16>,
     /// Price of all tickets.
     pub amount: Money,
     /// The price of each ticket; empty if all cost the same, without fee or tax.
@@ -152,7 +153,7 @@ impl ReservedOrder {
             quantity: row.small("quantity"),
             tickets: row.get("tickets"),
             seats,
-            returned_seats: row.get::<_, Option<_>>("returned_seats").unwrap_or_default(),
+            seats_gone: row.get::<_, Option<_>>("seats_gone").unwrap_or_default(),
             amount: money("amount").unwrap_or(Money { amount: 0, currency }),
             hold_expires_at: time("hold_expires_at"),
             returned: money("returned"),
