@@ -110,8 +110,9 @@ impl RegionCount {
         corrected.extend(total.map(|total| format!("--sold-in-total {total}")));
         Err(CommandFailure::Check(format!(
             "the backup region has tickets for seats that --seats lacks, and these would be sold \
-             twice:\n  {}\nThe region is not written off. Count again with count-sales.sql on a \
-             newer database, or replace these options:\n{}",
+             twice:\n  {}\nThe region is not written off. If they were refunded, add --tickets. \
+             Otherwise count again with count-sales.sql on a newer database, or replace these \
+             options:\n{}",
             missing.join("\n  "),
             corrected.join("\n")
         ))
