@@ -11,7 +11,8 @@
 //! Invariant: the stored cursor never passes an order that was skipped.
 
 use arbiter_api::ConcertOrder;
-use quota_protocol::ConcertId;
+use quota_protocol::message::SliceGrant;
+use quota_protocol::{ConcertId, Tickets};
 use region_api::{SeatMap, SeatMapId};
 use std::collections::BTreeSet;
 use store::db::{Db, DbError};
@@ -33,6 +34,8 @@ pub(super) struct ConcertFeed {
     contradicted: BTreeSet<ConcertId>,
     /// An order after the stored cursor was skipped.
     has_gap: bool,
+    /// The latest answer had a page, so more may follow.
+    is_behind: bool,
     /// How far the region has read beyond that order.
     ahead: Option<ConcertsCursor>,
     /// At most one task, which fetches maps.
@@ -45,9 +48,11 @@ impl ConcertFeed {
         self.ahead.unwrap_or(stored)
     }
 
-    /// Concerts that must get no grants yet: what is stored of them may name another map.
-    pub(super) fn skipped(&self) -> &BTreeSet<ConcertId> {
-        &self.skipped
+    /// Whether a grant has to wait, because what is stored of its concert may name another map.
+    /// `granted` is what the region has of that pool: its first seats fix the map.
+    pub(super) fn postpones(&self, slice: &SliceGrant, granted: Tickets) -> bool {
+        let has_first_seats = slice.accepted.is_some() && granted.is_zero();
+        self.skipped.contains(&slice.pool.concert) || (self.is_behind && has_first_seats)
     }
 
     /// Whether the arbiters have another map or kind of tier than the tickets that are here.
@@ -90,6 +95,7 @@ impl ConcertFeed {
         reached: ConcertsCursor,
         has_page: bool,
     ) -> Result<(), DbError> {
+        self.is_behind = has_page;
         if self.has_gap {
             // Only after the last page, so that the concerts in later pages get their turn.
             // A corrected order is a new change, so a contradiction need not be read again.

@@ -7,6 +7,7 @@
 //! Invariants: only committed counters are reported, so a return is committed before the arbiters
 //! learn of it. A late report cannot cause overselling.
 
+use super::concert_feed::ConcertFeed;
 use super::demand::{DemandMeter, returnable_tickets};
 use super::gate_returns;
 use super::limits::{LEDGER_RECHECK_INTERVAL, SWEPT_CONCERTS_MAX};
@@ -125,14 +126,14 @@ impl PoolExchange {
 
     /// Chooses the work for an answer to the current registration. Returns the current rows of the
     /// affected concerts, and an update with all floors of the answer and the grants and returns
-    /// that are next in line. `registration` was read after the answer had arrived. The grants of
-    /// the concerts in `postponed` stay pending.
+    /// that are next in line. `registration` was read after the answer had arrived. Grants that
+    /// `feed` postpones stay pending.
     pub(super) async fn next_moves(
         &mut self,
         db: &Db,
         registration: RegionHolderState,
         mut update: GrantUpdate,
-        postponed: &BTreeSet<ConcertId>,
+        feed: &ConcertFeed,
     ) -> Result<(RegionHolderState, GrantUpdate), DbError> {
         self.gates.extend(gate_returns::store(db, &update.slices).await?);
         self.pending.update(&update.slices, &self.reported);
@@ -141,7 +142,7 @@ impl PoolExchange {
             (slice.accepted, slice.seats) = (None, None);
         }
         let mut turn = self.pending.next_turn(&self.reported);
-        turn.retain(|slice| !postponed.contains(&slice.pool.concert));
+        turn.retain(|slice| !feed.postpones(slice, self.reported.counters(&slice.pool).granted));
         let asked = turn.iter().filter(|slice| self.is_request_for_seats(slice));
         self.asked_for_seats = asked.map(|slice| slice.pool).collect();
         self.last_turn = turn.iter().map(|slice| slice.pool.concert).collect();

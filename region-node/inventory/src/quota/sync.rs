@@ -364,8 +364,7 @@ impl<'a> SyncSession<'a> {
         self.note_contact().await?;
         let db = &self.db;
         let is_asked = pools.asks_for_seats(&answered);
-        let (state, grants) =
-            pools.next_moves(db, state, answered, self.concerts.skipped()).await?;
+        let (state, grants) = pools.next_moves(db, state, answered, &self.concerts).await?;
         let result = match holder::deliver(db, &state, &grants, Some(source), self.services).await {
             Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
                 self.log_halt(&reason).await?;

@@ -49,6 +49,8 @@ pub(crate) struct ArbiterState {
     pub(crate) maps: BTreeMap<SeatMapId, SeatMap>,
     pub(crate) concerts: Vec<ConcertOrder>,
     pub(crate) concerts_version: u64,
+    /// While set, each answer has this page, and the changes in `concerts` are still to come.
+    pub(crate) earlier_page: Option<Vec<ConcertOrder>>,
     report_cursor: Option<ChangeCursor>,
     answers: AnswerTable,
 }
@@ -276,6 +278,7 @@ impl ArbiterState {
         if known != self.concerts_version {
             pools = rows.keys().copied().collect();
         }
+        let changed = (known != self.concerts_version).then(|| self.concerts.clone());
         SyncReply {
             meta: meta(),
             sync,
@@ -286,8 +289,12 @@ impl ArbiterState {
             stock: pools.iter().map(|pool| (*pool, rows[pool].1)).collect(),
             write_offs: BTreeMap::new(),
             backup_regions: BTreeMap::new(),
-            concerts_version: self.concerts_version,
-            concerts: (known != self.concerts_version).then(|| self.concerts.clone()),
+            concerts_version: if self.earlier_page.is_some() {
+                known
+            } else {
+                self.concerts_version
+            },
+            concerts: self.earlier_page.clone().or(changed),
             operator_actions: Vec::new(),
             provider_calls: None,
         }

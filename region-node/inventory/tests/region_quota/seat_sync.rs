@@ -124,6 +124,30 @@ async fn a_map_that_does_not_arrive_delays_only_its_own_concert() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_first_seats_wait_for_a_changed_map_in_a_later_page() {
+    let arbiter = TestArbiter::start().await;
+    let former_hall = hall_with_rows(&[6]);
+    arbiter.store_map(&former_hall);
+    arbiter.store_map(&hall());
+    arbiter.announce(order("demo", definition_with_seats(&former_hall, &["0-5"], 2)));
+    let database = testing::database().await.unwrap();
+    let region = Region::new(database.address().clone(), &arbiter, None).await;
+    region.registered().await;
+    region.wait_until_on_sale().await;
+
+    arbiter.state.lock().earlier_page = Some(vec![order("other", definition(&[5]))]);
+    arbiter.define(&definition_with_seats(&hall(), &[STALLS_SEATS], 2));
+    arbiter.grant_seats(pool("A"), "0-3");
+    let heard = arbiter.state.lock().heard;
+    wait_until("the grant has arrived", async || arbiter.state.lock().heard > heard + 4).await;
+    assert!(region.counters("A").await.granted.is_zero(), "these numbers are of another map");
+
+    arbiter.state.lock().earlier_page = None;
+    wait_for_seats(&region, "A", "0-3", "0-3").await;
+    assert_eq!(stored_definition(&region).await.unwrap().seat_map, Some(hall().id()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_keeps_its_seating_and_holds_up_a_recovery_until_the_arbiters_have_it_too() {
     let arbiter = TestArbiter::start().await;
     let (former_hall, seated) = (hall_with_rows(&[6]), definition_with_seats(&hall(), &["0-5"], 2));
