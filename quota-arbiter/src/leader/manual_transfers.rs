@@ -118,7 +118,8 @@ impl ManualTransfers {
         owed.sum::<Tickets>() + self.claims.reserved(pool)
     }
 
-    /// Totals that regions should have been granted and have not.
+    /// Totals that regions should have been granted and have not. A region without a database can
+    /// take no grant, so nothing is reserved for it.
     fn outstanding_grants(&self, issuer: &Issuer) -> BTreeMap<(RegionId, PoolId), Tickets> {
         let mut grants = BTreeMap::new();
         for transfer in &self.transfers {
@@ -127,7 +128,10 @@ impl ManualTransfers {
                 *target = granted.max(*target);
             }
         }
-        grants.retain(|(region, pool), granted| issuer.slice(region, pool).granted < *granted);
+        grants.retain(|(region, pool), granted| {
+            let has_database = issuer.current_registration(region).identity.is_some();
+            has_database && issuer.slice(region, pool).granted < *granted
+        });
         grants
     }
 }

@@ -63,8 +63,7 @@ impl AwaitedGrants {
             let pool = issuer.pools().get(id).filter(|pool| pool.seats.is_some());
             let Some(pool) = pool else { return true };
             let more = granted.saturating_sub(issuer.slice(region, id).granted);
-            let has_database = issuer.current_registration(region).identity.is_some();
-            if self.contains(id) || pool.frozen || pool.unallocated < more || !has_database {
+            if self.contains(id) || pool.frozen || pool.unallocated < more {
                 return false;
             }
             *seats = pool.lowest_seats(more);

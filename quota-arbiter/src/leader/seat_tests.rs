@@ -228,6 +228,22 @@ fn an_operator_moves_seats_from_one_region_to_another() {
 }
 
 #[test]
+fn a_move_to_a_region_without_a_database_holds_up_no_other_grant() {
+    let mut cluster = Cluster::with_seats("0-999");
+    cluster.settle();
+    let north = "north".parse().unwrap();
+    cluster.apply(vec![QuotaCommand::AddRegion { region: north }]);
+    let (places, five) = ((cluster.id(EAST), Some(north)), Tickets::from_u32(5));
+    cluster.leader.begin_manual_transfer(&cluster.state, cluster.now_ms, pool(), places, five);
+    cluster.settle();
+
+    let (queued, head_quantities) = (Tickets::from_u32(50), vec![Tickets::from_u32(2)]);
+    cluster.demands[WEST] = QueueDemand { queued, head_quantities, ..QueueDemand::default() };
+    cluster.settle();
+    assert!(cluster.free(WEST).count() >= 50, "{:?}", cluster.free(WEST));
+}
+
+#[test]
 fn the_longest_run_is_named_only_while_no_region_can_have_an_unsold_seat() {
     let mut cluster = Cluster::with_seats("0-2,4");
     cluster.demands[WEST] = QueueDemand {
