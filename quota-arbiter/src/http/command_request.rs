@@ -10,7 +10,9 @@ use axum::{
 };
 use http::{HeaderName, HeaderValue};
 use quota_protocol::PoolId;
-use region_api::{Code, body::Checked, limits::SEATED_DEFINITION_MAX_BYTES};
+use region_api::{
+    Code, body::Checked, limits::SEATED_DEFINITION_MAX_BYTES, wire::ConcertDefinition,
+};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
@@ -88,10 +90,9 @@ impl CommandRequest {
         &mut self,
         count: usize,
     ) -> Result<T, Refusal> {
-        const FIELD: &[u8] = b"\"seat_map\"";
         let bytes = self.body_bytes_of_size(count * SEATED_DEFINITION_MAX_BYTES).await?;
         let plain_max_bytes = count * OPERATOR_BODY_MAX_BYTES;
-        if bytes.len() > plain_max_bytes && !bytes.windows(FIELD.len()).any(|it| it == FIELD) {
+        if bytes.len() > plain_max_bytes && !ConcertDefinition::may_name_seat_map(&bytes) {
             return Err(body::too_large(plain_max_bytes));
         }
         Ok(region_api::body::parse(&bytes)?)

@@ -81,15 +81,13 @@ pub(crate) async fn authorize_request(
         (&Method::PUT, _) => PUT_BODY_MAX_BYTES,
         _ => region_api::limits::BODY_MAX_BYTES,
     };
-    let mut body = app.admission.bodies.read_body(body, max_bytes).await?;
-    // Only its seats may make a definition larger than other bodies.
+    let body = app.admission.bodies.read_body(body, max_bytes).await?;
     let is_definition = parts.method == Method::PUT && route == "/v1/concerts/{concert}";
-    if is_definition && !String::from_utf8_lossy(&body).contains("\"seat_map\"") {
-        body = app
-            .admission
-            .bodies
-            .read_body(axum::body::Body::from(body), PUT_BODY_MAX_BYTES)
-            .await?;
+    if is_definition
+        && body.len() > PUT_BODY_MAX_BYTES
+        && !region_api::wire::ConcertDefinition::may_name_seat_map(&body)
+    {
+        return Err(crate::requests::admission::too_large(PUT_BODY_MAX_BYTES));
     }
     Ok(next.run(Request::from_parts(parts, body.into())).await)
 }

@@ -218,7 +218,7 @@ where
     }
 }
 
-fn too_large(max_bytes: usize) -> Refusal {
+pub(crate) fn too_large(max_bytes: usize) -> Refusal {
     Refusal::new(Code::TooLarge, format!("body: at most {max_bytes} bytes"))
 }
 

@@ -35,6 +35,13 @@ impl TierDefinition {
 }
 
 impl ConcertDefinition {
+    /// Whether a body may name a seat map, without parsing it. Only its seats may make a definition
+    /// larger than other bodies.
+    pub fn may_name_seat_map(json: &[u8]) -> bool {
+        const FIELD: &[u8] = b"\"seat_map\"";
+        json.windows(FIELD.len()).any(|it| it == FIELD)
+    }
+
     /// The rules that need no map.
     pub(super) fn check_seats(&self) -> Result<(), InvalidField> {
         if self.seat_map.is_some() && self.gate.is_some() {
