@@ -29,7 +29,7 @@ elif [ -e "$checkout/.git" ] && [ "$(git -C "$checkout" rev-parse HEAD)" != "$co
     fail "$checkout is not at $release"
 fi
 programs=$checkout/target/release
-for program in ops region-node quota-arbiter edge; do
+for program in boxoffice ops region-node quota-arbiter edge; do
     [ -x "$programs/$program" ] || fail "$programs/$program is not built"
 done
 

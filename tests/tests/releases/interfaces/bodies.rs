@@ -14,12 +14,15 @@ const UNNAMED_TYPES: &[(&str, &str, &str)] = &[
     ("arbiter GET /v1/quota/{}", "query", "ReadQuery"),
     ("arbiter GET /v1/regions", "query", "ReadQuery"),
     ("arbiter GET /v1/revoked-keys", "query", "ReadQuery"),
+    ("arbiter POST /v1/concerts/{}/seat-moves", "request", "SeatMove"),
     ("arbiter POST /v1/settlement", "request", "SettlementRequest"),
+    ("arbiter PUT /v1/seat-maps/{}", "request", "SeatPlan"),
     ("node GET /v1/tickets/void", "response", "DoorTicketList"),
     ("node-admin POST /v1/people/export", "request", "PersonRequest"),
     ("node-admin POST /v1/people/forget", "request", "PersonRequest"),
     ("node-admin POST /v1/settlement", "request", "SettlementRequest"),
     ("node-admin PUT /v1/people/salts", "request", "PersonSalts"),
+    ("node-admin PUT /v1/seat-maps/{}", "request", "SeatPlan"),
     ("node-peer POST /v1/limits/tickets", "request", "BuyerTicketsRequest"),
 ];
 

@@ -36,7 +36,11 @@ fn entries_below(programs: &Path, command: &str) -> Vec<String> {
 }
 
 pub(super) fn entries(programs: &Path) -> BTreeSet<String> {
-    PROGRAMS.iter().flat_map(|program| entries_below(programs, program)).collect()
+    PROGRAMS
+        .iter()
+        .chain(&["boxoffice"])
+        .flat_map(|program| entries_below(programs, program))
+        .collect()
 }
 
 /// Whether a command accepts a flag or value. The help does not show those that are aliases.

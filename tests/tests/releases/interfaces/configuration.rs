@@ -1,4 +1,5 @@
 //! `configuration.txt`: the keys and keywords of each server, and the prefix of its variables.
+//! Also the keys of the files that `edge proxy` and `init` read.
 
 use super::serde_shape::{Direction, Shape, ShapeReader};
 use super::source_tree::{SourceTree, split_path};
@@ -29,6 +30,14 @@ pub(super) fn entries(tree: &SourceTree) -> BTreeSet<String> {
         let keys = ServerKeys::read(tree, server);
         entries.insert(format!("{server} ${}*", keys.variable_prefix));
         entries.extend(keys.shape.paths("").iter().map(|key| format!("{server} {key}")));
+    }
+    for (folder, command, name) in
+        [("edge", "edge proxy", "ProxySettings"), ("ops", "ops init", "InstallationFile")]
+    {
+        let file = tree.file_with(folder, &format!("struct {name} "));
+        let shape =
+            ShapeReader { tree, file, direction: Direction::Input }.named(&split_path(name));
+        entries.extend(shape.paths("").iter().map(|key| format!("{command} {key}")));
     }
     entries
 }

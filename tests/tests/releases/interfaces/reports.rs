@@ -1,5 +1,6 @@
 //! `reports.txt`: the `--json` fields of the commands that a test cannot run, because they build
-//! programs or take minutes, and those that `verify` prints only for wrong books.
+//! programs, take minutes or need another cluster, and those that `verify` prints only for wrong
+//! books.
 
 use super::assert_source_keeps;
 use super::serde_shape::{Direction, ShapeReader};
@@ -7,12 +8,15 @@ use super::source_tree::{SourceTree, split_path};
 use std::collections::BTreeSet;
 
 /// Each command with the type that it prints.
-const REPORTS: [(&str, &str); 6] = [
+const REPORTS: [(&str, &str); 9] = [
     ("bench", "BenchResult"),
     ("drill run", "DrillReport"),
+    ("init", "InstallationReport"),
     ("simulate", "SimulationReport"),
     ("test", "TestRunReport"),
+    ("ticket refund-copy", "CopyRefundAnswer"),
     ("up", "ClusterFile"),
+    ("upgrade", "UpgradeReport"),
     ("verify", "AuditVerdict"),
 ];
 
