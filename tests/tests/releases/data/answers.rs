@@ -12,7 +12,10 @@ const REQUESTS: &str = "requests.txt";
 const ANSWERS: &str = "answers.txt";
 
 /// Names in the data set that look like fields where they are keys of a map.
-const NAMES: [&str; 6] = ["east", "west", "north", "spring", "summer", "past"];
+const NAMES: [&str; 12] = [
+    "east", "west", "north", "spring", "summer", "past", "play", "lobby", "jubilee", "gala",
+    "ballot", "agency",
+];
 
 pub(super) async fn record(release: &Release) {
     let requests = root().join("tests/releases").join(REQUESTS);

@@ -6,6 +6,8 @@
 
 mod answers;
 mod clock;
+mod draws;
+mod features;
 mod legacy;
 mod requests;
 mod sale;

@@ -1,6 +1,7 @@
 //! Sends the requests of `requests.txt` to a cluster on a release's data set.
 
-use super::sale::{EAST, SavedOrders};
+use super::features::SavedFeatures;
+use super::sale::{EAST, SavedOrders, text};
 use super::stored_cluster::{StoredCluster, redis_timeout_ms, run_shell};
 use crate::release::Release;
 use harness::cluster::edge_config::EdgeRegion;
@@ -41,18 +42,27 @@ impl RequestTargets {
         addresses.regions[EAST].postgres.superuser_password_file = Some(password_file);
         addresses.write(&home).unwrap();
 
-        let SavedOrders { paid, archived, .. } = SavedOrders::read(&cluster);
-        let placeholders = vec![
+        let SavedOrders { paid, archived, refunded, features, .. } = SavedOrders::read(&cluster);
+        let mut placeholders = vec![
             ("{user}", paid.user_id),
             ("{reservation}", paid.reservation),
             ("{code}", paid.codes[0].clone()),
             ("{archived_user}", archived.user_id),
             ("{archived_payment}", archived.payment["intent"].as_str().unwrap().to_owned()),
+            ("{refunded_payment}", text(&refunded.payment["intent"])),
             ("{peer_url}", addresses.arbiters[0].peer_url.clone()),
             ("{operator_url}", addresses.arbiters[0].operator_url.clone()),
             ("{digest}", "0".repeat(64)),
             ("{definition}", DEFINITION.to_owned()),
         ];
+        if let Some(SavedFeatures { draws, play, .. }) = features {
+            placeholders.extend([
+                ("{beacon_signature}", draws.beacon_signature),
+                ("{seat_map}", play.seat_map),
+                ("{seated_order}", text(&play.invoices[0][0]["order"])),
+                ("{seated_user}", play.giver.user_id),
+            ]);
+        }
         let http = cluster.servers.operator_files().client().unwrap();
         let http = http.https_only(false).timeout(Duration::from_secs(30)).build().unwrap();
         Self { _edge: edge, standalone, cluster, addresses, http, placeholders }
@@ -82,7 +92,8 @@ impl RequestTargets {
         let (method, path) = (parts.next().unwrap(), parts.next().unwrap());
         let mut call = self.http.request(method.parse().unwrap(), format!("{url}{path}"));
         if let Some(body) = parts.next() {
-            call = call.json(&serde_json::from_str::<Value>(body).unwrap());
+            // As it is written, because the id of a seat map is the digest of these bytes.
+            call = call.header("content-type", "application/json").body(body.to_owned());
         }
         let answer = call.bearer_auth(read_secret(token_file).unwrap()).send().await.unwrap();
         let (status, text) = (answer.status(), answer.text().await.unwrap());

@@ -1,16 +1,16 @@
 //! The sale that a data set holds, and what its buyers keep: sessions, ids and ticket codes.
 //!
 //! `spring` is paused and has an order in each state. Simulated buyers have bought tickets of
-//! `summer`. `past` is archived.
+//! `summer`. `past` is archived. [`super::features`] adds further concerts.
 
 use super::clock::OPENED_AT_S;
+use super::features::SavedFeatures;
 use super::stored_cluster::{StoredCluster, run_shell};
 use crate::release::Release;
 use harness::cluster::read_secret;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
-use std::time::Duration;
 use tests::buyer::{Buyer, pay, reservation};
 use tests::{raw_http, wait_until, wait_until_stocked};
 use uuid::Uuid;
@@ -29,6 +29,8 @@ pub(super) struct SavedOrders {
     pub(super) refunded: SavedOrder,
     pub(super) used: SavedOrder,
     pub(super) archived: SavedOrder,
+    /// Absent in 76d8c98.
+    pub(super) features: Option<SavedFeatures>,
 }
 
 impl SavedOrders {
@@ -37,7 +39,7 @@ impl SavedOrders {
     }
 }
 
-/// One guest's order of two tickets.
+/// One guest's order: two tickets, or a visit at a gate.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct SavedOrder {
     /// Position of the region in the cluster.
@@ -60,7 +62,16 @@ impl SavedOrder {
         Buyer { address, token: self.session.clone() }
     }
 
-    async fn join(cluster: &StoredCluster, region: usize, concert: &str) -> Self {
+    pub(super) async fn join(cluster: &StoredCluster, region: usize, concert: &str) -> Self {
+        Self::join_for(cluster, region, concert, 2).await
+    }
+
+    pub(super) async fn join_for(
+        cluster: &StoredCluster,
+        region: usize,
+        concert: &str,
+        quantity: u32,
+    ) -> Self {
         let address = cluster.servers.regions[region].node.public;
         let answer = raw_http::ask(address, "POST", "/v1/session", &[], b"{}").await;
         let [session, user_id] = ["session", "user_id"].map(|key| text(&answer.json()[key]));
@@ -71,7 +82,7 @@ impl SavedOrder {
 
         let request_id = Uuid::new_v4();
         let buyer = Buyer { address, token: session.clone() };
-        let reservation = reservation(&buyer.ask_for(concert, "A", request_id, 2).await);
+        let reservation = reservation(&buyer.ask_for(concert, "A", request_id, quantity).await);
         Self {
             region,
             user_id,
@@ -125,9 +136,13 @@ impl SavedOrder {
 
     /// Shows the first ticket at a door of the selling region.
     pub(super) async fn show_at_door(&self, cluster: &StoredCluster) -> Value {
+        self.show_code_at_door(cluster, &self.codes[0]).await
+    }
+
+    pub(super) async fn show_code_at_door(&self, cluster: &StoredCluster, code: &str) -> Value {
         let region = &cluster.servers.cluster_file().regions[self.region];
         let token = read_secret(&region.door_token_file).unwrap();
-        check_ticket(self.buyer(cluster).address, &token, &self.codes[0]).await
+        check_ticket(self.buyer(cluster).address, &token, code).await
     }
 }
 
@@ -172,19 +187,21 @@ pub(super) async fn record(release: &Release) {
     assert_eq!(used.show_at_door(&cluster).await["first_use"], true);
     let refunded = SavedOrder::buy(&cluster, EAST, "spring").await;
     refunded.refund(&cluster).await;
-    cluster.servers.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    let features = Some(SavedFeatures::record(&cluster).await);
 
     let mut held = SavedOrder::join(&cluster, EAST, "spring").await;
     held.open_payment(&cluster).await;
     cluster.ops("concert pause spring").await;
     let queued = SavedOrder::join(&cluster, EAST, "spring").await;
 
-    let orders = SavedOrders { queued, held, paid, paid_in_west, refunded, used, archived };
+    let orders =
+        SavedOrders { queued, held, paid, paid_in_west, refunded, used, archived, features };
     let orders = serde_json::to_string_pretty(&orders).unwrap() + "\n";
     std::fs::write(cluster.home.join("orders.json"), orders).unwrap();
     cluster.ops("verify").await;
     cluster.ops("arbiter backup --out arbiter-backup.json").await;
-    cluster.save(release, "orders.json arbiter-backup.json archives archive-key.pem records").await;
+    let files = "orders.json arbiter-backup.json archives archive-key.pem records draw";
+    cluster.save(release, files).await;
     let now_s = time::OffsetDateTime::now_utc().unix_timestamp();
     assert!(now_s < OPENED_AT_S, "the recording took too long: repeat it on an idle machine");
 }

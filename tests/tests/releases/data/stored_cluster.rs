@@ -94,13 +94,14 @@ impl StoredCluster {
         harness::cluster::secrets::write_once(&secret_file, &self.seller.secret()).unwrap();
         let url = self.seller.url();
         let (smtp_url, _) = tests::start_mail_viewer().await;
-        let notifications = format!(
+        let sections = format!(
             "[seller_webhook]\nurl = {url:?}\nsecret_file = {secret_file:?}\n\
-             [mail]\nsmtp_url = {smtp_url:?}\nfrom = 'tickets@tickets.example'\n"
+             [mail]\nsmtp_url = {smtp_url:?}\nfrom = 'tickets@tickets.example'\n\
+             [seller]\nname = 'Tide Concerts'\naddress = 'Example Pier 2'\nvat_id = 'XX123'\n"
         );
         for at in 0..REGIONS.len() {
             let config = self.servers.regions[at].node.config();
-            fs::write(config, fs::read_to_string(config).unwrap() + &notifications).unwrap();
+            fs::write(config, fs::read_to_string(config).unwrap() + &sections).unwrap();
             self.servers.restart_node(at).unwrap();
         }
         self.servers.wait_until_ready().await.unwrap();
@@ -235,6 +236,14 @@ pub(super) fn dump_database(address: &postgres::DatabaseAddress) -> String {
         .unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let dump = String::from_utf8(output.stdout).unwrap();
-    let is_sql = |line: &&str| !line.starts_with(['\\', '\n']) && !line.starts_with("--");
+    // A text in a row may have any lines.
+    let mut is_in_text = false;
+    let is_sql = |line: &&str| {
+        if is_in_text || line.starts_with("INSERT INTO ") {
+            is_in_text ^= line.matches('\'').count() % 2 == 1;
+            return true;
+        }
+        !line.starts_with(['\\', '\n']) && !line.starts_with("--")
+    };
     dump.split_inclusive('\n').filter(is_sql).collect()
 }

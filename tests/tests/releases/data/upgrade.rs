@@ -1,5 +1,6 @@
 //! The current programs take over the sale in a release's data set.
 
+use super::features::SavedFeatures;
 use super::sale::{EAST, SavedOrder, SavedOrders, WEST};
 use super::stored_cluster::StoredCluster;
 use crate::release::Release;
@@ -16,9 +17,12 @@ pub(super) async fn check(release: &Release) {
     the_door_knows_the_tickets(&cluster, &orders).await;
     the_archive_verifies(&cluster, &orders.archived).await;
     the_sale_goes_on(&cluster, &mut orders).await;
+    if let Some(features) = &orders.features {
+        features.check(&cluster).await;
+    }
     the_books_verify(&cluster).await;
 
-    the_backup_restores(&mut cluster).await;
+    the_backup_restores(&mut cluster, orders.features.as_ref()).await;
     the_books_verify(&cluster).await;
 }
 
@@ -103,10 +107,13 @@ async fn the_books_verify(cluster: &StoredCluster) {
     .await;
 }
 
-async fn the_backup_restores(cluster: &mut StoredCluster) {
+async fn the_backup_restores(cluster: &mut StoredCluster, features: Option<&SavedFeatures>) {
     cluster.servers.arbiters[0].stop();
     cluster.servers.restore_arbiters(&cluster.home.join("arbiter-backup.json"), 0).unwrap();
     cluster.servers.wait_until_arbiters_ready().await.unwrap();
+    if let Some(features) = features {
+        features.check_restored(cluster).await;
+    }
     let arbiter = cluster.servers.operator().unwrap();
     wait_until("both regions have registered again", async || {
         arbiter.get::<arbiter_api::ClusterView>("/v1/cluster").await.unwrap().awaited.is_none()
