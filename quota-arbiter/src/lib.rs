@@ -7,8 +7,7 @@
 //! - [`raft`]: a pure driver around raft-rs, without disk, network or clock.
 //! - [`store`]: the durable log.
 //! - [`node`]: the thread that owns one of each.
-//! - `console`: the figures, alarms and checks that operators see.
-//! - [`http`], [`https_port`], [`tls`] and [`transport`]: the network.
+//! - [`http`], [`https_port`], [`tls`] and [`transport`]: the network, and the operators' console.
 //! - [`server`]: starts and stops all of it.
 
 pub mod backup;
@@ -16,7 +15,6 @@ pub mod backup_signature;
 pub mod channel_tokens;
 pub mod cli;
 pub mod config;
-mod console;
 pub mod failpoints;
 mod format_version;
 pub mod http;

@@ -9,9 +9,8 @@ use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::{Code, InvalidField, wire::ConcertDefinition};
 use tokio::sync::MutexGuard;
 
-use super::{ApiContext, Refusal};
+use super::{ApiContext, Refusal, console::contents::node_reports::RegionVitals};
 use crate::{
-    console::node_reports::RegionVitals,
     log_entry::{LogFeature, OperatorCommand, OperatorRequest},
     node::{NodeView, ReadConsistency},
     state::{DefinitionChanges, draw_of},

@@ -26,7 +26,6 @@ mod server_support;
 mod settlement;
 mod views;
 
-pub use crate::console::ConsoleInbox;
 pub(crate) use common::http::{Refusal, identify_requests};
-pub use console::ConsoleSessions;
+pub use console::{ConsoleSessions, contents::ConsoleInbox};
 pub use router::{ApiContext, router};

@@ -10,9 +10,8 @@ use parking_lot::Mutex;
 use quota_protocol::RegionId;
 use region_api::Code;
 
-use super::{ApiContext, Refusal};
+use super::{ApiContext, Refusal, console::contents::node_reports::RegionVitals};
 use crate::{
-    console::node_reports::RegionVitals,
     limits::{NODES_FIND_LEADER_MS, SUPPORT_POLL, SUPPORT_WAIT},
     log_entry::LogFeature,
     node::{NodeView, ReadConsistency},

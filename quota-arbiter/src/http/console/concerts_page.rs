@@ -8,13 +8,17 @@ use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
 use region_api::{Timestamp, search_text::fold};
 
-use super::{controls::ConcertControls, roles::ConsoleRole, sessions::ConsoleOperator};
-use crate::{
-    console::{
+use super::{
+    contents::{
         draw_facts::concerts_before_draw,
         layout::page,
         sale_facts::{concerts_with_pools, is_on_sale},
     },
+    controls::ConcertControls,
+    roles::ConsoleRole,
+    sessions::ConsoleOperator,
+};
+use crate::{
     http::{ApiContext, Refusal},
     node::{NodeView, ReadConsistency},
     state::draw_of,

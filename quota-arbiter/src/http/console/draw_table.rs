@@ -4,7 +4,7 @@ use arbiter_api::draws::{DrawFigures, DrawVitals, RegionDrawFigures};
 use quota_protocol::RegionId;
 use region_api::wire::DrawState;
 
-use crate::console::layout::{clock_text, grouped, list_text};
+use super::contents::layout::{clock_text, grouped, list_text};
 
 /// Digits of the winners' root that tell different results apart.
 const ROOT_DIGITS: usize = 8;

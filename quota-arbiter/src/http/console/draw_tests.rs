@@ -14,11 +14,11 @@ use region_api::{
 };
 
 use super::{
+    contents::{draw_facts::DrawFacts, sale_facts::SaleFacts, sales_overview::describe},
     readiness_tests::{open_checks, order},
     render_tests::{check, html, selling},
 };
 use crate::{
-    console::{draw_facts::DrawFacts, sale_facts::SaleFacts, sales_overview::describe},
     leader::QuotaLeader,
     node::NodeView,
     raft::{RaftDriver, RaftSettings},

@@ -23,11 +23,11 @@ use region_api::{
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::{
+    contents::ConsoleInbox,
     region_page::result_page,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
-    console::ConsoleInbox,
     http::{ApiContext, Refusal, body::PathSegments},
     limits::EXPORT_FILE_MAX_BYTES,
     node::{NodeView, ReadConsistency},

@@ -10,12 +10,16 @@ use askama::Template as _;
 use quota_protocol::{RegionReport, policy::RebalancingPolicy};
 use serde_json::{Value, json};
 
-use super::{controls::ConcertControls, overview_page::OverviewPage, report_page::ReportPage};
-use crate::{
-    console::{
+use super::{
+    contents::{
         node_reports::RegionVitals, readiness::ReadinessFacts, sale_facts::SaleFacts,
         sales_overview::describe,
     },
+    controls::ConcertControls,
+    overview_page::OverviewPage,
+    report_page::ReportPage,
+};
+use crate::{
     leader::QuotaLeader,
     log_entry::LogEntry,
     node::NodeView,

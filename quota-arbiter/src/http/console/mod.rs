@@ -7,6 +7,7 @@
 mod checks;
 mod concert_form;
 mod concerts_page;
+pub(super) mod contents;
 mod controls;
 mod draw_table;
 #[cfg(test)]

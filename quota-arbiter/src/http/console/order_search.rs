@@ -11,9 +11,11 @@ use http::StatusCode;
 use quota_protocol::RegionId;
 use region_api::wire::{OrderHistory, OrderStep};
 
-use super::sessions::{ConsoleForm, ConsoleOperator};
+use super::{
+    contents::layout::{list_text, page, second_text},
+    sessions::{ConsoleForm, ConsoleOperator},
+};
 use crate::{
-    console::layout::{list_text, page, second_text},
     http::{ApiContext, Refusal},
     limits::ORDER_SEARCH_TIMEOUT,
     node::ReadConsistency,

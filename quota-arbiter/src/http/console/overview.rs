@@ -10,8 +10,8 @@ use axum::{
 use quota_protocol::ConcertId;
 use serde::Deserialize;
 
+use super::contents::{sale_facts::SaleFacts, sales_overview::describe};
 use crate::{
-    console::{sale_facts::SaleFacts, sales_overview::describe},
     http::{ApiContext, Refusal},
     limits::OVERVIEW_SHARED_TIME,
     node::{NodeUnavailable, NodeView, ReadConsistency},

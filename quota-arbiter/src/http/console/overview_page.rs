@@ -18,11 +18,7 @@ use http::{StatusCode, Uri};
 use quota_protocol::{ConcertId, RegionId};
 
 use super::{
-    controls::ConcertControls, draw_table::draw_rows, overview::read_facts, roles::ConsoleRole,
-    sessions::ConsoleOperator,
-};
-use crate::{
-    console::{
+    contents::{
         charts::{BarPart, SalesChart, stock_bar},
         layout::{
             MessagePage, clock_text, duration_text, grouped, list_text, page, rate_text,
@@ -30,6 +26,13 @@ use crate::{
         },
         sales_overview::describe,
     },
+    controls::ConcertControls,
+    draw_table::draw_rows,
+    overview::read_facts,
+    roles::ConsoleRole,
+    sessions::ConsoleOperator,
+};
+use crate::{
     http::{ApiContext, Refusal, body::PathSegments},
     node::NodeUnavailable,
 };

@@ -9,13 +9,10 @@ use arbiter_api::{
 use axum::{Json, body::Body, extract::State};
 use quota_protocol::ConcertId;
 
-use super::overview::read_facts;
-use crate::{
-    console::plan_check,
-    http::{
-        ApiContext, Refusal,
-        body::{self, PathSegments},
-    },
+use super::{contents::plan_check, overview::read_facts};
+use crate::http::{
+    ApiContext, Refusal,
+    body::{self, PathSegments},
 };
 
 /// `POST /v1/plans`. Every arbiter accepts it, and answers with the plan.

@@ -7,12 +7,15 @@ use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
 use region_api::Timestamp;
 
-use super::{overview::read_facts, sessions::ConsoleOperator};
-use crate::{
-    console::{
+use super::{
+    contents::{
         layout::{clock_text, duration_text, page},
         readiness::{CheckOutcome, ReadinessFacts, ReadinessFix},
     },
+    overview::read_facts,
+    sessions::ConsoleOperator,
+};
+use crate::{
     http::{ApiContext, Refusal, body::PathSegments},
     node::ReadConsistency,
 };

@@ -14,10 +14,12 @@ use arbiter_api::{
 use region_api::Timestamp;
 use serde_json::json;
 
-use super::render_tests::selling;
-use crate::console::{
-    readiness::{CheckOutcome, ReadinessFacts},
-    sale_facts::SaleFacts,
+use super::{
+    contents::{
+        readiness::{CheckOutcome, ReadinessFacts},
+        sale_facts::SaleFacts,
+    },
+    render_tests::selling,
 };
 
 fn time(text: &str) -> Option<Timestamp> {

@@ -16,14 +16,14 @@ use quota_protocol::{
 use region_api::{Code, SeatSet};
 
 use super::{
+    contents::{
+        charts::SalesChart,
+        layout::{MessagePage, clock_text, duration_text, grouped, page},
+    },
     roles::ConsoleRole,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
-    console::{
-        charts::SalesChart,
-        layout::{MessagePage, clock_text, duration_text, grouped, page},
-    },
     http::{
         ApiContext, Refusal,
         body::PathSegments,

@@ -8,11 +8,13 @@ use arbiter_api::{
 use askama::Template as _;
 use quota_protocol::issuer::RegionState;
 
-use super::overview_page::OverviewPage;
-use crate::console::{
-    node_reports::RegionVitals,
-    sale_facts::{RegionFacts, SaleFacts},
-    sales_overview::describe,
+use super::{
+    contents::{
+        node_reports::RegionVitals,
+        sale_facts::{RegionFacts, SaleFacts},
+        sales_overview::describe,
+    },
+    overview_page::OverviewPage,
 };
 
 pub(super) fn region(name: &str, free: u64, waiting: u32) -> RegionFacts {

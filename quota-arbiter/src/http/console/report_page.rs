@@ -12,13 +12,15 @@ use quota_protocol::{
 };
 use region_api::{Money, Timestamp, venue_zone::venue_second_text};
 
-use super::sessions::ConsoleOperator;
-use crate::{
-    console::{
+use super::{
+    contents::{
         charts::SalesChart,
         layout::{duration_text, grouped, list_text, page},
         sale_facts::pools_of,
     },
+    sessions::ConsoleOperator,
+};
+use crate::{
     http::{ApiContext, Refusal, body::PathSegments},
     node::{NodeView, ReadConsistency},
 };

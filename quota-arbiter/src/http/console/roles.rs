@@ -11,13 +11,13 @@ use axum::{
 };
 use http::{StatusCode, request::Parts};
 
-use super::sessions::session_owner;
-use crate::{
-    console::layout::{MessagePage, page},
-    http::{
-        ApiContext,
-        route_roles::{ROUTE_ROLES, check_role},
-    },
+use super::{
+    contents::layout::{MessagePage, page},
+    sessions::session_owner,
+};
+use crate::http::{
+    ApiContext,
+    route_roles::{ROUTE_ROLES, check_role},
 };
 
 /// The role of the operator who uses the console. Others are sent to the login page.

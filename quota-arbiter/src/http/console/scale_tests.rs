@@ -13,9 +13,12 @@ use quota_protocol::{
     policy::RebalancingPolicy,
 };
 
-use super::{overview_page::OverviewPage, readiness_tests::order};
+use super::{
+    contents::{node_reports::RegionVitals, sale_facts::SaleFacts, sales_overview::describe},
+    overview_page::OverviewPage,
+    readiness_tests::order,
+};
 use crate::{
-    console::{node_reports::RegionVitals, sale_facts::SaleFacts, sales_overview::describe},
     leader::QuotaLeader,
     node::NodeView,
     raft::{RaftDriver, RaftSettings},

@@ -8,12 +8,14 @@ use http::StatusCode;
 use quota_protocol::{ConcertId, RegionId, issuer::RegionState};
 use region_api::{SeatMap, SeatSet, Timestamp, wire::ConcertDefinition};
 
-use super::sessions::ConsoleOperator;
-use crate::{
-    console::{
+use super::{
+    contents::{
         layout::{list_text, page, second_text},
         seat_chart::{RegionSeats, SeatChart, SeatState, SeatStates},
     },
+    sessions::ConsoleOperator,
+};
+use crate::{
     http::{ApiContext, Refusal, body::PathSegments},
     limits::TAKEN_SEATS_TIMEOUT,
     node::{NodeView, ReadConsistency},

@@ -22,8 +22,8 @@ use region_api::Code;
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
+use super::contents::layout::page;
 use crate::{
-    console::layout::page,
     http::{ApiContext, Refusal, body, connection::ClientConnection},
     limits::{CONSOLE_FORM_MAX_BYTES, CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX},
     operator_tokens::TokenOwner,

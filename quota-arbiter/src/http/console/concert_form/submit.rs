@@ -20,8 +20,8 @@ use super::{
     reader::FormReader,
     values::FormValues,
 };
+use crate::http::console::contents::layout::page;
 use crate::{
-    console::layout::page,
     http::{
         ApiContext, Refusal,
         body::PathSegments,

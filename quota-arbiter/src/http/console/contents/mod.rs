@@ -1,5 +1,5 @@
 //! The contents of the operators' console: the facts of a sale, its alarms and the checks before
-//! it, in figures and words. The routes and pages that show them are in `http/console`.
+//! it, in figures and words. The routes and pages that show them are in the folder above.
 
 mod alarms;
 pub(crate) mod charts;
