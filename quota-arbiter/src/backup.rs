@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use arbiter_api::ReplyMeta;
+use arbiter_state::read_version;
 use quota_protocol::{ChannelId, Incarnation, RegionId};
 use raft::eraftpb::EntryType;
 use region_api::Timestamp;
@@ -16,7 +17,6 @@ use thiserror::Error;
 
 use crate::{
     backup_signature::{BackupSignature, SignatureRefused},
-    format_version::read_version,
     log_entry::{MemberAddress, UnreadableEntry},
     raft::StateMachine as _,
     state::{ReplicatedState, RestoreRefused, SnapshotError},

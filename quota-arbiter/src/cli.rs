@@ -7,9 +7,9 @@ use crate::{
     backup::StateBackup,
     config::Config,
     failpoints,
+    legacy::LogUpgradeArgs,
     limits::PEER_SNAPSHOT_TIMEOUT,
     server as arbiter,
-    state::legacy::LogUpgradeArgs,
     store::{DiskStore, LogStore as _},
     tls::TlsIdentity,
 };

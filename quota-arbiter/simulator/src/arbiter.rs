@@ -7,16 +7,18 @@ use std::{
 };
 
 use arbiter_api::PoolStock;
-use quota_arbiter::{
-    leader::QuotaLeader,
-    limits::{BACKGROUND_ENTRIES_MAX, ROUND_MIN_MS},
-    log_entry::{EntryPayload, LogEntry, OperatorRequest},
+use arbiter_raft::{
     raft::{
         CommittedEntry, DriverOutput, LogPosition, MembershipChange, Message, ProposalId,
         ProposalOutcome, RaftDriver, RaftSettings,
     },
-    state::{AppliedEntry, CommandEffect, EntryOutcome, ReplicatedState},
     store::{StoredRaftState, WriteBatch},
+};
+use arbiter_state::{
+    leader::QuotaLeader,
+    limits::{BACKGROUND_ENTRIES_MAX, ROUND_MIN_MS},
+    log_entry::{EntryPayload, LogEntry, OperatorRequest},
+    state::{AppliedEntry, CommandEffect, EntryOutcome, ReplicatedState},
 };
 use quota_protocol::{
     CommandOutcome, ConcertId, QuotaCommand, RegionId, Tickets, command::CommandRefused,

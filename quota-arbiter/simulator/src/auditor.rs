@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use quota_arbiter::state::ReplicatedState;
+use arbiter_state::state::ReplicatedState;
 use quota_protocol::{
     DatabaseIdentity, Epoch, Holder, Incarnation, OrderId, PoolId, RegionId, SliceCounters,
     Tickets,

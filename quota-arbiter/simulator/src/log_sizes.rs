@@ -4,11 +4,13 @@
 use std::{path::Path, time::Instant};
 
 use anyhow::{Context as _, ensure};
-use quota_arbiter::{
-    log_entry::{EntryPayload, LogEntry},
+use arbiter_raft::{
     raft::{ProposalId, RaftDriver, RaftSettings, StateMachine},
-    state::ReplicatedState,
     store::{DiskStore, LogStore, StoredRaftState},
+};
+use arbiter_state::{
+    log_entry::{EntryPayload, LogEntry},
+    state::ReplicatedState,
 };
 use quota_protocol::{
     DatabaseIdentity, DatabaseRegistration, Epoch, Incarnation, Issuer, PoolId, QuotaCommand,

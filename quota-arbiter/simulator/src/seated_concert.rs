@@ -1,9 +1,9 @@
 //! Starts a simulation without faults, whose arbiters have one concert with a seat map.
 
 use anyhow::ensure;
-use quota_arbiter::{
+use arbiter_raft::raft::StateMachine as _;
+use arbiter_state::{
     log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest, OperatorRequestId},
-    raft::StateMachine as _,
     state::ReplicatedState,
 };
 use quota_protocol::{ConcertId, SeatSet, Tickets, policy::RebalancingPolicy};

@@ -17,11 +17,11 @@ use std::{
     collections::{BTreeMap, BinaryHeap},
 };
 
-use quota_arbiter::{
+use arbiter_raft::{
     raft::{Message, MessageType, StateMachine},
-    state::ReplicatedState,
     store::StoredRaftState,
 };
+use arbiter_state::state::ReplicatedState;
 use quota_protocol::{Holder, HolderAction, PoolId, SeatSet, Tickets, policy::RebalancingPolicy};
 
 use self::{

@@ -16,12 +16,14 @@ use std::{
 };
 
 use anyhow::{Context as _, ensure};
-use quota_arbiter::{
+use arbiter_raft::{
+    raft::{Message, ProposalId, ProposalOutcome, RaftDriver, RaftSettings, StateMachine},
+    store::{DiskStore, LogStore, StoredRaftState},
+};
+use arbiter_state::{
     leader::QuotaLeader,
     log_entry::{EntryPayload, LogEntry},
-    raft::{Message, ProposalId, ProposalOutcome, RaftDriver, RaftSettings, StateMachine},
     state::ReplicatedState,
-    store::{DiskStore, LogStore, StoredRaftState},
 };
 use quota_protocol::{
     DatabaseIdentity, DatabaseRegistration, Epoch, Incarnation, PoolId, QuotaCommand, RegionId,

@@ -2,7 +2,7 @@
 
 #![allow(clippy::print_stdout, reason = "the test also reports the sizes")]
 
-use quota_arbiter::limits::LOG_SIZE_MAX_BYTES;
+use arbiter_raft::limits::LOG_SIZE_MAX_BYTES;
 
 #[test]
 fn the_log_is_compacted_into_small_snapshots() {

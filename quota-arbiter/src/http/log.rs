@@ -16,9 +16,10 @@ use serde::Deserialize;
 
 use super::{ApiContext, Refusal};
 use crate::{
+    legacy,
     log_entry::{EntryPayload, LogEntry, UnreadableEntry},
     node::ReadConsistency,
-    state::{legacy, snapshot_json},
+    state::snapshot_json,
     store::LogStoreError,
 };
 

@@ -22,9 +22,9 @@ use serde::Deserialize;
 use super::{ApiContext, Refusal, body::PathSegments};
 use crate::{
     backup::StateBackup,
+    legacy,
     log_entry::MemberAddress,
     node::{KnownLeader, NodeView, ReadConsistency, unsold},
-    state::legacy,
 };
 
 /// The query of all reads.

@@ -10,10 +10,11 @@ use std::path::{Path, PathBuf};
 
 /// Folders of the servers, and of the crates that are parts of one. Tests may use `queue` and
 /// `store` as clients of Redis and PostgreSQL.
-const SERVERS: [&str; 7] = [
+const SERVERS: [&str; 8] = [
     "edge",
     "quota-arbiter",
     "quota-arbiter/raft",
+    "quota-arbiter/state",
     "region-node",
     "region-node/documents",
     "region-node/inventory",

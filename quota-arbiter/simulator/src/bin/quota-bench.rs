@@ -4,8 +4,8 @@
 use std::{io::Write as _, path::PathBuf, time::Duration};
 
 use anyhow::Context as _;
+use arbiter_state::state::ReplicatedState;
 use clap::{Parser, value_parser};
-use quota_arbiter::state::ReplicatedState;
 use quota_simulator::{EmptyMachine, commits_per_s, heartbeat_cost, log_sizes};
 
 /// Measures what the quota protocol costs

@@ -1,7 +1,8 @@
 //! Faults of a run, drawn from its seed. They stay within what the protocol promises to survive: a
 //! majority of the arbiters keeps its disks, and a restored backup has lost no sale.
 
-use quota_arbiter::{raft::StateMachine, state::ReplicatedState, store::StoredRaftState};
+use arbiter_raft::{raft::StateMachine, store::StoredRaftState};
+use arbiter_state::state::ReplicatedState;
 use quota_protocol::{
     Holder, HolderAction, Incarnation, QuotaCommand, Tickets, holder::OrderState,
     issuer::RegionState,

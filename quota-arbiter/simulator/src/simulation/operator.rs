@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use quota_arbiter::{
+use arbiter_raft::raft::MembershipChange;
+use arbiter_state::{
     log_entry::{OperatorCommand, OperatorRequest, OperatorRequestId},
-    raft::MembershipChange,
     state::ReplicatedState,
 };
 use quota_protocol::{

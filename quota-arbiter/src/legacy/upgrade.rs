@@ -4,7 +4,7 @@ use std::{io::Write as _, path::Path};
 
 use anyhow::Context as _;
 
-use super::replay::{convert_entry, convert_snapshot};
+use crate::state::legacy::{convert_entry, convert_snapshot};
 use crate::store::legacy::{
     ContentConverters, LogConversionError, convert_store, kept_file, remove_kept_file,
 };

@@ -26,7 +26,8 @@ impl ReplicatedState {
     }
 
     /// The same for callers that only count: a pool that is not created yet lacks its seats.
-    pub(crate) fn pool_counters(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
+    #[doc(hidden)]
+    pub fn pool_counters(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
         self.pool_or(id, |order| Some(Pool::new(order.totals().find(|(pool, _)| pool == id)?.1)))
     }
 

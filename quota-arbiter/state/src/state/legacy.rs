@@ -12,6 +12,7 @@ use arbiter_api::{
     ConcertOrder, TicketPlace,
     concerts::legacy::{check_change, is_ignored_grant},
 };
+use arbiter_raft::raft::StateMachine as _;
 use quota_protocol::{CommandOutcome, ConcertId, command::CommandIgnored};
 use region_api::{Timestamp, wire::ConcertDefinition};
 use serde::Deserialize;
@@ -19,7 +20,6 @@ use serde_json::Value;
 
 use crate::{
     log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest, UnreadableEntry},
-    raft::StateMachine as _,
     state::{
         AnsweredRequest, AppliedEntry, ChangeSet, CommandEffect, CommandResult, EntryOutcome,
         ReplicatedState, operator_commands::EffectResult, replicated_state::command_digest,
@@ -39,17 +39,17 @@ const IGNORED_GRANT: CommandOutcome = CommandOutcome::Ignored(CommandIgnored::Re
 
 /// An entry as afaddab wrote it.
 #[derive(Deserialize)]
-pub(super) struct OriginalEntry {
-    pub(super) proposed_at_ms: u64,
-    pub(super) work: Value,
+pub struct OriginalEntry {
+    pub proposed_at_ms: u64,
+    pub work: Value,
 }
 
-pub(super) fn convert_entry(original: &[u8]) -> Result<Vec<u8>, String> {
+pub fn convert_entry(original: &[u8]) -> Result<Vec<u8>, String> {
     decode(original).map_err(|error| error.to_string())?;
     Ok([ENVELOPE_START, original, ENVELOPE_END].concat())
 }
 
-pub(super) fn convert_snapshot(original: &[u8]) -> Result<Vec<u8>, String> {
+pub fn convert_snapshot(original: &[u8]) -> Result<Vec<u8>, String> {
     let mut state = ReplicatedState::default();
     state.restore(original).map_err(|error| error.to_string())?;
     for answered in state.requests.values_mut() {
@@ -59,7 +59,7 @@ pub(super) fn convert_snapshot(original: &[u8]) -> Result<Vec<u8>, String> {
 }
 
 /// The entry of afaddab inside a converted one; `None` for all other entries.
-pub(crate) fn original_entry(entry: &[u8]) -> Option<&[u8]> {
+pub fn original_entry(entry: &[u8]) -> Option<&[u8]> {
     entry.strip_prefix(ENVELOPE_START)?.strip_suffix(ENVELOPE_END)
 }
 
@@ -72,7 +72,7 @@ fn decode(original: &[u8]) -> Result<Option<LogEntry>, UnreadableEntry> {
 }
 
 /// Applies the result of [`original_entry`].
-pub(crate) fn apply_entry(
+pub(super) fn apply_entry(
     state: &mut ReplicatedState,
     original: &[u8],
 ) -> Result<AppliedEntry, UnreadableEntry> {

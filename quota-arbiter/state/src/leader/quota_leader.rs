@@ -83,7 +83,8 @@ impl QuotaLeader {
     }
 
     /// The settings of the rebalancing.
-    pub(crate) fn policy(&self) -> &RebalancingPolicy {
+    #[doc(hidden)]
+    pub fn policy(&self) -> &RebalancingPolicy {
         &self.policy
     }
 

@@ -9,6 +9,7 @@ use arbiter_api::{
     ConcertOrder, KeyFingerprint, RevokedKey, channels::ChannelBooks, seat_maps::SeatMaps,
     sync::RegionWriteOff,
 };
+use arbiter_raft::{raft::StateMachine, store::DiskId};
 use quota_protocol::{
     CommandOutcome, ConcertId, Incarnation, Issuer, QuotaCommand, RegionId,
     command::CommandRefused, issuer::RegionState,
@@ -29,8 +30,6 @@ use crate::{
         ClusterBootstrap, EntryPayload, LogEntry, LogFeature, MemberAddress, OperatorRequest,
         OperatorRequestId, UnreadableEntry,
     },
-    raft::StateMachine,
-    store::DiskId,
 };
 
 /// Latest version of the snapshot format. Version 1 has no backup plan, and only concert
@@ -174,8 +173,8 @@ struct VersionedSnapshot<S> {
 
 impl ReplicatedState {
     /// A state with many concerts, quicker than by log entries.
-    #[cfg(test)]
-    pub(crate) fn with(issuer: Issuer, orders: impl Iterator<Item = ConcertOrder>) -> Self {
+    #[doc(hidden)]
+    pub fn with(issuer: Issuer, orders: impl Iterator<Item = ConcertOrder>) -> Self {
         let concerts: BTreeMap<_, _> = orders.map(|it| (it.concert, Box::new(it))).collect();
         let draws = DrawIndex::of(concerts.values().map(Box::as_ref));
         Self { issuer, concerts, draws, ..Self::default() }

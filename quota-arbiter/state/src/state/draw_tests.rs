@@ -1,5 +1,6 @@
 //! The rules for changes of concerts with a draw, and the versions of their entries and snapshots.
 
+use arbiter_raft::raft::StateMachine as _;
 use quota_protocol::{Incarnation, QuotaCommand, Tickets};
 use region_api::{Timestamp, wire::ConcertDefinition};
 use serde_json::{Value, json};
@@ -8,7 +9,6 @@ use super::{EntryOutcome, ReplicatedState};
 use crate::{
     format_version::read_version,
     log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest, OperatorRequestId},
-    raft::StateMachine as _,
 };
 
 pub(super) const BEFORE: &str = "2029-12-01T00:00:00Z";

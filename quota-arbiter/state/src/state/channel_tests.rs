@@ -2,12 +2,13 @@
 //! calls and to the arbiters, sold and given tickets never exceed the hall.
 
 use arbiter_api::channels::ChannelShare;
+use arbiter_raft::raft::StateMachine as _;
 use proptest::{prelude::*, test_runner::RngSeed};
 use quota_protocol::{Incarnation, PoolId};
 use serde_json::{Value, json};
 
 use super::{EntryOutcome, ReplicatedState};
-use crate::{format_version::read_version, log_entry::LogEntry, raft::StateMachine as _};
+use crate::{format_version::read_version, log_entry::LogEntry};
 
 const HALL: u64 = 100;
 const CHANNELS: [&str; 2] = ["agency", "shop"];

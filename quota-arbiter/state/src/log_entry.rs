@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 
 use arbiter_api::{KeyFingerprint, TicketPlace, channels::ChannelCall};
+use arbiter_raft::store::DiskId;
 use quota_protocol::{ChannelId, ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::keys::KeyId;
 use region_api::{
@@ -21,7 +22,6 @@ use uuid::Uuid;
 
 use crate::format_version::read_version;
 use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
-use crate::store::DiskId;
 
 /// The latest version that this program writes and reads.
 pub const VERSION: u32 = 6;

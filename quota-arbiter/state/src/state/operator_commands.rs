@@ -83,7 +83,8 @@ pub enum OperatorCommandRefused {
 pub(super) type EffectResult = Result<CommandEffect, OperatorCommandRefused>;
 
 impl OperatorCommandRefused {
-    pub(crate) fn code(&self) -> Code {
+    #[doc(hidden)]
+    pub fn code(&self) -> Code {
         match self {
             Self::Invalid(_) | Self::TotalTooLarge | Self::SalesTooLarge | Self::SamePlace => {
                 Code::InvalidRequest

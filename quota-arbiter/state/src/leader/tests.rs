@@ -6,6 +6,7 @@ use arbiter_api::{
     ChangeCursor, ChangeLog, ChangeSpan, SpanOrder,
     limits::{POOLS_BEFORE_SALE_MS, POOLS_PER_PAGE_MAX},
 };
+use arbiter_raft::raft::StateMachine as _;
 use proptest::prelude::*;
 use quota_protocol::{
     DatabaseIdentity, DatabaseRegistration, Epoch, Incarnation, PoolId, QuotaCommand, RegionId,
@@ -20,7 +21,6 @@ use region_api::Timestamp;
 use super::{ChangedPools, QuotaLeader};
 use crate::{
     log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest, OperatorRequestId},
-    raft::StateMachine as _,
     state::{EntryOutcome, ReplicatedState},
 };
 

@@ -112,7 +112,8 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::{format_version::read_version, log_entry::LogEntry, raft::StateMachine as _};
+    use crate::{format_version::read_version, log_entry::LogEntry};
+    use arbiter_raft::raft::StateMachine as _;
 
     /// `+a` registers a region, `?a` only adds it, `-a` writes it off, and `!` keeps the plan.
     fn state_after(steps: &str) -> ReplicatedState {

@@ -282,10 +282,8 @@ mod tests {
     };
 
     use super::*;
-    use crate::{
-        log_entry::{EntryPayload, LogEntry},
-        raft::StateMachine as _,
-    };
+    use crate::log_entry::{EntryPayload, LogEntry};
+    use arbiter_raft::raft::StateMachine as _;
 
     fn apply(state: &mut ReplicatedState, commands: Vec<QuotaCommand>) {
         state.apply(&LogEntry::new(5, EntryPayload::Quota(commands)).encode().unwrap()).unwrap();

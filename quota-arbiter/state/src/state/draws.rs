@@ -24,13 +24,16 @@ pub(super) struct DrawIndex {
 }
 
 /// The definitions that one command would store.
-pub(crate) type DefinitionChanges = BTreeMap<ConcertId, ConcertDefinition>;
+#[doc(hidden)]
+pub type DefinitionChanges = BTreeMap<ConcertId, ConcertDefinition>;
 
 /// Whether a region has reported the end of a draw.
-pub(crate) type DrawEndReports<'a> = &'a dyn Fn(&RegionId, &DrawSettings) -> bool;
+#[doc(hidden)]
+pub type DrawEndReports<'a> = &'a dyn Fn(&RegionId, &DrawSettings) -> bool;
 
 /// The draw in a stored concert.
-pub(crate) fn draw_of(order: &ConcertOrder) -> Option<DrawSettings> {
+#[doc(hidden)]
+pub fn draw_of(order: &ConcertOrder) -> Option<DrawSettings> {
     order.definition.draw_settings(order.definition.concert.as_ref()?)
 }
 
@@ -62,18 +65,21 @@ fn remove_from<K: Ord>(sets: &mut BTreeMap<K, BTreeSet<ConcertId>>, key: &K, con
 
 impl ReplicatedState {
     /// Whether any concert has a draw, including archived ones.
-    pub(crate) fn has_draws(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_draws(&self) -> bool {
         !self.draws.by_name.is_empty()
     }
 
     /// The concerts of a draw, by name.
-    pub(crate) fn draw_concerts(&self, draw: &ConcertName) -> impl Iterator<Item = &ConcertOrder> {
+    #[doc(hidden)]
+    pub fn draw_concerts(&self, draw: &ConcertName) -> impl Iterator<Item = &ConcertOrder> {
         let names = self.draws.by_name.get(draw).into_iter().flatten();
         names.filter_map(|name| self.concert(name))
     }
 
     /// The concerts whose `draw_at` is not before a time, earliest first.
-    pub(crate) fn concerts_drawn_from(&self, at: Timestamp) -> impl Iterator<Item = &ConcertOrder> {
+    #[doc(hidden)]
+    pub fn concerts_drawn_from(&self, at: Timestamp) -> impl Iterator<Item = &ConcertOrder> {
         self.draws
             .by_time
             .range(at..)
@@ -82,7 +88,8 @@ impl ReplicatedState {
     }
 
     /// The regions that can have entries: those that have started and are not written off.
-    pub(crate) fn drawing_regions(&self) -> impl Iterator<Item = RegionId> {
+    #[doc(hidden)]
+    pub fn drawing_regions(&self) -> impl Iterator<Item = RegionId> {
         let regions = self.issuer.regions().iter();
         regions
             .filter(|(_, it)| it.identity.is_some() && it.state != RegionState::WrittenOff)
@@ -90,7 +97,8 @@ impl ReplicatedState {
     }
 
     /// The definitions that a command would change, if they have a draw before or afterwards.
-    pub(crate) fn draw_changes(&self, command: &OperatorCommand) -> DefinitionChanges {
+    #[doc(hidden)]
+    pub fn draw_changes(&self, command: &OperatorCommand) -> DefinitionChanges {
         match command {
             OperatorCommand::PutConcert { concert, definition }
             | OperatorCommand::ChangeConcert { concert, definition, .. }
@@ -113,7 +121,8 @@ impl ReplicatedState {
     }
 
     /// The same for another total of a tier.
-    pub(crate) fn draw_changes_by_total(&self, pool: &PoolId, total: Tickets) -> DefinitionChanges {
+    #[doc(hidden)]
+    pub fn draw_changes_by_total(&self, pool: &PoolId, total: Tickets) -> DefinitionChanges {
         let order = self.concert(&pool.concert).filter(|it| it.definition.draw.is_some());
         let changed = order.and_then(|order| {
             let mut definition = order.definition.clone();
@@ -124,7 +133,8 @@ impl ReplicatedState {
     }
 
     /// The same for the definitions of an import.
-    pub(crate) fn imported_draws(&self, definitions: &[ConcertDefinition]) -> DefinitionChanges {
+    #[doc(hidden)]
+    pub fn imported_draws(&self, definitions: &[ConcertDefinition]) -> DefinitionChanges {
         named(definitions).filter_map(|(concert, new)| self.changed_draw(concert, new)).collect()
     }
 
@@ -141,7 +151,8 @@ impl ReplicatedState {
 
     /// The changes that the rules of draws forbid. All `changes` count as made together, so one
     /// import can move the times of a shared draw.
-    pub(crate) fn refused_draw_changes(
+    #[doc(hidden)]
+    pub fn refused_draw_changes(
         &self,
         changes: &DefinitionChanges,
         now: Timestamp,
@@ -158,7 +169,8 @@ impl ReplicatedState {
 
     /// The draw of a concert, if it still runs for another one. Archiving the concert would remove
     /// its tiers from the terms.
-    pub(crate) fn running_draw(
+    #[doc(hidden)]
+    pub fn running_draw(
         &self,
         concert: &ConcertName,
         now: Timestamp,

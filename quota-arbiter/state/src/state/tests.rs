@@ -1,5 +1,6 @@
 //! Requests, concerts and snapshots of the replicated state.
 
+use arbiter_raft::raft::StateMachine as _;
 use quota_protocol::{CommandOutcome, ConcertId, Incarnation, QuotaCommand, RegionId, Tickets};
 use region_api::{Code, Timestamp};
 
@@ -11,7 +12,6 @@ use crate::{
         ClusterBootstrap, EntryPayload, LogEntry, MemberAddress, OperatorCommand, OperatorRequest,
         OperatorRequestId,
     },
-    raft::StateMachine as _,
 };
 
 fn entry(state: &mut ReplicatedState, work: EntryPayload) -> AppliedEntry {

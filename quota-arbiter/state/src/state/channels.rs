@@ -33,7 +33,8 @@ impl ReplicatedState {
     }
 
     /// The effect that a call would have now.
-    pub(crate) fn check_channel_call(
+    #[doc(hidden)]
+    pub fn check_channel_call(
         &self,
         call: &ChannelCall,
     ) -> Result<ChannelChange, OperatorCommandRefused> {

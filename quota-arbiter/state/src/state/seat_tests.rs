@@ -1,6 +1,7 @@
 //! Seat maps and seated concerts in the replicated state, and the versions of their entries.
 
 use arbiter_api::limits::{SEAT_MAPS_MAX_BYTES, UNUSED_MAP_KEPT_MIN_MS, UNUSED_MAP_KEPT_MS};
+use arbiter_raft::raft::StateMachine as _;
 use quota_protocol::{Incarnation, limits::PAGE_SEATS_SIZE_MAX_BYTES};
 use region_api::{
     SeatMap, SeatSet, Timestamp, limits::SEAT_MAP_MAX_BYTES, wire::ConcertDefinition,
@@ -12,7 +13,6 @@ use crate::{
     format_version::read_version,
     limits::ENTRY_SIZE_MAX_BYTES,
     log_entry::{EntryPayload, LogEntry},
-    raft::StateMachine as _,
 };
 
 /// The sale opens on this day; its pools are created a day before.

@@ -7,7 +7,7 @@ use quota_protocol::{PoolId, RegionId, issuer::RegionState, policy::RebalancingP
 use raft::eraftpb::Entry;
 use region_api::Timestamp;
 
-use super::replay::OriginalEntry;
+use crate::state::legacy::OriginalEntry;
 use crate::{log_entry::UnreadableEntry, state::ReplicatedState};
 
 /// A converted entry, with the content that afaddab showed.

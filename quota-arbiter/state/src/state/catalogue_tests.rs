@@ -6,6 +6,7 @@ use arbiter_api::{
         CONCERTS_PER_PAGE_MAX, OPERATOR_BODY_MAX_BYTES, POOLS_PER_PAGE_MAX, REGION_BODY_MAX_BYTES,
     },
 };
+use arbiter_raft::raft::StateMachine as _;
 use quota_protocol::Incarnation;
 use region_api::{body::Checked as _, limits, wire::ConcertDefinition};
 use serde_json::{Value, json};
@@ -14,7 +15,7 @@ use super::{
     ReplicatedState,
     draw_tests::{BEFORE, DURING, apply, definition, entry, import, put, refusal, state_with},
 };
-use crate::{format_version::read_version, log_entry::OperatorCommand, raft::StateMachine as _};
+use crate::{format_version::read_version, log_entry::OperatorCommand};
 
 const CODE: &str = "FANS-31";
 

@@ -111,7 +111,8 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::{log_entry::LogEntry, raft::StateMachine as _};
+    use crate::log_entry::LogEntry;
+    use arbiter_raft::raft::StateMachine as _;
 
     #[test]
     fn a_claim_takes_only_tickets_that_nobody_waits_for_and_keeps_them_until_it_expires() {

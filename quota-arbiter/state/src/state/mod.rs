@@ -15,7 +15,8 @@ mod concert_versions;
 #[cfg(test)]
 mod draw_tests;
 mod draws;
-pub(crate) mod legacy;
+#[doc(hidden)]
+pub mod legacy;
 mod operator_actions;
 mod operator_commands;
 mod pools;
@@ -34,7 +35,8 @@ pub use backup_plan::BackupPlan;
 pub use change_set::ChangeSet;
 pub use compression::snapshot_json;
 pub use concert_versions::ConcertChangesPage;
-pub(crate) use draws::{DefinitionChanges, draw_of};
+#[doc(hidden)]
+pub use draws::{DefinitionChanges, draw_of};
 pub use operator_actions::OperatorActions;
 pub use operator_commands::{CommandEffect, OperatorCommandRefused};
 pub use replicated_state::{

@@ -13,26 +13,25 @@ use raft::eraftpb::Entry;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::{
-    LogUpgradeArgs, log_item, original_entry,
-    replay::{convert_entry, convert_snapshot},
-    set_earmarks,
-};
+use super::{LogUpgradeArgs, log_item, original_entry, set_earmarks};
 use crate::{
     backup::StateBackup,
     log_entry::LogEntry,
     raft::{RaftDriver, RaftSettings, StateMachine as _},
-    state::ReplicatedState,
+    state::{
+        ReplicatedState,
+        legacy::{convert_entry, convert_snapshot},
+    },
     store::{
         DiskStore, LogStore as _, StoredRaftState,
         legacy::{ContentConverters, LogConversionError, convert_store, kept_file},
     },
 };
 
-const STORE: &[u8] = include_bytes!("../../../tests/afaddab/raft.redb.gz");
-const LOG: &str = include_str!("../../../tests/afaddab/log.json");
-const BACKUP: &str = include_str!("../../../tests/afaddab/backup.json");
-const QUOTA: &str = include_str!("../../../tests/afaddab/quota.json");
+const STORE: &[u8] = include_bytes!("../../tests/afaddab/raft.redb.gz");
+const LOG: &str = include_str!("../../tests/afaddab/log.json");
+const BACKUP: &str = include_str!("../../tests/afaddab/backup.json");
+const QUOTA: &str = include_str!("../../tests/afaddab/quota.json");
 
 const CONVERT: LogUpgradeArgs = LogUpgradeArgs { dry_run: false, finish: false };
 const DRY_RUN: LogUpgradeArgs = LogUpgradeArgs { dry_run: true, finish: false };
@@ -209,7 +208,7 @@ fn a_backup_of_afaddab_is_restored() {
     let stored = backup.restore(member, (Incarnation::default(), 7), &[], &[]).unwrap();
     let restored = state_of(&stored.snapshot.data);
     assert_eq!(restored.issuer().pools(), before.issuer().pools());
-    assert_eq!(restored.concerts, before.concerts);
+    assert_eq!(Vec::from_iter(restored.concerts(..)), Vec::from_iter(before.concerts(..)));
 }
 
 #[test]

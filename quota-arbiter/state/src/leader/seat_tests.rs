@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use arbiter_api::{ChangeCursor, PoolStock};
+use arbiter_raft::raft::StateMachine as _;
 use quota_protocol::{
     ActionEffect, CommandOutcome, DatabaseIdentity, Holder, HolderAction, Incarnation, OrderId,
     PoolId, QuotaCommand, RegionId, SeatRun, SeatSet, Tickets,
@@ -17,7 +18,6 @@ use region_api::{
 use super::{ChangedPools, QuotaLeader};
 use crate::{
     log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest, OperatorRequestId},
-    raft::StateMachine as _,
     state::{EntryOutcome, ReplicatedState},
 };
 

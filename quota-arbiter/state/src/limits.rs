@@ -1,0 +1,81 @@
+//! Limits of the replicated state and of the leader, with their reasons.
+
+/// Concerts in a snapshot that is not compressed: below a megabyte.
+pub const PLAIN_SNAPSHOT_CONCERTS_MAX: usize = 1_000;
+
+/// Operators' requests whose results are remembered, so that repetitions have no effect. Operators
+/// repeat a request within minutes.
+pub const REQUESTS_REMEMBERED_MAX: usize = 1_000;
+
+/// How long every action of an operator stays in the replicated state: five years. Each has usually
+/// less than 300 bytes.
+pub const ACTIONS_KEPT_MS: u64 = 5 * 366 * 86_400_000;
+
+/// The latest actions stay regardless of their age, so that a wrong clock cannot remove them.
+pub const ACTIONS_KEPT_MIN: usize = 100_000;
+
+/// Texts of operators' actions after which an answer to a region ends: about a thousand commands.
+pub const ACTIONS_PER_PAGE_MAX_BYTES: usize = 100 * 1024;
+
+/// A command or its result in the record of an action is cut after this size. Only commands about
+/// many concerts are longer, and the record lists the changed concerts separately.
+pub const ACTION_TEXT_MAX_BYTES: usize = 500;
+
+/// Commands in one log entry.
+pub const COMMANDS_PER_ENTRY_MAX: usize = 1_000;
+
+/// Size of one log entry. The floors of a thousand regions with a hundred pools each are split into
+/// several entries below it.
+pub const ENTRY_SIZE_MAX_BYTES: usize = 1024 * 1024;
+
+/// Rows in one entry that raises floors. With about 300 bytes each they stay below
+/// [`ENTRY_SIZE_MAX_BYTES`].
+pub const FLOORS_PER_ENTRY_MAX: usize = 2_000;
+
+/// Missed heartbeats after which a region counts as silent. Three may be lost.
+pub const SILENT_AFTER_HEARTBEATS: u64 = 4;
+
+/// Highest demand accepted from a region. Higher than any crowd, low enough for sums over all
+/// regions.
+pub const DEMAND_MAX_TICKETS: u32 = 1 << 31;
+
+/// Ticket moves kept for operators.
+pub const MOVES_REMEMBERED_MAX: usize = 1_000;
+
+/// Unfinished transfers ordered by operators.
+pub const MANUAL_TRANSFERS_MAX: usize = 1_000;
+
+/// How long a region is asked to return tickets for a manual transfer: several heartbeats, because
+/// the region may be selling them.
+pub const MANUAL_TRANSFER_MAX_MS: u64 = 30_000;
+
+/// How long tickets are collected for a channel that does not repeat its call: several heartbeats.
+/// Buyers who arrive meanwhile cannot get them.
+pub const CHANNEL_CLAIM_MAX_MS: u64 = 10_000;
+
+/// Tickets in one tier, low enough for sums of all counters.
+pub const TOTAL_MAX_TICKETS: u32 = 10_000_000;
+
+/// Shortest interval between two rounds of the leader.
+pub const ROUND_MIN_MS: u64 = 20;
+
+/// Uncommitted entries that the leader proposed by itself. No further rounds run above it.
+pub const BACKGROUND_ENTRIES_MAX: usize = 64;
+
+/// Heartbeats for which a pool is still planned after its last change and the cooldown. The policy
+/// moves tickets only after two rounds off target.
+pub const PLANNED_AFTER_CHANGE_HEARTBEATS: u64 = 4;
+
+/// How long a pool with seats waits for a proposed grant before it is planned again: several times
+/// a commit. The grant may have been ignored or lost.
+pub const SEAT_GRANTS_AWAITED_MS: u64 = 1_000;
+
+/// Pools that one round plans beside the urgent ones. Raft waits meanwhile, and after an election
+/// all pools are due at once.
+pub const POOLS_PER_ROUND_MAX: usize = 1_000;
+
+/// Interval between two searches of all announced concerts for sales that open within a day.
+pub const UPCOMING_SALES_INTERVAL_MS: u64 = 60_000;
+
+/// Revoked keys in the replicated state, where they stay. Each is one stolen machine.
+pub const REVOKED_KEYS_MAX: usize = 1_000;
