@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use url::Url;
 
+use super::token_signatures;
 use crate::config::IdentityProviderConfig;
 use crate::limits;
 
@@ -110,6 +111,7 @@ pub struct IdentityProviderKeys {
 impl IdentityProviderKeys {
     /// Fetches nothing before the first token.
     pub fn new(config: &IdentityProviderConfig, client: reqwest::Client) -> Self {
+        token_signatures::install();
         Self {
             client,
             url: config.jwks_url.clone(),

@@ -11,4 +11,5 @@ pub(crate) mod headers;
 pub(crate) mod identity_provider;
 pub(crate) mod peer_regions;
 pub(crate) mod request_admission;
+mod token_signatures;
 mod turns;
