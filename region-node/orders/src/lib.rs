@@ -1,5 +1,6 @@
 //! Money and tickets: payments, refunds, tickets, notifications and the settlement.
 
+mod deprecated;
 pub mod export;
 pub mod history;
 pub mod invoices;

@@ -4,6 +4,7 @@
 pub mod clock;
 pub mod concerts;
 pub mod db;
+mod deprecated;
 pub mod holder;
 pub mod leases;
 pub mod ledger;

@@ -83,11 +83,6 @@ impl Default for PaymentPace {
 }
 
 impl PaymentPace {
-    /// Sets the calls per second of a region without arbiters.
-    pub fn set_own_limit(&self, calls_per_s: Option<u32>) {
-        self.set_own_limits(calls_per_s, None);
-    }
-
     /// Like [`Self::set_own_limit`], with another limit per endpoint than the default.
     pub fn set_own_limits(&self, calls_per_s: Option<u32>, endpoint_calls_per_s: Option<u32>) {
         let mut state = self.0.lock();

@@ -6,6 +6,8 @@ use crate::db::{Db, DbError};
 use std::time::Duration;
 use tokio_postgres::Row;
 
+pub use crate::deprecated::count_follow_ups;
+
 statements! {
     LOAD finds [] = "
 SELECT extract(epoch FROM opened_until - now())::double precision AS wait_s,
@@ -145,12 +147,6 @@ pub async fn scale_opening_times(db: &Db, factor: f64) -> Result<(), DbError> {
 pub async fn count_due_follow_ups(db: &Db) -> Result<u64, DbError> {
     let calls: i64 = db.query_one(COUNT_DUE_FOLLOW_UPS.sql, &[]).await?.get("calls");
     Ok(calls.unsigned_abs())
-}
-
-/// Counts calls for expired holds and refunds that are about to be made. Returns `None` without a
-/// limit.
-pub async fn count_follow_ups(db: &Db, calls: usize) -> Result<Option<FollowUpLimit>, DbError> {
-    count_spread_calls(db, calls, calls).await
 }
 
 /// Like [`count_follow_ups`], for calls of which at most `per_endpoint` go to the same endpoint.

@@ -187,14 +187,6 @@ impl StripeClient {
         Ok(made.filter_map(|it| Some((it.metadata?.remove("refund")?, it.id))).collect())
     }
 
-    /// Whether the seller has lost a dispute about this payment.
-    pub async fn has_lost_dispute(&self, intent: &str) -> Result<bool, ProviderError> {
-        let request = self.client.get(self.url(&["disputes"])?);
-        let list: serde_json::Value =
-            self.send(request.query(&[("payment_intent", intent)])).await?;
-        Ok(list["data"].as_array().into_iter().flatten().any(|dispute| dispute["status"] == "lost"))
-    }
-
     /// Reads a dispute.
     pub async fn retrieve_dispute(&self, id: &str) -> Result<ProviderDispute, ProviderError> {
         let request = self.client.get(self.url(&["disputes", id])?);

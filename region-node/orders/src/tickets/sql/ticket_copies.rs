@@ -7,7 +7,6 @@
 
 use super::door_events::WrongAdmission;
 use super::tickets::{CheckInResult, EndedTickets, TicketRow, used_before};
-use crate::provider::provider_event::SoldTicketChange;
 use deadpool_postgres::GenericClient;
 use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer, TicketUse};
 use region_api::{ConcertName, RegionName, Timestamp};
@@ -17,6 +16,8 @@ use store::db::{Db, DbError, ReadColumns as _, execute, query, query_one, to_i64
 use time::OffsetDateTime;
 use tokio_postgres::Row;
 use uuid::Uuid;
+
+pub use crate::deprecated::ticket_copies::{check_in, check_in_scan, follow_payment};
 
 statements! {
     /// Includes all tickets of the last transaction.
@@ -306,35 +307,6 @@ pub async fn load_of_buyer(
 ) -> Result<Vec<SoldTicket>, DbError> {
     let rows = db.query(COPIES_OF_BUYER.sql, &[&users, &to_i64(most as u64)]).await?;
     rows.iter().map(read).collect()
-}
-
-/// Voids the copied tickets that a payment bought, or makes them valid again.
-pub async fn follow_payment(
-    db: &Db,
-    intent: &str,
-    change: SoldTicketChange,
-) -> Result<(), DbError> {
-    if change == SoldTicketChange::Unchanged {
-        return Ok(());
-    }
-    let (void, refunded) =
-        (change != SoldTicketChange::Reinstate, change == SoldTicketChange::Refund);
-    db.execute(SET_VOID.sql, &[&intent, &void, &refunded]).await?;
-    Ok(())
-}
-
-/// Marks a ticket of a lost region as used. Of several concurrent calls only one gets `Admitted`.
-pub async fn check_in(db: &Db, ticket: Uuid) -> Result<CheckInResult, DbError> {
-    check_in_scan(db, ticket, None).await
-}
-
-/// Like [`check_in`], and records which scan admitted the ticket.
-pub async fn check_in_scan(
-    db: &Db,
-    ticket: Uuid,
-    scan: Option<Uuid>,
-) -> Result<CheckInResult, DbError> {
-    check_in_holder(db, ticket, Uuid::nil(), scan).await
 }
 
 /// Like [`check_in_scan`], with the holder in the code. Without it, no transferred ticket admits.

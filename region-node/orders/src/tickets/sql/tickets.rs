@@ -13,6 +13,8 @@ use time::OffsetDateTime;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
+pub use crate::deprecated::tickets::{check_in, check_in_scan};
+
 statements! {
     READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
 SELECT asked.n, t.* FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
@@ -191,20 +193,6 @@ pub enum CheckInResult {
     Replaced,
     /// This region has no such ticket.
     Unknown,
-}
-
-/// Marks a ticket as used. Of several concurrent calls only one gets `Admitted`.
-pub async fn check_in(db: &Db, ticket: Uuid) -> Result<CheckInResult, DbError> {
-    check_in_scan(db, ticket, None).await
-}
-
-/// Like [`check_in`], and records which scan admitted the ticket.
-pub async fn check_in_scan(
-    db: &Db,
-    ticket: Uuid,
-    scan: Option<Uuid>,
-) -> Result<CheckInResult, DbError> {
-    check_in_holder(db, ticket, Uuid::nil(), scan).await
 }
 
 /// Like [`check_in_scan`], with the holder in the code. Without it, no transferred ticket admits.

@@ -7,11 +7,10 @@
 use super::ticket_refunds::lock_tickets;
 use crate::payments::sql::webhooks::MARK_PROCESSED;
 use crate::provider::provider_event::ProviderEvent;
-use std::time::Duration;
-use store::db::seconds;
 use store::db::statements::statements;
 use store::db::{Db, DbError, execute, query};
-use uuid::Uuid;
+
+pub use crate::deprecated::{drop_refund, postpone_refund};
 
 statements! {
     /// The reservation and its tickets are locked. Refunded tickets stay void.
@@ -76,16 +75,4 @@ async fn set_void(db: &Db, event: &ProviderEvent, void: bool) -> Result<(), DbEr
     }
     execute(&tx, MARK_PROCESSED.sql, &[&[event.event_id.as_str()].as_slice()]).await?;
     Ok(tx.commit().await?)
-}
-
-/// Tries a refund again after this time, because the buyer's bank has the money.
-pub async fn postpone_refund(db: &Db, refund_id: Uuid, by: Duration) -> Result<(), DbError> {
-    db.execute(POSTPONE_REFUND.sql, &[&refund_id, &seconds(by)]).await?;
-    Ok(())
-}
-
-/// Ends an owed refund, because the buyer got the money back through the bank.
-pub async fn drop_refund(db: &Db, intent: &str) -> Result<(), DbError> {
-    db.execute(DROP_REFUND.sql, &[&intent]).await?;
-    Ok(())
 }

@@ -16,6 +16,8 @@ use store::notifications::store::{NotificationSubject, store};
 use tokio_postgres::Row;
 use uuid::Uuid;
 
+pub use crate::deprecated::complete_refund;
+
 statements! {
     STORE_REFUND finds [] = "
 INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, reason)
@@ -142,17 +144,6 @@ pub async fn claim_refunds(
     let key_life = seconds(limits::IDEMPOTENCY_KEY_LIFE);
     let rows = db.query(CLAIM_REFUNDS.sql, &[&limit, &seconds(lease), &key_life]).await?;
     Ok(rows.iter().map(OwedRefund::read).collect())
-}
-
-/// Marks a refund as done. `provider_refund` is the provider's id, or `None` if the money had
-/// already been returned in another way.
-pub async fn complete_refund(
-    db: &Db,
-    refund: &OwedRefund,
-    provider_refund: Option<&str>,
-) -> Result<(), DbError> {
-    db.execute(COMPLETE_REFUND.sql, &[&refund.refund_id, &provider_refund]).await?;
-    Ok(())
 }
 
 /// Gives the next attempt a new idempotency key.

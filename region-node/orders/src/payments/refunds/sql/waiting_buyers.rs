@@ -6,6 +6,8 @@ use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
 use uuid::Uuid;
 
+pub use crate::deprecated::is_on_waitlist;
+
 statements! {
     /// The order keeps PostgreSQL from reading the whole waitlist of the concert.
     FIRST_OF_TIER finds ["waitlist_order(concert_id, tier)"] = "
@@ -22,11 +24,6 @@ FROM (
 JOIN quota q ON q.concert_id = $1 AND q.tier = $2
 CROSS JOIN LATERAL unnest(returned.seats + q.free_seats) run
 WHERE run && returned.seats";
-}
-
-/// Whether somebody on the waitlist accepts this tier.
-pub async fn is_on_waitlist(db: &Db, concert_id: i32, tier: u8) -> Result<bool, DbError> {
-    Ok(load_smallest_order(db, concert_id, tier).await?.is_some())
 }
 
 /// The fewest tickets of this tier that somebody on the waitlist accepts.

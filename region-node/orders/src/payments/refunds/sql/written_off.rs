@@ -14,6 +14,8 @@ use store::db::{Db, DbError};
 use time::OffsetDateTime;
 use uuid::Uuid;
 
+pub use crate::deprecated::refund_unsent;
+
 statements! {
     /// The entry is that of the lost region. Copies that are void have their own refunds.
     /// An archived concert has no copies left to look at.
@@ -242,16 +244,4 @@ pub(crate) async fn lacks_reversals(db: &Db, intent: &str) -> Result<bool, DbErr
 /// Ends the check of a ticket.
 pub async fn mark_checked(db: &Db, ticket_id: Uuid) -> Result<(), DbError> {
     db.execute(MARK_CHECKED.sql, &[&ticket_id]).await.map(drop)
-}
-
-/// Stores those refunds of a payment's copied tickets that the provider has not made. `returned` is
-/// the amount that it has paid back, and `sent` has the idempotency keys of its refunds. Has this
-/// effect once. Returns whether it stored any.
-pub async fn refund_unsent(
-    db: &Db,
-    intent: &str,
-    returned: i64,
-    sent: &[String],
-) -> Result<bool, DbError> {
-    Ok(db.execute(REFUND_UNSENT.sql, &[&intent, &returned, &sent]).await? > 0)
 }
