@@ -1,5 +1,7 @@
 //! The paths under which releases offered items that stand elsewhere. New code does not use them.
 
+#![allow(deprecated, reason = "released paths")]
+
 pub use ::queue;
 pub use inventory::allocator;
 pub use inventory::catalog;

@@ -1,4 +1,6 @@
 //! Functions that a release offered and the node no longer calls. They keep their released paths.
+//!
+//! Some end a refund without the provider's report, which the node must not do.
 
 use crate::payments::refunds::sql::disputes::{DROP_REFUND, POSTPONE_REFUND};
 use crate::payments::refunds::sql::refunds::{COMPLETE_REFUND, OwedRefund};

@@ -1,5 +1,6 @@
 //! Money and tickets: payments, refunds, tickets, notifications and the settlement.
 
+#[deprecated = "kept for programs written against earlier releases"]
 mod deprecated;
 pub mod export;
 pub mod history;

@@ -4,6 +4,7 @@
 pub mod clock;
 pub mod concerts;
 pub mod db;
+#[deprecated = "kept for programs written against earlier releases"]
 mod deprecated;
 pub mod holder;
 pub mod leases;

@@ -83,7 +83,7 @@ impl Default for PaymentPace {
 }
 
 impl PaymentPace {
-    /// Like [`Self::set_own_limit`], with another limit per endpoint than the default.
+    /// Sets the calls per second of a region without arbiters, and optionally those per endpoint.
     pub fn set_own_limits(&self, calls_per_s: Option<u32>, endpoint_calls_per_s: Option<u32>) {
         let mut state = self.0.lock();
         state.own_limit = calls_per_s.map(f64::from);

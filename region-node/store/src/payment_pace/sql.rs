@@ -6,6 +6,7 @@ use crate::db::{Db, DbError};
 use std::time::Duration;
 use tokio_postgres::Row;
 
+#[allow(deprecated, reason = "a released path")]
 pub use crate::deprecated::count_follow_ups;
 
 statements! {
@@ -149,7 +150,8 @@ pub async fn count_due_follow_ups(db: &Db) -> Result<u64, DbError> {
     Ok(calls.unsigned_abs())
 }
 
-/// Like [`count_follow_ups`], for calls of which at most `per_endpoint` go to the same endpoint.
+/// Counts calls for expired holds and refunds that are about to be made, of which at most
+/// `per_endpoint` go to the same endpoint. Returns `None` without a limit.
 pub async fn count_spread_calls(
     db: &Db,
     calls: usize,

@@ -17,6 +17,7 @@ use time::OffsetDateTime;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
+#[allow(deprecated, reason = "a released path")]
 pub use crate::deprecated::ticket_copies::{check_in, check_in_scan, follow_payment};
 
 statements! {
@@ -309,7 +310,7 @@ pub async fn load_of_buyer(
     rows.iter().map(read).collect()
 }
 
-/// Like [`check_in_scan`], with the holder in the code. Without it, no transferred ticket admits.
+/// Like [`super::tickets::check_in_holder`], for a ticket of a lost region.
 pub async fn check_in_holder(
     db: &Db,
     ticket: Uuid,

@@ -13,6 +13,7 @@ use time::OffsetDateTime;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
+#[allow(deprecated, reason = "a released path")]
 pub use crate::deprecated::tickets::{check_in, check_in_scan};
 
 statements! {
@@ -195,7 +196,8 @@ pub enum CheckInResult {
     Unknown,
 }
 
-/// Like [`check_in_scan`], with the holder in the code. Without it, no transferred ticket admits.
+/// Marks a ticket as used, and records which scan admitted it. Of several concurrent calls only one
+/// gets `Admitted`. Without the holder in the code, no transferred ticket admits.
 pub async fn check_in_holder(
     db: &Db,
     ticket: Uuid,

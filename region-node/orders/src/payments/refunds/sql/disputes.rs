@@ -10,6 +10,7 @@ use crate::provider::provider_event::ProviderEvent;
 use store::db::statements::statements;
 use store::db::{Db, DbError, execute, query};
 
+#[allow(deprecated, reason = "a released path")]
 pub use crate::deprecated::{drop_refund, postpone_refund};
 
 statements! {

@@ -16,6 +16,7 @@ use store::notifications::store::{NotificationSubject, store};
 use tokio_postgres::Row;
 use uuid::Uuid;
 
+#[allow(deprecated, reason = "a released path")]
 pub use crate::deprecated::complete_refund;
 
 statements! {

@@ -6,6 +6,7 @@ use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
 use uuid::Uuid;
 
+#[allow(deprecated, reason = "a released path")]
 pub use crate::deprecated::is_on_waitlist;
 
 statements! {

@@ -14,6 +14,7 @@ use store::db::{Db, DbError};
 use time::OffsetDateTime;
 use uuid::Uuid;
 
+#[allow(deprecated, reason = "a released path")]
 pub use crate::deprecated::refund_unsent;
 
 statements! {
