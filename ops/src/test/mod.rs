@@ -3,29 +3,34 @@
 //! Nextest runs each test in its own process. Tests rely on that, because fail points and simulated
 //! crashes affect the whole process.
 
+mod lanes;
 mod nextest;
+mod phases;
 mod report;
 mod selection;
 
 pub use selection::TestArgs;
 
 use anyhow::{Context as _, Result};
+use lanes::LaneTally;
 use local::servers::python_program::{CARGO_DENY, CARGO_NEXTEST};
 use local::servers::test_logs::TestRunLogs;
 use local::servers::testing::stop_shared_if_unused;
 use nextest::NextestOutcome;
 use operator::cargo::{cargo, cargo_plugin};
 use operator::{CommandContext, CommandFailure, output, packages};
+use phases::PhaseTimer;
 use report::TestRunReport;
-use std::time::Instant;
+use std::path::Path;
 
 const CLIPPY: [&str; 6] = ["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"];
 /// Advisories are left out, because a new one would fail unchanged code.
 const DENY: [&str; 6] = ["--log-level", "error", "check", "bans", "licenses", "sources"];
+const NOT_BUILT: &str = "building the tests";
 
 /// Runs all selected checks, also after a failure, and reports those that failed.
 pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
-    let begun = Instant::now();
+    let (whole_run, installing) = (PhaseTimer::start(), PhaseTimer::start());
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
     packages::ensure(&packages::FOR_TESTS)?;
     packages::ensure(&[packages::PGBOUNCER])?;
@@ -36,36 +41,61 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
     let nextest = CARGO_NEXTEST.path()?;
 
     let mut report = TestRunReport::default();
+    report.phases.push(installing.finish("installing"));
     if args.has_source_checks() {
-        report.failed_steps = check_sources()?;
+        check_sources(&mut report)?;
     }
 
+    match report.measure("building", || build(&nextest, &args))? {
+        Some(lanes) => run_tests(&nextest, &args, lanes, &mut report)?,
+        None => report.failed_steps.push(NOT_BUILT),
+    }
+    report.finish(context, whole_run.finish("whole run"))
+}
+
+/// Returns `None` if the tests do not compile. Only a whole tier has lanes: single tests are built
+/// by their run, which saves a call of Cargo.
+fn build(nextest: &Path, args: &TestArgs) -> Result<Option<LaneTally>> {
     if let Some(profile) = args.programs_to_build() {
         profile.build(&crate::docker::PROGRAMS)?;
     }
-    let logs = TestRunLogs::create()?;
-    let outcome = nextest::run(&nextest, &args.nextest_arguments(), &logs);
-    stop_shared_if_unused();
-    match outcome? {
-        NextestOutcome::Finished(counts, tests) => report.add_tests(counts, tests, &logs),
-        NextestOutcome::NotBuilt => report.failed_steps.push("building the tests"),
-        NextestOutcome::NoMatch => return Err(CommandFailure::Usage(args.no_match_error()).into()),
+    if !args.is_whole_tier() {
+        return Ok(Some(LaneTally::default()));
     }
-    report.finish(context, begun.elapsed())
+    output::note("== building");
+    nextest::build(nextest, &args.nextest_arguments())
 }
 
-/// Returns the names of the checks that failed.
-fn check_sources() -> Result<Vec<&'static str>> {
-    let mut failed = Vec::new();
+fn run_tests(
+    nextest: &Path,
+    args: &TestArgs,
+    mut lanes: LaneTally,
+    report: &mut TestRunReport,
+) -> Result<()> {
+    let (logs, selection) = (TestRunLogs::create()?, args.nextest_arguments());
+    let outcome = report.measure("tests", || nextest::run(nextest, &selection, &logs, &mut lanes));
+    stop_shared_if_unused();
+
+    report.lanes.extend(lanes.lanes.into_iter().filter(|lane| lane.tests > 0));
+    match outcome? {
+        NextestOutcome::Finished(counts, tests) => report.add_tests(counts, tests, &logs),
+        NextestOutcome::NotBuilt => report.failed_steps.push(NOT_BUILT),
+        NextestOutcome::NoMatch => return Err(CommandFailure::Usage(args.no_match_error()).into()),
+    }
+    Ok(())
+}
+
+fn check_sources(report: &mut TestRunReport) -> Result<()> {
     for (name, mut command) in [
         ("formatting", cargo(["fmt", "--all", "--check"])),
         ("lints", cargo(CLIPPY)),
         ("dependencies", cargo_plugin(CARGO_DENY.path()?, DENY)),
     ] {
         output::note(format_args!("== {name}"));
-        if !command.status().with_context(|| format!("checking {name}"))?.success() {
-            failed.push(name);
+        let status = report.measure(name, || command.status());
+        if !status.with_context(|| format!("checking {name}"))?.success() {
+            report.failed_steps.push(name);
         }
     }
-    Ok(failed)
+    Ok(())
 }

@@ -1,5 +1,6 @@
 //! Runs the tests with cargo-nextest, shows its progress and parses its results.
 
+use super::lanes::LaneTally;
 use anyhow::{Context as _, Result};
 use local::servers::test_logs::TestRunLogs;
 use operator::cargo::cargo_plugin;
@@ -8,6 +9,7 @@ use serde::Serialize;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::Stdio;
+use std::time::Instant;
 
 /// Options on which the parsers depend: one plain line for each test.
 const OPTIONS: [&str; 4] =
@@ -41,11 +43,21 @@ pub(super) enum NextestOutcome {
     NoMatch,
 }
 
+/// Builds the tests and returns their lanes, or `None` if they do not compile.
+pub(super) fn build(program: &Path, selection: &[&str]) -> Result<Option<LaneTally>> {
+    let mut command = cargo_plugin(program, ["nextest", "show-config", "test-groups"]);
+    command.args(["--show-default", "--color=never"]).args(selection);
+    let shown = command.stdout(Stdio::piped()).stderr(Stdio::inherit()).output();
+    let shown = shown.context("running cargo nextest")?;
+    Ok(shown.status.success().then(|| LaneTally::parse(&String::from_utf8_lossy(&shown.stdout))))
+}
+
 /// Runs the tests, and removes the logs of those that pass.
 pub(super) fn run(
     program: &Path,
     selection: &[&str],
     logs: &TestRunLogs,
+    lanes: &mut LaneTally,
 ) -> Result<NextestOutcome> {
     output::note(format_args!("== cargo nextest run {}", selection.join(" ")));
     let mut command = cargo_plugin(program, ["nextest", "run"]);
@@ -57,7 +69,7 @@ pub(super) fn run(
     }
     let mut child = command.stderr(Stdio::piped()).spawn().context("running cargo nextest")?;
 
-    let (mut counts, mut tests) = (None, Vec::new());
+    let (begun, mut counts, mut tests) = (Instant::now(), None, Vec::new());
     let stderr = child.stderr.take().context("nextest has no output")?;
     for line in BufReader::new(stderr).split(b'\n') {
         let line = line.context("reading nextest's output")?;
@@ -68,6 +80,7 @@ pub(super) fn run(
                 logs.remove(&test.program, &test.name);
             }
             if !tests.contains(&test) {
+                lanes.add(&test.program, &test.name, test.elapsed_ms, begun.elapsed());
                 tests.push(test);
             }
         }

@@ -33,6 +33,11 @@ pub struct TestArgs {
 impl TestArgs {
     /// Whether formatting, lints and dependencies are checked.
     pub(super) fn has_source_checks(&self) -> bool {
+        self.is_whole_tier()
+    }
+
+    /// Whether the run has tests of all crates, without a filter on their names.
+    pub(super) fn is_whole_tier(&self) -> bool {
         self.filters.is_empty() && self.packages.is_empty() && !self.docker
     }
 

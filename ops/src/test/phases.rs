@@ -1,0 +1,71 @@
+//! The wall time of each phase of `ops test`, and the share of it in which processors were idle.
+
+use serde::Serialize;
+use std::time::Instant;
+
+/// One step of a run, such as the lints.
+#[derive(Debug, Serialize)]
+pub(super) struct TestRunPhase {
+    pub(super) name: &'static str,
+    pub(super) elapsed_ms: u64,
+    /// Of all processors of the machine. `None` if the system does not report it.
+    pub(super) idle_percent: Option<u64>,
+}
+
+/// Measures a phase from its start.
+pub(super) struct PhaseTimer {
+    begun: Instant,
+    ticks: Option<ProcessorTicks>,
+}
+
+impl PhaseTimer {
+    pub(super) fn start() -> Self {
+        Self { begun: Instant::now(), ticks: ProcessorTicks::read() }
+    }
+
+    pub(super) fn finish(self, name: &'static str) -> TestRunPhase {
+        let idle_percent =
+            self.ticks.and_then(|before| ProcessorTicks::read()?.idle_percent_since(before));
+        TestRunPhase { name, elapsed_ms: self.begun.elapsed().as_millis() as u64, idle_percent }
+    }
+}
+
+/// Time of all processors since the machine started.
+#[derive(Debug, Clone, Copy)]
+struct ProcessorTicks {
+    idle: u64,
+    all: u64,
+}
+
+impl ProcessorTicks {
+    fn read() -> Option<Self> {
+        Self::parse(&std::fs::read_to_string("/proc/stat").ok()?)
+    }
+
+    /// See proc_stat(5). Waiting for a disk counts as idle. The columns after the eighth are
+    /// contained in the first two.
+    fn parse(stat: &str) -> Option<Self> {
+        let columns = stat.strip_prefix("cpu ")?.split_whitespace().take(8);
+        let ticks: Vec<u64> = columns.map(|column| column.parse().ok()).collect::<Option<_>>()?;
+        Some(Self { idle: ticks.get(3..5)?.iter().sum(), all: ticks.iter().sum() })
+    }
+
+    fn idle_percent_since(self, before: Self) -> Option<u64> {
+        let idle = self.idle.saturating_sub(before.idle);
+        (100 * idle).checked_div(self.all.saturating_sub(before.all))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_idle_share_is_that_between_two_readings() {
+        let before = ProcessorTicks::parse("cpu  100 0 0 900 0 0 0 0 0 0\ncpu0 1").unwrap();
+        let after = ProcessorTicks::parse("cpu  200 20 20 940 10 0 5 5 70 0\ncpu0 1").unwrap();
+        assert_eq!(after.idle_percent_since(before), Some(25));
+        assert_eq!(after.idle_percent_since(after), None);
+        assert!(ProcessorTicks::parse("cpu  1 2").is_none());
+    }
+}
