@@ -18,6 +18,8 @@ mod metric_names;
 pub mod metrics;
 pub mod open_files;
 pub mod program_name;
+#[doc(hidden)]
+pub mod program_version;
 pub mod reloaded;
 pub mod secret_versions;
 pub mod secrets;

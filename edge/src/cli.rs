@@ -19,7 +19,8 @@ use tokio_util::sync::CancellationToken;
 
 /// Authoritative DNS that sends every client network to the nearest healthy region with stock.
 #[derive(Parser)]
-#[command(version, after_help = help())]
+#[command(after_help = help())]
+#[command(version = common::program_version::text())]
 struct Arguments {
     #[command(flatten)]
     server: ServerOptions,

@@ -10,7 +10,8 @@ use std::process::ExitCode;
 
 /// Start, load, measure and verify Boxoffice clusters.
 #[derive(Debug, Parser)]
-#[command(name = "cargo ops", bin_name = "cargo ops", version, about, max_term_width = 100)]
+#[command(name = "cargo ops", bin_name = "cargo ops", about, max_term_width = 100)]
+#[command(version = common::program_version::text())]
 struct CommandLine {
     /// Print the result as JSON; messages go to standard error
     #[arg(long, global = true)]

@@ -28,7 +28,8 @@ use url::Url;
 
 /// An arbiter of a Boxoffice cluster. Arbiters move unsold tickets between regions
 #[derive(Parser)]
-#[command(version, after_help = environment_help(Config::ENV_PREFIX))]
+#[command(after_help = environment_help(Config::ENV_PREFIX))]
+#[command(version = common::program_version::text())]
 struct Arguments {
     #[command(flatten)]
     server: ServerOptions,

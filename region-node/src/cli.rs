@@ -14,7 +14,8 @@ use std::ffi::OsString;
 
 /// One node of one region: queues reservations, allocates tickets and takes payments.
 #[derive(Parser)]
-#[command(version, after_help = environment_help(Config::ENV_PREFIX))]
+#[command(after_help = environment_help(Config::ENV_PREFIX))]
+#[command(version = common::program_version::text())]
 struct Arguments {
     #[command(flatten)]
     server: ServerOptions,

@@ -5,5 +5,6 @@
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> anyhow::Result<()> {
+    common::program_version::set_commit(common::program_version::source_commit!());
     region_node::cli::main()
 }

@@ -32,6 +32,20 @@ fn every_server_documents_the_common_options_and_its_prefix() {
 }
 
 #[test]
+fn every_program_prints_its_number_and_commit() {
+    let number = regex::escape(env!("CARGO_PKG_VERSION"));
+    let is_clone = harness::cluster::home::source_root().join(".git").exists();
+    let commit = if is_clone { "[0-9a-f]{7}" } else { ".+" };
+    let expected = regex::Regex::new(&format!(r" {number} \({commit}\)\n$")).unwrap();
+    for line in ["region-node", "quota-arbiter", "edge", "ops", "boxoffice", "boxoffice serve node"]
+    {
+        let words: Vec<&str> = line.split(' ').chain(["--version"]).collect();
+        let printed = String::from_utf8(run(words[0], &words[1..], &[]).stdout).unwrap();
+        assert!(expected.is_match(&printed), "{line}: {printed}");
+    }
+}
+
+#[test]
 fn a_server_reads_its_own_variables_and_no_others() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("empty.toml");

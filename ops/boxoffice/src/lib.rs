@@ -17,7 +17,8 @@ use std::process::ExitCode;
 
 /// Sell concert tickets from several regions. `boxoffice up` starts a trial on this machine.
 #[derive(Debug, Parser)]
-#[command(name = "boxoffice", bin_name = "boxoffice", version, max_term_width = 100)]
+#[command(name = "boxoffice", bin_name = "boxoffice", max_term_width = 100)]
+#[command(version = common::program_version::text())]
 struct CommandLine {
     /// Print the result as JSON; messages go to standard error
     #[arg(long, global = true)]

@@ -4,5 +4,6 @@
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> std::process::ExitCode {
+    common::program_version::set_commit(common::program_version::source_commit!());
     boxoffice::main()
 }

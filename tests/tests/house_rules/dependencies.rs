@@ -69,7 +69,7 @@ fn metadata() -> Metadata {
 /// Crates of the workspace that each crate may depend on, outside its tests. A crate that is not
 /// listed may depend on none.
 const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
-    ("common", &["common-api"]),
+    ("common", &["common-api", "source-commit"]),
     ("edge", &["common", "common-api", "region-api"]),
     ("region-api", &["common-api"]),
     ("quota-protocol", &["common-api"]),
