@@ -1,13 +1,14 @@
 //! Checks that every SQL statement of a sale uses its index, whatever PostgreSQL's statistics say.
 //!
 //! A crowd can arrive while the statistics are those of an idle database, and plans may have been
-//! made on empty tables.
+//! made on empty tables. Row types are compared with the columns of their statements.
 
 use harness::local::testing::{self, TestDatabase};
 use region_api::RegionName;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
+use store::db::statements::SaleStatement;
 use store::db::{Db, DbConfig, statements};
 use tokio_postgres::Client;
 
@@ -80,6 +81,54 @@ async fn statements_use_their_index_on_a_database_that_was_idle_since_its_last_s
 #[tokio::test]
 async fn statements_use_their_index_after_many_small_sales() {
     check_plans(&format!("{SMALL_SALES}; ANALYZE")).await;
+}
+
+#[tokio::test]
+async fn row_types_match_the_columns_of_their_statements() {
+    let (_database, db) = region().await;
+    let all = orders::statement_list::all().into_iter().map(|(_, statement)| statement);
+    let typed: Vec<_> = all.filter(|statement| !statement.columns.is_empty()).collect();
+    assert!(!typed.is_empty(), "no statement has a row type");
+
+    let wrong = unreadable_columns(&db, &typed).await;
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[tokio::test]
+async fn a_wrong_name_or_type_in_a_row_type_is_found() {
+    statements::statements! {
+        RIGHT finds [] returns SampleRow { sold: i32, note: Option<String> } =
+            "SELECT NULL::text AS note, 7 AS sold, true AS unread";
+        WRONG_NAME finds [] returns SampleRow = "SELECT 7 AS held, 'a' AS note";
+        WRONG_TYPE finds [] returns SampleRow = "SELECT count(*) AS sold, 'a' AS note";
+    }
+    let (_database, db) = region().await;
+
+    let row = SampleRow::read(&db.query_one(RIGHT.sql, &[]).await.unwrap());
+    assert_eq!((row.sold, row.note), (7, None));
+    assert_eq!(
+        unreadable_columns(&db, STATEMENTS).await,
+        ["WRONG_NAME: no column sold", "WRONG_TYPE: the field sold cannot read int8"]
+    );
+}
+
+async fn unreadable_columns(db: &Db, statements: &[SaleStatement]) -> Vec<String> {
+    let client = db.client().await.unwrap();
+    let mut wrong = Vec::new();
+    for SaleStatement { name, sql, columns, .. } in statements {
+        let prepared = client.prepare(sql).await.unwrap();
+        for field in *columns {
+            let column = prepared.columns().iter().find(|column| column.name() == field.name);
+            match column.map(|column| column.type_()) {
+                Some(found) if (field.accepts)(found) => {}
+                Some(found) => {
+                    wrong.push(format!("{name}: the field {} cannot read {found}", field.name))
+                }
+                None => wrong.push(format!("{name}: no column {}", field.name)),
+            }
+        }
+    }
+    wrong
 }
 
 /// Every statement on these tables must be declared with `statements!`, so that its plan is

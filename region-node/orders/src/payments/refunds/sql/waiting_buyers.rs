@@ -11,11 +11,12 @@ pub use crate::deprecated::is_on_waitlist;
 
 statements! {
     /// The order keeps PostgreSQL from reading the whole waitlist of the concert.
-    FIRST_OF_TIER finds ["waitlist_order(concert_id, tier)"] = "
+    FIRST_OF_TIER finds ["waitlist_order(concert_id, tier)"]
+    returns SmallestOrderRow { min_quantity: i16 } = "
 SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = $2 AND min_quantity > 0
 ORDER BY min_quantity, arrival_ms, entry LIMIT 1";
 
-    RUN_AFTER_RETURN finds ["ticket_pkey(ticket_id)"] = "
+    RUN_AFTER_RETURN finds ["ticket_pkey(ticket_id)"] returns LongestRunRow { longest: i32 } = "
 SELECT coalesce(max(upper(run) - lower(run)), 0) AS longest
 FROM (
     SELECT range_agg(seat_run(t.seat, 1)) AS seats FROM unnest($3::uuid[]) asked (ticket_id)
@@ -34,7 +35,7 @@ pub async fn load_smallest_order(
     tier: u8,
 ) -> Result<Option<u16>, DbError> {
     let row = db.query_opt(FIRST_OF_TIER.sql, &[&concert_id, &i16::from(tier)]).await?;
-    Ok(row.map(|row| row.small("min_quantity")))
+    Ok(row.map(|row| SmallestOrderRow::read(&row).min_quantity.unsigned_abs()))
 }
 
 /// The longest run that the seats of these tickets would form with the free seats of this region.
@@ -46,7 +47,7 @@ pub async fn load_run_after_return(
 ) -> Result<u32, DbError> {
     let row =
         db.query_one(RUN_AFTER_RETURN.sql, &[&concert_id, &i16::from(tier), &tickets]).await?;
-    Ok(row.get::<_, i32>("longest").unsigned_abs())
+    Ok(LongestRunRow::read(&row).longest.unsigned_abs())
 }
 
 /// Where the undecided entries of each shard begin.
