@@ -2,7 +2,7 @@
 //! terms of returns and transfers, and how prices and codes combine with a draw or a gate.
 
 use super::ConcertDefinition;
-use super::definition::check_line;
+use super::definition_checks::check_line;
 use crate::body::InvalidField;
 use crate::limits;
 

@@ -1,15 +1,11 @@
-//! `PUT /v1/concerts/{concert}`: a concert as an operator defines it, the bounds of each field, and
-//! the changes that an existing concert allows.
-//!
-//! The position of a tier is its number in ids and databases, so tiers are never removed or
-//! reordered. The number of queue shards never changes either.
+//! `PUT /v1/concerts/{concert}`: a concert as an operator defines it.
 
 use super::{AccessCode, DrawDefinition, GateDefinition, PriceCategory, VatRate};
-use crate::body::{Checked, InvalidField, object, objects};
+use crate::body::{object, objects};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Money, Timestamp};
-use crate::{SeatMapId, SeatSet, TitleText, VenueZone};
+use crate::{SeatMapId, SeatSet, VenueZone};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -190,38 +186,6 @@ fn default_guests() -> bool {
     true
 }
 
-impl Checked for ConcertDefinition {
-    fn check(&self) -> Result<(), InvalidField> {
-        if self.title.trim().is_empty() {
-            return Err(InvalidField::new("title", "must not be empty"));
-        }
-        check_line("title", &self.title)?;
-        check_line("venue", &self.venue)?;
-        self.check_dates()?;
-        check_range("hold_ms", self.hold_ms, limits::HOLD_MS_MIN, limits::HOLD_MS_MAX)?;
-        let per_order_max = limits::QUANTITY_MAX.into();
-        let per_person_max = limits::PER_PERSON_MAX.into();
-        check_range("max_per_order", self.max_per_order.into(), 1, per_order_max)?;
-        check_range("max_per_person", self.max_per_person.into(), 1, per_person_max)?;
-        if let Some(most) = self.max_per_identity {
-            check_range("max_per_identity", most.into(), 1, per_person_max)?;
-        }
-        if self.waitlist_factor.is_some_and(|factor| !factor.is_finite() || factor < 1.0) {
-            return Err(InvalidField::new("waitlist_factor", "must be a number of at least 1"));
-        }
-        if let Some(shards) = self.shards {
-            check_range("shards", shards.into(), 1, limits::SHARDS_MAX.into())?;
-        }
-        self.check_tiers()?;
-        self.check_gate()?;
-        self.check_seats()?;
-        self.check_draw()?;
-        self.check_catalogue()?;
-        self.check_size_of_texts()?;
-        self.check_weights()
-    }
-}
-
 impl ConcertDefinition {
     /// A concert in which everything else has its default.
     pub fn new(title: String, sale_opens_at: Timestamp, tiers: Vec<TierDefinition>) -> Self {
@@ -296,143 +260,4 @@ impl ConcertDefinition {
     pub fn time_text(&self, at: Timestamp) -> String {
         crate::venue_zone::venue_time_text(self.time_zone.as_ref(), at)
     }
-
-    /// Refuses an unknown zone, and dates in an impossible order.
-    pub fn check_dates(&self) -> Result<(), InvalidField> {
-        if let Some(Err(error)) = self.time_zone.as_ref().map(VenueZone::rules) {
-            return Err(InvalidField::new("time_zone", error.to_string()));
-        }
-        if self.sale_closes_at.is_some_and(|closes| closes <= self.sale_opens_at) {
-            return Err(InvalidField::new("sale_closes_at", "must be after sale_opens_at"));
-        }
-        if self.sale_ends_at().is_some_and(|ends| ends <= self.sale_opens_at) {
-            let message = "must be after sale_opens_at, unless sale_closes_at is set";
-            return Err(InvalidField::new("starts_at", message));
-        }
-
-        let (field, message) = match (self.doors_open_at, self.starts_at, self.ends_at) {
-            (_, None, Some(_)) => ("ends_at", "needs starts_at"),
-            (Some(_), None, _) => ("doors_open_at", "needs starts_at"),
-            (_, Some(starts), Some(ends)) if ends <= starts => {
-                ("ends_at", "must be after starts_at")
-            }
-            (Some(doors), Some(starts), _) if doors > starts => {
-                ("doors_open_at", "must not be after starts_at")
-            }
-            _ => return Ok(()),
-        };
-        Err(InvalidField::new(field, message))
-    }
-
-    fn check_size_of_texts(&self) -> Result<(), InvalidField> {
-        let most = limits::CONCERT_TEXTS_MAX_BYTES;
-        let of_tiers: usize = self.tiers.iter().map(|tier| tier.title.len()).sum();
-        let titles = self.title.len() + self.venue.len() + of_tiers;
-        if titles > most {
-            let message = format!("all titles and the venue together are above {most} bytes");
-            return Err(InvalidField::new("tiers", message));
-        }
-        if titles + self.catalogue_size_bytes() > most {
-            let message =
-                format!("all texts, price categories and codes together are above {most} bytes");
-            return Err(InvalidField::new("tiers", message));
-        }
-        Ok(())
-    }
-
-    fn check_tiers(&self) -> Result<(), InvalidField> {
-        let most = limits::TIERS_PER_CONCERT_MAX;
-        if !(1..=most).contains(&self.tiers.len()) {
-            return Err(InvalidField::new("tiers", format!("must be 1 to {most}")));
-        }
-        for (index, tier) in self.tiers.iter().enumerate() {
-            let field = |name: &str| format!("tiers[{index}].{name}");
-            if self.tiers[..index].iter().any(|other| other.tier == tier.tier) {
-                let message = format!("{} is defined twice", tier.tier);
-                return Err(InvalidField::new(field("tier"), message));
-            }
-            check_line(&field("title"), &tier.title)?;
-            super::prices::check_amount(&field("price.amount"), tier.price)?;
-            tier.check_categories(field)?;
-            check_range(&field("total"), tier.total, 0, limits::TIER_TOTAL_MAX)?;
-        }
-        Ok(())
-    }
-
-    fn check_weights(&self) -> Result<(), InvalidField> {
-        let Some(weights) = &self.weights else { return Ok(()) };
-        let most = limits::WEIGHTS_MAX;
-        if !(1..=most).contains(&weights.len()) {
-            return Err(InvalidField::new("weights", format!("must name 1 to {most} regions")));
-        }
-        for (region, &weight) in weights {
-            check_range(&format!("weights.{region}"), weight.into(), 0, limits::WEIGHT_MAX.into())?;
-        }
-        if weights.values().all(|&weight| weight == 0) {
-            return Err(InvalidField::new("weights", "must not all be 0"));
-        }
-        Ok(())
-    }
-
-    /// Refuses a body whose `concert` is not the concert in the URL.
-    pub fn check_name(&self, in_url: &ConcertName) -> Result<(), InvalidField> {
-        match &self.concert {
-            Some(name) if name != in_url => {
-                Err(InvalidField::new("concert", format!("is not {in_url}")))
-            }
-            _ => Ok(()),
-        }
-    }
-
-    /// Refuses a definition that cannot replace `before`: tiers must keep their position, name and
-    /// currency, the number of shards must stay, and so must a gate or its absence.
-    ///
-    /// Does not check whether a total was reduced below the tickets that are sold or held; only the
-    /// database knows.
-    pub fn check_change(&self, before: &ConcertDefinition) -> Result<(), InvalidField> {
-        self.check_stays_gate(before)?;
-        for (index, old) in before.tiers.iter().enumerate() {
-            let Some(new) = self.tiers.get(index) else {
-                let message =
-                    format!("{} may not be removed; set its total to what is sold", old.tier);
-                return Err(InvalidField::new("tiers", message));
-            };
-            if new.tier != old.tier {
-                let message =
-                    format!("must stay {}: tiers keep their order, append new ones", old.tier);
-                return Err(InvalidField::new(format!("tiers[{index}].tier"), message));
-            }
-            if new.price.currency != old.price.currency {
-                let message = format!("must stay {}", old.price.currency);
-                return Err(InvalidField::new(format!("tiers[{index}].price.currency"), message));
-            }
-        }
-        match (self.shards, before.shards) {
-            (Some(new), Some(old)) if new != old => {
-                Err(InvalidField::new("shards", format!("must stay {old}")))
-            }
-            // The regions have chosen a number already, and would refuse another one.
-            (Some(_), None) => {
-                Err(InvalidField::new("shards", "can only be set for a new concert"))
-            }
-            _ => Ok(()),
-        }
-    }
-}
-
-/// Refuses a text that does not fit on one line of a page.
-pub(super) fn check_line(field: &str, text: &str) -> Result<(), InvalidField> {
-    TitleText::check(text).map_err(|error| InvalidField::new(field, error.to_string()))
-}
-
-pub(super) fn check_range(
-    field: &str,
-    value: u64,
-    least: u64,
-    most: u64,
-) -> Result<(), InvalidField> {
-    if (least..=most).contains(&value) {
-        return Ok(());
-    }
-    Err(InvalidField::new(field, format!("must be {least} to {most}")))
 }

@@ -225,7 +225,7 @@ pub struct ReservationWish {
 impl Checked for WishesRequest {
     fn check(&self) -> Result<(), InvalidField> {
         let most = limits::WISH_RANK_MAX.into();
-        super::definition::check_range("wishes", self.wishes.len() as u64, 1, most)?;
+        super::definition_checks::check_range("wishes", self.wishes.len() as u64, 1, most)?;
         match (1..self.wishes.len()).find(|&at| self.wishes[..at].contains(&self.wishes[at])) {
             Some(index) => Err(InvalidField::new(format!("wishes[{index}]"), "is named twice")),
             None => Ok(()),

@@ -138,7 +138,7 @@ impl ConcertDefinition {
     pub fn check_draw(&self) -> Result<(), InvalidField> {
         let Some(draw) = &self.draw else { return Ok(()) };
         let (least, most) = (limits::DRAW_WAIT_MS_MIN, limits::DRAW_WAIT_MS_MAX);
-        super::definition::check_range("draw.wait_ms", draw.wait_ms, least, most)?;
+        super::definition_checks::check_range("draw.wait_ms", draw.wait_ms, least, most)?;
 
         let (closes_at, draw_at) =
             (draw.closes_at(self.sale_opens_at), draw.drawn_at(self.sale_opens_at));

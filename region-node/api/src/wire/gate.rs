@@ -3,7 +3,7 @@
 //! Invariant: every address that this module returns has the origin of `shop_url`.
 
 use super::ConcertDefinition;
-use super::definition::check_range;
+use super::definition_checks::check_range;
 use crate::body::InvalidField;
 use crate::gate_pass::{PASS_PARAMETER, query_without_pass};
 use crate::limits;

@@ -4,7 +4,7 @@
 //! are in minor units and include the tax.
 
 use super::VatRate;
-use super::definition::check_line;
+use super::definition_checks::check_line;
 use crate::body::{Checked, InvalidField};
 use crate::{ConcertName, Currency, Money, Timestamp, VenueZone, limits};
 use serde::{Deserialize, Serialize};

@@ -10,6 +10,7 @@ mod catalogue;
 pub mod concert;
 pub mod contact;
 pub mod definition;
+mod definition_checks;
 pub mod diagnosis;
 pub mod draw;
 mod draw_definition;

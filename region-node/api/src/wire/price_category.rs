@@ -3,7 +3,7 @@
 //! A tier is stock, and a category is one of the prices at which that stock is sold. Every amount
 //! is final: it contains the fee and the tax, in minor units of the tier's currency.
 
-use super::definition::check_line;
+use super::definition_checks::check_line;
 use super::{TierDefinition, VatRate};
 use crate::body::{Checked, InvalidField};
 use crate::limits;
