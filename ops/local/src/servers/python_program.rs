@@ -100,10 +100,14 @@ impl PythonProgram {
         }
         eprintln!("installing {} {} in {}", self.package, self.version, folder.display());
         let _ = std::fs::remove_dir_all(&folder);
-        self.run(Command::new("python3").args(["-m", "venv"]).arg(&folder), &folder)?;
+        self.run(
+            Command::new("python3").args(["-m", "venv", "--without-pip"]).arg(&folder),
+            &folder,
+        )?;
         let package = format!("{}=={}", self.package, self.version);
-        let mut pip = Command::new(folder.join("bin/pip"));
-        pip.args(["install", "--quiet", "--disable-pip-version-check", &package]);
+        let mut pip = Command::new(folder.join("bin/python3"));
+        pip.arg(self.shared_pip()?);
+        pip.args(["install", "--quiet", "--no-compile", "--disable-pip-version-check", &package]);
         let pinned = PINNED_DEPENDENCIES.iter().filter(|(package, _)| *package == self.package);
         pip.args(pinned.map(|(_, dependency)| dependency));
         if !self.has_dependencies {
@@ -115,9 +119,28 @@ impl PythonProgram {
         Ok(program)
     }
 
-    fn run(&self, command: &mut Command, folder: &Path) -> Result<(), LocalServerError> {
+    /// Returns the folder of a pip that the Python of any environment can run. Installing pip into
+    /// each would take longer than most packages do.
+    fn shared_pip(&self) -> Result<PathBuf, LocalServerError> {
+        let folder = root().join("pip");
+        // Pip writes its script after its modules.
+        if !folder.join("bin/pip").exists() {
+            self.run(
+                Command::new("python3").args(["-m", "venv", "--clear"]).arg(&folder),
+                &folder,
+            )?;
+        }
+        let mut find = Command::new(folder.join("bin/python3"));
+        find.args(["-c", "import pip; print(pip.__path__[0], end='')"]);
+        self.run(&mut find, &folder).map(PathBuf::from)
+    }
+
+    /// Returns the command's output. If it fails, `folder` is removed.
+    fn run(&self, command: &mut Command, folder: &Path) -> Result<String, LocalServerError> {
         let installer_output = match command.output() {
-            Ok(output) if output.status.success() => return Ok(()),
+            Ok(output) if output.status.success() => {
+                return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
+            }
             Ok(output) => {
                 String::from_utf8_lossy(&output.stderr).into_owned()
                     + &String::from_utf8_lossy(&output.stdout)
