@@ -12,6 +12,7 @@
 mod address;
 pub mod postgres;
 pub(crate) mod postgres_copies;
+mod postgres_password;
 pub mod process;
 pub mod python_program;
 pub mod redis;

@@ -3,7 +3,9 @@
 //! `fsync` is always on, also in tests, so that crash tests hold for real clusters. Only this
 //! module uses the superuser. A region's role has rights in its own database only.
 
+use super::postgres_password::cheap_verifier;
 use super::process::{self, LaunchSpec, ProcessLifetime, ProcessRecord, StartedProcess};
+use super::testing::is_test_run;
 use super::user::ServerUser;
 use super::{LocalServerError, TemporaryFolder, create_server_folder};
 use common::tls::{client_config, read_authority};
@@ -246,7 +248,7 @@ impl LocalPostgres {
             .batch_execute(&format!(
                 "{verb} ROLE {} LOGIN PASSWORD {}",
                 quote_name(role),
-                quote_text(password)
+                quote_text(&self.password_to_store(password))
             ))
             .await?;
         if client.query("SELECT 1 FROM pg_database WHERE datname = $1", &[&name]).await?.is_empty()
@@ -313,6 +315,15 @@ impl LocalPostgres {
         self.started = None;
     }
 
+    fn password_to_store(&self, password: &str) -> String {
+        let is_for_test = self.spec.purpose == PostgresPurpose::Tests && is_test_run();
+        if is_for_test && password.is_ascii() {
+            cheap_verifier(password)
+        } else {
+            password.to_owned()
+        }
+    }
+
     fn signal_all(&self, signal: Signal) {
         for process in process::processes_in(&self.data()) {
             process.signal(signal);
@@ -336,7 +347,7 @@ impl LocalPostgres {
             _ => {}
         }
         let password_file = self.folder.join("password.new");
-        write_private(&password_file, &self.spec.password, &self.user)?;
+        write_private(&password_file, &self.password_to_store(&self.spec.password), &self.user)?;
         let (new_text, file_text) =
             (new.display().to_string(), password_file.display().to_string());
         let mut args = vec!["-D", &new_text, "--username=postgres", "--pwfile", &file_text];
