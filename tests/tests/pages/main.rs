@@ -2,9 +2,9 @@
 //! the operators' console on a wide one.
 //!
 //! Needs the Debian packages `chromium` and `chromium-driver`. Every visited page is checked with
-//! axe-core, at 320 pixels, with text at 200 % and for its size, and photographed below
-//! `target/screenshots/`. With the variable `UPDATE_PICTURES`, the pictures of README.md in `docs/`
-//! are taken again.
+//! axe-core, at 320 pixels, with text at 200 % and for its size. With the variable `SCREENSHOTS` it
+//! is photographed below `target/screenshots/`. With `UPDATE_PICTURES`, the pictures of README.md
+//! in `docs/` are also taken again.
 
 #![allow(clippy::unwrap_used, reason = "helpers of tests")]
 

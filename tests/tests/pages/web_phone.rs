@@ -102,6 +102,9 @@ impl WebPhone {
             "--no-sandbox",
             "--disable-dev-shm-usage",
             "--hide-scrollbars",
+            // The address bar's popups and an emulated graphics card are two thirds of a start.
+            "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
+            "--disable-gpu",
             &language_argument,
         ];
         let arguments = [&arguments[..], more_arguments].concat();
@@ -319,7 +322,6 @@ return [text, getComputedStyle(focused).outlineStyle];";
     /// and takes a photo of it.
     pub(crate) async fn inspect(&mut self, state: &str) {
         self.photograph(state).await;
-        self.check_size(state).await;
         self.check_width(state).await;
         self.command("Emulation.setDeviceMetricsOverride", screen(390)).await;
         self.check_large_text(state).await;
@@ -332,6 +334,8 @@ return [text, getComputedStyle(focused).outlineStyle];";
         }
         self.command("Emulation.setEmulatedMedia", json!({ "features": [] })).await;
         self.allow_scripts(self.has_scripts).await;
+        // Last, because the browser loads the icon after the page.
+        self.check_size(state).await;
     }
 
     /// Changes to the smallest screen, which the page must fit.
@@ -350,7 +354,9 @@ return Math.max(...[...document.querySelectorAll('html, #scanner')].map(box => b
         self.check_width(state).await;
         let wide = json!({ "width": 1440, "height": 900, "deviceScaleFactor": 1, "mobile": false });
         self.command("Emulation.setDeviceMetricsOverride", wide).await;
-        std::fs::write(self.next_photo_file(state), self.take_photo(true).await).unwrap();
+        if wants_photos() {
+            std::fs::write(self.next_photo_file(state), self.take_photo(true).await).unwrap();
+        }
         assert_eq!(self.find_barriers().await, json!([]), "{state}");
     }
 
@@ -368,15 +374,16 @@ return found;";
     }
 
     async fn find_barriers(&self) -> Value {
-        let script = format!("{};\n{}", *accessibility::AXE_CORE, accessibility::FIND_BARRIERS);
+        let axe_core = accessibility::AXE_CORE.as_str();
         let begun = Instant::now();
         loop {
-            let search = json!({ "script": script, "args": [] });
+            let search = json!({ "script": accessibility::FIND_BARRIERS, "args": [] });
             let found = self.send("execute/async", search).await;
-            // Pages without scripts reload themselves. That ends a search with an error.
             if found.is_array() || begun.elapsed() > PATIENCE {
                 return found;
             }
+            // The page has no axe-core yet, or has reloaded itself during the search.
+            self.evaluate(axe_core, vec![]).await;
         }
     }
 
@@ -410,6 +417,10 @@ return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";
 
     /// Takes photos of the current page on a phone and on a wide screen.
     pub(crate) async fn photograph(&mut self, state: &str) {
+        if !wants_photos() {
+            self.command("Emulation.setDeviceMetricsOverride", screen(390)).await;
+            return;
+        }
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let file = self.next_photo_file(state);
         std::fs::write(&file, self.take_photo(true).await).unwrap();
@@ -427,6 +438,11 @@ return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";
         let photo = self.command("Page.captureScreenshot", parameters).await;
         STANDARD.decode(photo["data"].as_str().unwrap()).unwrap()
     }
+}
+
+/// No test reads the photos, and they take longer than all checks of a page.
+fn wants_photos() -> bool {
+    ["SCREENSHOTS", "UPDATE_PICTURES"].iter().any(|name| std::env::var_os(name).is_some())
 }
 
 fn screen(width: u32) -> Value {
