@@ -4,6 +4,7 @@
 use harness::cluster::node_config::TEST_REDIS_TIMEOUT_MS;
 use harness::local::LocalRedis;
 use harness::local::postgres::DatabaseAddress;
+use harness::local::testing::{TestDatabase, database_from};
 use queue::{QueueConfig, Secret};
 use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{Currency, Money, RegionName, TierName, Timestamp};
@@ -37,6 +38,16 @@ pub fn db_config(address: &DatabaseAddress) -> DbConfig {
 /// Opens a node's connection pool to a test database.
 pub async fn connect(address: &DatabaseAddress) -> Db {
     Db::connect(&db_config(address)).await.unwrap()
+}
+
+/// A copy of a database that has had all migrations. `Db::migrate` still assigns it to a region.
+#[doc(hidden)]
+pub async fn migrated_database() -> TestDatabase {
+    let fill = |address: DatabaseAddress| async move {
+        connect(&address).await.migrate(&east()).await.unwrap();
+        address.connect().await.unwrap().batch_execute("DELETE FROM region").await
+    };
+    database_from(&format!("schema_{:016x}", store::migrate::fingerprint()), fill).await.unwrap()
 }
 
 /// A concert with the given numbers of tickets in tiers A, B and C, at 10 euros each.

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::concerts::snapshot::load_snapshot;
 use store::concerts::{self, ConcertRow};
-use tests::region::queue_config;
+use tests::region::{migrated_database, queue_config};
 
 pub(crate) struct SaleRegion {
     pub(crate) _database: TestDatabase,
@@ -34,8 +34,7 @@ impl SaleRegion {
 
     /// Like [`Self::new`], with the map that the definition names.
     pub(crate) async fn in_hall(map: Option<&SeatMap>, definition: &ConcertDefinition) -> Self {
-        let (database, redis) =
-            (testing::database().await.unwrap(), testing::redis().await.unwrap());
+        let (database, redis) = (migrated_database().await, testing::redis().await.unwrap());
         let folder = tempfile::tempdir().unwrap();
         let region = tests::region::east();
         let db = tests::region::connect(database.address()).await;

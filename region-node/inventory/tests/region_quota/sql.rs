@@ -1,12 +1,12 @@
 //! The database of a region under arbiters, without the rest of the region.
 
-use harness::local::testing::{self, TestDatabase};
+use harness::local::testing::TestDatabase;
 use region_api::wire::ConcertDefinition;
 use region_api::{ConcertName, RegionName};
 use store::concerts::concert_lock::{FencingSource, FencingToken, NoFencing};
 use store::db::Db;
 use store::{concerts, holder};
-use tests::region::connect;
+use tests::region::{connect, migrated_database};
 use uuid::Uuid;
 
 /// The fencing token with which a node writes.
@@ -29,7 +29,7 @@ pub(crate) fn definition(totals: &[u64]) -> ConcertDefinition {
 
 impl RegionDatabase {
     pub(crate) async fn new(region: &str) -> Self {
-        let database = testing::database().await.unwrap();
+        let database = migrated_database().await;
         let db = connect(database.address()).await;
         db.migrate(&RegionName::new(region).unwrap()).await.unwrap();
         holder::check_region_mode(&db, true).await.unwrap();
