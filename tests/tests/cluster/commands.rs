@@ -7,7 +7,7 @@ use crate::support::{
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::Value;
 use std::time::{Duration, Instant};
-use tests::wait_until;
+use tests::{wait_until, watch_until};
 
 fn assert_has_metadata(answer: &Value) {
     for field in ["node", "term", "index", "as_of"] {
@@ -23,7 +23,7 @@ async fn granted(test_cluster: &TestCluster, region: &str) -> u64 {
 /// Waits until no tickets have moved for more than two heartbeats.
 async fn wait_until_moves_end(test_cluster: &TestCluster) {
     let (mut before, mut since) = (0, Instant::now());
-    wait_until("no tickets move", async || {
+    watch_until("no tickets move", async || {
         let view = test_cluster.quota("shown").await.unwrap();
         let rows = view.tiers.iter().flat_map(|tier| tier.regions.values());
         let moved: u64 = rows.map(|row| row.granted.get() + row.returned.get()).sum();

@@ -12,7 +12,7 @@ use harness::{TestCluster, TestClusterSpec};
 use nix::sys::signal::Signal;
 use serde_json::Value;
 use std::time::{Duration, Instant};
-use tests::wait_until;
+use tests::{wait_until, watch_until};
 
 const SOUTH: usize = 2;
 
@@ -55,7 +55,7 @@ async fn a_suspended_region_is_quarantined(test_cluster: &TestCluster) {
     let begun = Instant::now();
     wait_for_next_report(test_cluster, "far", "south").await;
     test_cluster.regions[SOUTH].node.signal(Signal::SIGSTOP);
-    wait_until("south is silent", async || region(test_cluster, "south").await["silent"] == true)
+    watch_until("south is silent", async || region(test_cluster, "south").await["silent"] == true)
         .await;
     // Four heartbeats of a second after the last report.
     assert!(begun.elapsed() > Duration::from_millis(2_500), "silent after {:?}", begun.elapsed());

@@ -6,7 +6,7 @@ use harness::TestClusterSpec;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::raw_http::assert_refused;
-use tests::wait_until;
+use tests::{wait_until, watch_until};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_provider_s_calls_go_to_the_region_whose_buyers_wait_to_pay() {
@@ -37,7 +37,7 @@ async fn the_provider_s_calls_go_to_the_region_whose_buyers_wait_to_pay() {
     let mut held = buyer.until(&id, &["held"]).await;
     assert!(held["pay_opens_at"].is_string() && held["hold_expires_at"].is_null(), "{held}");
     // An equal part would be 0.7 payments a second.
-    wait_until("the region has most of the calls", async || payments_per_s().await > 1.5).await;
+    watch_until("the region has most of the calls", async || payments_per_s().await > 1.5).await;
     let path = format!("/v1/reservations/{id}/payment");
     let early = buyer.call("POST", &path, &Value::Null).await;
     assert_refused(&early, 503, "overloaded", "before the payment opens");

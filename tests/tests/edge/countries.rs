@@ -8,7 +8,7 @@ use serde_json::json;
 use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 use tests::buyer::Buyer;
-use tests::{wait_until, wait_within};
+use tests::{wait_until, wait_within, watch_until, watch_within};
 
 use super::edge_setup::*;
 
@@ -198,7 +198,7 @@ async fn a_dead_region_gets_no_buyers(setup: &mut EdgeWithRegions) {
     };
     // Eleven checks, and a stall of the machine.
     let most = CHECK_EVERY * 11 + Duration::from_secs(4);
-    wait_within(most, "users of the dead region are sent elsewhere", moved).await;
+    watch_within(most, "users of the dead region are sent elsewhere", moved).await;
     // A slow check may fail twice at once, the overdue one follows, and the next may be due at
     // once, too. Six more take six intervals.
     let took = healthy_at.elapsed();
@@ -223,7 +223,7 @@ async fn a_dead_region_gets_no_buyers(setup: &mut EdgeWithRegions) {
     setup.regions[1].nodes[0].start_again(&[]).unwrap();
     setup.regions[1].wait_until_ready().await.unwrap();
     let back = || async { setup.region_of(0, "US").await == "west" };
-    wait_until("users come back", back).await;
+    watch_until("users come back", back).await;
     let took = restarted.elapsed();
     assert!(took > CHECK_EVERY * 17, "not at the first good check: {took:?}");
     wait_until("a poll is passed on to its home", async || poll().await == 200).await;
@@ -240,7 +240,7 @@ async fn buyers_of_a_dead_region_continue_elsewhere(setup: &mut EdgeWithRegions)
         sql.query_one(count, &[]).await.unwrap().get::<_, i64>(0)
     };
     let load = setup.start_ops(&[&crowd[..], &times[..]].concat());
-    wait_within(Duration::from_secs(20), "buyers hold tickets", async || holds().await >= 5).await;
+    watch_within(Duration::from_secs(20), "buyers hold tickets", async || holds().await >= 5).await;
     setup.regions[1].nodes[0].kill();
     let (_, report, said) = load.await.unwrap();
     assert_eq!(report["errors"], 0, "{report} {said}");

@@ -11,7 +11,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tests::crowd::verify_books;
-use tests::wait_within;
+use tests::{wait_within, watch_within};
 
 use super::edge_setup::{ZONE, edge_region};
 use super::haproxy_socket::{
@@ -194,7 +194,7 @@ async fn every_buyer_is_served_while_one_node_crashes_and_another_drains() {
     let accepted = || async {
         front.test_region.concert_status("demo").await.is_ok_and(|status| status.commit_seq > 5)
     };
-    wait_within(TIMEOUT, "buyers have joined", accepted).await;
+    watch_within(TIMEOUT, "buyers have joined", accepted).await;
     front.test_region.nodes[1].kill();
     wait_within(TIMEOUT, "HAProxy notices", || async { front.node_has_state(2, "DOWN") }).await;
     let done = buyers.await.unwrap().unwrap();

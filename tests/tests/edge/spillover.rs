@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
-use tests::wait_within;
+use tests::{wait_within, watch_within};
 
 use super::edge_setup::*;
 
@@ -191,7 +191,7 @@ async fn a_full_queue(setup: &Arc<EdgeWithRegions>) {
     // The only ticket is held, so the others wait. A refusal proves nothing: buyers of the other
     // concert also fill the queue for a moment.
     let mut accepted = 0;
-    wait_within(Duration::from_secs(40), "this concert alone fills the queue", async || {
+    watch_within(Duration::from_secs(40), "this concert alone fills the queue", async || {
         accepted += u64::from(setup.join(east, "one").await.is_ok());
         accepted >= QUEUE_MAX
     })

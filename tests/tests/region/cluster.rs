@@ -5,7 +5,7 @@ use harness::local::redis_cluster::{RedisCluster, ask};
 use serde_json::json;
 use std::time::Duration;
 use tests::crowd::verify_books;
-use tests::wait_until;
+use tests::watch_until;
 
 use super::fixtures::*;
 use super::repeated_requests::crowd;
@@ -28,7 +28,7 @@ async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
     let from = RedisCluster::first_holder(slot);
     // Until its first join, a shard has only the key of its state.
     let (holder, slot_text) = (&mut cluster.connections[from], slot.to_string());
-    wait_until("a buyer has joined the shard", async || {
+    watch_until("a buyer has joined the shard", async || {
         let keys: usize = ask(holder, &["CLUSTER", "COUNTKEYSINSLOT", &slot_text]).await.unwrap();
         keys >= 2
     })

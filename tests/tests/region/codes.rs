@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use tests::buyer::{Buyer, reservation};
 use tests::gates::gate_definition;
 use tests::raw_http::{RawAnswer, ask, assert_refused, bearer, call};
-use tests::wait_until;
+use tests::{wait_until, watch_until};
 use uuid::Uuid;
 
 use super::fixtures::*;
@@ -113,7 +113,7 @@ async fn check_limit_of_guesses(abroad: &Buyer) {
         ask(abroad.address, "POST", path, &headers, body.to_string().as_bytes()).await
     };
     // The limit allows another guess every few seconds, which may fall between these two.
-    wait_until("a right and a wrong code get the same refusal", async || {
+    watch_until("a right and a wrong code get the same refusal", async || {
         for _ in 0..10 {
             guess("192.0.2.1", "wrong").await;
         }

@@ -12,7 +12,7 @@ use std::collections::HashSet;
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
 use tests::raw_http::{self, RawAnswer, assert_refused, call};
-use tests::wait_until;
+use tests::watch_until;
 use uuid::Uuid;
 
 use super::fixtures::*;
@@ -112,7 +112,7 @@ async fn guest_with_shared_signature(region: &TestRegion) -> Buyer {
     // The rest of the token has the path in the hash tree, which differs for each guest.
     let signature = |guest: &Buyer| guest.token.rsplit_once('.').unwrap().1[..80].to_owned();
     let (mut seen, mut found) = (HashSet::new(), None);
-    wait_until("two new guests share a signature", async || {
+    watch_until("two new guests share a signature", async || {
         let crowd = join_all((0..16).map(|_| Buyer::new(region))).await;
         found = crowd.into_iter().find(|guest| !seen.insert(signature(guest)));
         found.is_some()

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
 use tests::crowd::verify_books;
 use tests::raw_http::assert_refused;
-use tests::wait_until;
+use tests::{wait_until, watch_until};
 
 use super::fixtures::*;
 use super::repeated_requests::{crowd, one_ticket_concert};
@@ -130,7 +130,7 @@ async fn a_node_that_starts_before_its_database_waits_for_it() {
     test_region.postgres.kill();
     test_region.nodes[0].start_again(&[]).unwrap();
     let log = test_region.nodes[0].log();
-    wait_until("the node waits", async || {
+    watch_until("the node waits", async || {
         std::fs::read_to_string(&log).unwrap().contains("node.waits_for_database")
     })
     .await;
@@ -305,7 +305,7 @@ async fn a_node_that_shuts_down_under_load_answers_accepted_requests_and_ends_in
     let options = crowd(300, 0.2);
     let buyers = start_crowd(&test_region, options.clone()).await;
     let decided = async || query_number(&test_region, "SELECT count(*) FROM reservation").await > 0;
-    wait_until("the sale has begun", decided).await;
+    watch_until("the sale has begun", decided).await;
     // Unpaid holds keep buyers waiting and polling until both shutdowns are over.
     for _ in 0..2 {
         tokio::time::sleep(Duration::from_millis(1_500)).await;

@@ -4,7 +4,7 @@ use nix::sys::signal::Signal;
 use std::net::SocketAddr;
 use std::time::Duration;
 use tests::buyer::Buyer;
-use tests::{raw_http, wait_until};
+use tests::{raw_http, watch_until};
 use tokio::io::AsyncReadExt as _;
 use tokio::net::TcpStream;
 
@@ -21,14 +21,14 @@ async fn a_node_lives_before_its_database_answers_and_serves_without_redis() {
     region.nodes[0].kill();
     region.postgres.kill();
     region.nodes[0].start_again(&[]).unwrap();
-    wait_until("the port is open", async || TcpStream::connect(admin).await.is_ok()).await;
+    watch_until("the port is open", async || TcpStream::connect(admin).await.is_ok()).await;
     assert_eq!((probe(admin, "/healthz").await, probe(admin, "/servingz").await), (200, 503));
     assert!(TcpStream::connect(public).await.is_err());
 
     region.postgres.start_again().await.unwrap();
     region.wait_until_ready().await.unwrap();
     region.redis.kill();
-    wait_until("joins are refused", async || probe(public, "/readyz").await == 503).await;
+    watch_until("joins are refused", async || probe(public, "/readyz").await == 503).await;
     for port in [public, admin] {
         assert_eq!((probe(port, "/healthz").await, probe(port, "/servingz").await), (200, 200));
     }
@@ -53,7 +53,7 @@ async fn a_node_with_an_empty_state_folder_follows_its_idle_time_and_its_stop_de
     closed.expect("closed before the default of 15 s").unwrap_err();
 
     region.nodes[0].signal(Signal::SIGTERM);
-    wait_until("the node is stopping", async || probe(public, "/servingz").await == 503).await;
+    watch_until("the node is stopping", async || probe(public, "/servingz").await == 503).await;
     assert_eq!(probe(public, "/readyz").await, 503);
     buyer.hold(1).await;
 

@@ -13,7 +13,7 @@ use serde_json::Value;
 use std::time::Duration;
 use tests::buyer::Buyer;
 use tests::raw_http::call;
-use tests::wait_until;
+use tests::{wait_until, watch_until};
 use uuid::Uuid;
 
 const GUIDE: &str = include_str!("../../../docs/operations/databases.md");
@@ -164,7 +164,7 @@ async fn a_backup_and_an_archiver_of_the_log_are_no_standbys() {
     wait_until("the checkpoint is over", async || label.exists()).await;
     let _archiver = start("pg_receivewal", &["--no-loop"]);
     let both = "SELECT count(*) FROM pg_stat_replication, pg_stat_progress_basebackup";
-    wait_until("both are at work", async || query_number(test_region, both).await == 2).await;
+    watch_until("both are at work", async || query_number(test_region, both).await == 2).await;
 
     restart(test_region, &[]);
     assert_warns(test_region, "there is no standby").await;

@@ -10,7 +10,7 @@ use orders::provider::provider_event::PaymentMetadata;
 use serde_json::json;
 use std::sync::atomic::{AtomicU32, Ordering};
 use store::concerts::concert_lock::NoFencing;
-use tests::wait_until;
+use tests::watch_until;
 
 impl PaymentRegion {
     async fn try_open_page(
@@ -136,7 +136,7 @@ async fn a_hold_has_either_a_payment_intent_or_a_page() {
     // The lock keeps either payment from being stored until both are open.
     region.sql.batch_execute("BEGIN; SELECT FROM reservation FOR NO KEY UPDATE").await.unwrap();
     let unlock = async {
-        wait_until("both payments are open", async || OPENED.load(Ordering::Relaxed) >= 2).await;
+        watch_until("both payments are open", async || OPENED.load(Ordering::Relaxed) >= 2).await;
         fail::remove("payments.start.after_intent");
         region.sql.batch_execute("COMMIT").await.unwrap();
     };

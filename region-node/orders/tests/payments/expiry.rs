@@ -5,7 +5,7 @@ use super::payment_region::{
 };
 use serde_json::json;
 use std::time::Duration;
-use tests::wait_until;
+use tests::watch_until;
 
 #[tokio::test]
 async fn an_unpaid_hold_expires_after_its_intent_was_cancelled() {
@@ -247,7 +247,7 @@ async fn an_intent_that_was_opened_after_the_end_of_the_hold_is_cancelled() {
     region.sql.batch_execute("BEGIN").await.unwrap();
     region.end_hold(entry).await;
     let commit = async {
-        wait_until("the intent is open", async || !region.provider_payments().await.is_empty())
+        watch_until("the intent is open", async || !region.provider_payments().await.is_empty())
             .await;
         region.sql.batch_execute("COMMIT").await.unwrap();
     };

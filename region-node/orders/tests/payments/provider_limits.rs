@@ -8,7 +8,7 @@ use harness::sandbox::{self, SandboxConfig};
 use orders::provider::stripe::StripeClient;
 use serde_json::json;
 use store::payment_pace::sql::{self as pace, ProviderLimits};
-use tests::wait_until;
+use tests::watch_until;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
@@ -21,7 +21,7 @@ async fn a_call_that_meets_the_limit_of_its_endpoint_is_repeated() {
     let key = Reloaded::fixed(SecretVersions::single("sk_test"));
     let client = StripeClient::new("sandbox", url.parse().unwrap(), key).unwrap();
 
-    wait_until("the provider has refused a call", async || {
+    watch_until("the provider has refused a call", async || {
         for page in join_all((0..15).map(|_| client.list_payments(0..=1, None))).await {
             page.unwrap();
         }

@@ -127,7 +127,7 @@ async fn a_migration_gives_way_to_a_running_sale_and_is_tried_again() {
         let waits = "SELECT FROM pg_locks
                      WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))";
         let is_waiting = async || !old_node.query(waits, &[]).await.unwrap().is_empty();
-        tests::wait_until("the migration waits", is_waiting).await;
+        tests::watch_until("the migration waits", is_waiting).await;
         old_node.batch_execute("SELECT FROM concert; COMMIT").await.unwrap();
     };
     tokio::join!(db.migrate(&east), sale).0.unwrap();
