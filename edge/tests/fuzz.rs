@@ -11,6 +11,7 @@ use hickory_proto::op::{Message, ResponseCode};
 use hickory_proto::rr::Name;
 use hickory_proto::serialize::binary::BinDecodable;
 use proptest::prelude::*;
+use test_size::small_or_full;
 
 static SNAPSHOT: LazyLock<AnswerSnapshot> = LazyLock::new(|| {
     let mut config = config("", "");
@@ -133,7 +134,7 @@ fn judge(packet: &[u8], transport: DnsTransport, mode: AnswerMode) -> Result<(),
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(small_or_full(20_000, 200_000)))]
 
     #[test]
     fn any_bytes_are_answered_safely(

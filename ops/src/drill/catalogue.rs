@@ -81,6 +81,8 @@ pub struct Drill {
     pub(super) uses_dns: bool,
     /// The drill starts programs that the containers lack.
     pub(super) needs_processes: bool,
+    /// See [`Self::shortened`].
+    pub(super) is_short: bool,
 }
 
 impl Drill {
@@ -113,6 +115,12 @@ impl Drill {
         Self::all(seed).into_iter().find(|drill| drill.claims.name == name)
     }
 
+    /// The same fault, outage and repair, without the time around them that measuring speeds needs.
+    #[doc(hidden)]
+    pub fn shortened(self) -> Self {
+        Self { is_short: true, ..self }
+    }
+
     pub(super) fn new(name: &str, sabotage: Sabotage) -> Self {
         Self {
             claims: DrillClaims { name: name.to_owned(), ..DrillClaims::default() },
@@ -124,6 +132,7 @@ impl Drill {
             repair: vec![RepairAll],
             uses_dns: false,
             needs_processes: false,
+            is_short: false,
         }
     }
 

@@ -43,6 +43,8 @@ const ARRIVAL_PERIODS_MAX: u32 = 8;
 const RUSH: Duration = Duration::from_secs(3);
 /// Undisturbed time before the fault and after the recovery. Speeds are measured at its end.
 const CALM: Duration = Duration::from_secs(11);
+/// Time before the fault of a shortened drill: enough for the rush and the first sales.
+const SHORT_CALM: Duration = Duration::from_secs(6);
 /// Time limit of each wait for the cluster, which may run on a busy machine.
 const WAIT_MAX: Duration = Duration::from_secs(90);
 
@@ -156,13 +158,15 @@ impl<'a> DrillRun<'a> {
             self.timeline.watch(&self.http, &self.cluster.description, &self.nodes[0])?;
         let arrivals_end = tokio::time::Instant::now() + self.arrival_period();
         let arrivals = self.send_crowds();
-        sleep(CALM).await;
+        sleep(if self.drill.is_short { SHORT_CALM } else { CALM }).await;
         let waiting_at_fault = self.wait_for_queue().await?;
         self.sabotage_at(SabotageTime::BeforeFault).await?;
         let fault = self.break_and_repair().await?;
         // The judge reports a region that does not recover.
         let _ = self.wait_for_recovery().await;
-        tokio::join!(sleep(CALM), sleep_until(arrivals_end));
+        if !self.drill.is_short {
+            tokio::join!(sleep(CALM), sleep_until(arrivals_end));
+        }
         drop((arrivals, watchers));
         let arrivals_end_ms = self.timeline.now_ms();
         self.timeline.act("no more buyers arrive".to_owned());

@@ -44,6 +44,11 @@ impl LaneTally {
         tally
     }
 
+    /// Number of selected tests, finished or not.
+    pub(super) fn selected(&self) -> usize {
+        self.lane_of_test.len()
+    }
+
     /// Counts a test that has just ended, `ended` after the start of the tests.
     pub(super) fn add(&mut self, program: &str, name: &str, elapsed_ms: u64, ended: Duration) {
         if let Some(&index) = self.lane_of_test.get(&(program.to_owned(), name.to_owned())) {
@@ -76,6 +81,7 @@ group: @global
     #[test]
     fn each_test_counts_in_its_lane() {
         let mut tally = LaneTally::parse(GROUPS);
+        assert_eq!(tally.selected(), 3);
         tally.add("tests::cluster", "draws::a", 900, Duration::from_secs(1));
         tally.add("edge", "draws::a", 5, Duration::from_secs(2));
         tally.add("tests::cluster", "draws::b", 1_500, Duration::from_secs(3));

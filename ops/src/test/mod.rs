@@ -26,6 +26,8 @@ use std::path::Path;
 const CLIPPY: [&str; 6] = ["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"];
 /// Advisories are left out, because a new one would fail unchanged code.
 const DENY: [&str; 6] = ["--log-level", "error", "check", "bans", "licenses", "sources"];
+/// Most tests of `--long`, so that it stays short enough to be run.
+const LONG_TESTS_MAX: usize = 60;
 const NOT_BUILT: &str = "building the tests";
 
 /// Runs all selected checks, also after a failure, and reports those that failed.
@@ -66,12 +68,23 @@ fn build(nextest: &Path, args: &TestArgs) -> Result<Option<LaneTally>> {
     nextest::build(nextest, &args.nextest_arguments())
 }
 
+fn is_long_run_within_budget(nextest: &Path) -> Result<bool> {
+    let listed = nextest::build(nextest, &["--workspace", "--tests", "--profile", "long"])?;
+    let tests = listed.map_or(0, |lanes| lanes.selected());
+    output::note(format_args!("--long has {tests} tests, of at most {LONG_TESTS_MAX}"));
+    Ok((1..=LONG_TESTS_MAX).contains(&tests))
+}
+
 fn run_tests(
     nextest: &Path,
     args: &TestArgs,
     mut lanes: LaneTally,
     report: &mut TestRunReport,
 ) -> Result<()> {
+    if args.is_whole_tier() && !is_long_run_within_budget(nextest)? {
+        report.failed_steps.push("the number of long tests");
+    }
+
     let (logs, selection) = (TestRunLogs::create()?, args.nextest_arguments());
     let outcome = report.measure("tests", || nextest::run(nextest, &selection, &logs, &mut lanes));
     stop_shared_if_unused();

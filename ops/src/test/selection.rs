@@ -25,6 +25,9 @@ pub struct TestArgs {
     /// for the long searches of the quota model and simulator
     #[arg(long)]
     quick: bool,
+    /// Run only the long searches and scenarios, at full size. Other runs have a small form of each
+    #[arg(long, conflicts_with_all = ["quick", "docker"])]
+    long: bool,
     /// Run only the tests that need the whole cluster in containers. Other runs leave them out
     #[arg(long, conflicts_with_all = ["filters", "packages", "quick"])]
     docker: bool,
@@ -33,7 +36,7 @@ pub struct TestArgs {
 impl TestArgs {
     /// Whether formatting, lints and dependencies are checked.
     pub(super) fn has_source_checks(&self) -> bool {
-        self.is_whole_tier()
+        self.is_whole_tier() && !self.long
     }
 
     /// Whether the run has tests of all crates, without a filter on their names.
@@ -77,6 +80,9 @@ impl TestArgs {
         if self.quick {
             arguments.extend(["--profile", "quick"]);
         }
+        if self.long {
+            arguments.extend(["--profile", "long"]);
+        }
         if self.docker {
             arguments.extend(["--run-ignored", "only", "in_containers"]);
         }
@@ -108,6 +114,8 @@ mod tests {
         for (line, nextest, has_source_checks) in [
             ("", "--workspace --tests", true),
             ("--quick", "--workspace --tests --profile quick", true),
+            ("--long", "--workspace --tests --profile long", false),
+            ("--long seeds", "--workspace --tests --profile long seeds", false),
             ("join hold", "--workspace --tests join hold", false),
             ("-p sale hold", "-p workspace-features -p sale --tests hold", false),
             ("-p edge --lib", "-p workspace-features -p edge --lib", false),
@@ -130,7 +138,9 @@ mod tests {
 
     #[test]
     fn contradicting_options_are_refused() {
-        for line in ["--docker --quick", "--docker join", "--docker -p edge", "--lib"] {
+        for line in
+            ["--docker --quick", "--long --quick", "--docker join", "--docker -p edge", "--lib"]
+        {
             assert!(parse(line).is_err(), "{line}");
         }
     }

@@ -7,6 +7,7 @@ use arbiter_raft::{
     raft::{ProposalId, ProposalOutcome, RaftDriver, RaftSettings, StateMachine},
     store::{DiskStore, LogStore, LogStoreError, StoredRaftState},
 };
+use test_size::small_or_full;
 
 /// All applied proposals, in order.
 #[derive(Debug, Default)]
@@ -119,7 +120,8 @@ fn live(backend: &Backend, from: u64, dice: &mut Dice) -> (Vec<u64>, u64) {
 #[test]
 fn acknowledged_proposals_survive_a_power_cut_at_any_moment() {
     let (mut kept, mut compacted) = (0, 0);
-    for seed in 0..150 {
+    let seeds: u64 = small_or_full(30, 150);
+    for seed in 0..seeds {
         let mut dice = Dice(seed);
         let backend = Backend::default();
         // A node writes only to a store that was created completely.
@@ -156,7 +158,7 @@ fn acknowledged_proposals_survive_a_power_cut_at_any_moment() {
         }
     }
     assert!(
-        kept > 5_000 && compacted > 100,
+        kept as u64 > seeds * 100 / 3 && compacted > seeds * 2 / 3,
         "only {kept} were acknowledged, {compacted} logs compacted"
     );
 }

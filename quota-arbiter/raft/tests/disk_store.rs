@@ -5,6 +5,7 @@ use crate::disk::{Backend, Dice, Disk, open};
 use arbiter_raft::store::{DiskStore, LogStore, LogStoreError, StoredRaftState, WriteBatch};
 use raft::eraftpb::{Entry, HardState, Snapshot};
 use redb::Database;
+use test_size::small_or_full;
 
 fn entries(from: u64, to: u64, term: u64, size_bytes: usize) -> Vec<Entry> {
     let data = |index: u64| vec![index as u8; size_bytes];
@@ -94,7 +95,8 @@ fn the_store_returns_everything_that_was_written() {
 #[test]
 fn a_power_cut_at_any_moment_leaves_only_complete_batches() {
     let mut cuts = 0;
-    for seed in 0..400 {
+    let seeds = small_or_full(100, 400);
+    for seed in 0..seeds {
         let mut dice = Dice(seed);
         let backend = Backend::default();
         let mut store = open(&backend).unwrap();
@@ -128,7 +130,7 @@ fn a_power_cut_at_any_moment_leaves_only_complete_batches() {
         batch.hard_state.commit = loaded.hard_state.commit;
         store.persist(&batch).unwrap();
     }
-    assert!(cuts > 100, "the power went in only {cuts} of 400 runs");
+    assert!(cuts > seeds / 4, "the power went in only {cuts} of {seeds} runs");
 }
 
 #[test]

@@ -1,9 +1,10 @@
-//! The seeds of the default test run. A failed test names the seed;
+//! The seeds that the tests run. A failed test names the seed;
 //! `simulate-quota --first-seed SEED --trace` shows what happens in it.
 
 use std::ops::Range;
 
 use quota_simulator::{LimitDefect, SimulationSettings, run, run_twice};
+use test_size::small_or_full;
 
 fn expect_no_problems(settings: SimulationSettings, seeds: Range<u64>) {
     let count = seeds.end - seeds.start;
@@ -39,32 +40,31 @@ fn seed_4990_restores_the_arbiters_twice() {
 fn a_defect_in_the_limit_checks_is_found() {
     for (defect, seeds) in [(LimitDefect::AsksNobody, 3), (LimitDefect::StoresNoQuestions, 60)] {
         let settings = SimulationSettings { limit_defect: Some(defect), ..Default::default() };
-        let problems = (0..seeds).flat_map(|seed| run(settings, seed, false).problems);
-        let found = problems.filter(|problem| problem.starts_with("limits:")).count();
-        assert!(found > 0, "{defect:?}");
+        let mut problems = (0..seeds).flat_map(|seed| run(settings, seed, false).problems);
+        assert!(problems.any(|problem| problem.starts_with("limits:")), "{defect:?}");
     }
 }
 
 #[test]
 fn three_regions_seeds_0_to_249() {
-    expect_no_problems(SimulationSettings::default(), 0..250);
+    expect_no_problems(SimulationSettings::default(), 0..small_or_full(25, 250));
 }
 
 #[test]
 fn three_regions_seeds_250_to_499() {
-    expect_no_problems(SimulationSettings::default(), 250..500);
+    expect_no_problems(SimulationSettings::default(), 250..small_or_full(275, 500));
 }
 
 #[test]
 fn eight_regions() {
     let settings =
         SimulationSettings { regions: 8, tickets: 200, chaos_ms: 20_000, ..Default::default() };
-    expect_no_problems(settings, 10_000..10_060);
+    expect_no_problems(settings, 10_000..small_or_full(10_008, 10_060));
 }
 
 #[test]
 fn two_regions_with_few_tickets() {
     let settings =
         SimulationSettings { regions: 2, tickets: 7, chaos_ms: 40_000, ..Default::default() };
-    expect_no_problems(settings, 20_000..20_150);
+    expect_no_problems(settings, 20_000..small_or_full(20_020, 20_150));
 }

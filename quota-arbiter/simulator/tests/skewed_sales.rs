@@ -12,6 +12,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use quota_simulator::{BuyerOdds, SaleResult, odds_error, odds_spread, run_skewed_sale};
+use test_size::small_or_full;
 
 const TICKETS: u32 = 10_000;
 const SKEW_PER_MILLE: u64 = 900;
@@ -60,7 +61,7 @@ fn combined_spread(sales: &[Vec<BuyerOdds>]) -> f64 {
     odds_spread(&sums)
 }
 
-fn check_sales(regions: usize, seeds: u64) {
+fn check_sales(regions: usize, seeds: u64, spread_max: f64) {
     let (mut regions_ms, mut one_pool_ms) = (0, 0);
     let (mut starved_max_ms, mut passed_over_max_ms) = (0, 0);
     let (mut regions_odds, mut one_pool_odds) = (Vec::new(), Vec::new());
@@ -89,15 +90,17 @@ fn check_sales(regions: usize, seeds: u64) {
     assert!(time_ratio <= 1.05);
     assert!(starved_max_ms <= STARVED_MAX_MS);
     assert!(passed_over_max_ms <= PASSED_OVER_MAX_MS);
-    assert!(spread <= ODDS_SPREAD_MAX);
+    assert!(spread <= spread_max);
 }
 
 #[test]
 fn three_regions_sell_like_one_pool() {
-    check_sales(3, 40);
+    check_sales(3, 40, ODDS_SPREAD_MAX);
 }
 
 #[test]
 fn thirty_regions_sell_like_one_pool() {
-    check_sales(30, 120);
+    // With a ninth of the sales, chance contributes three times as much.
+    let (seeds, spread_max) = small_or_full((14, 3.0 * ODDS_SPREAD_MAX), (120, ODDS_SPREAD_MAX));
+    check_sales(30, seeds, spread_max);
 }

@@ -8,6 +8,7 @@ use crate::support::{
 };
 use harness::{TestCluster, TestClusterSpec};
 use std::time::{Duration, Instant};
+use test_size::small_or_full;
 use tests::wait_until;
 use tokio::time::sleep;
 
@@ -17,9 +18,10 @@ async fn run_sale_with_fault(
     name: &str,
     fault: impl AsyncFnOnce(&mut TestCluster),
 ) {
-    test_cluster.create_concert(name, concert_with_long_holds(1_200)).await.unwrap();
+    let scale = small_or_full(1, 2);
+    test_cluster.create_concert(name, concert_with_long_holds(600 * scale)).await.unwrap();
     wait_until_stocked(test_cluster, name).await;
-    let options = buyers(name, 700, Duration::from_secs(7));
+    let options = buyers(name, 350 * scale, Duration::from_secs(7));
     let running_sale = start_buyers_with_long_holds(test_cluster, &options).await;
     sleep(Duration::from_millis(1_500)).await;
     wait_until("the sale has begun", async || tickets_sold_or_held(test_cluster, name).await > 0)
@@ -28,7 +30,7 @@ async fn run_sale_with_fault(
     let done = running_sale.await.unwrap();
     let (report, _) = verify_sale(test_cluster, &done, options.users).await;
     assert_eq!(report.waiting, 0, "{name}: {report:?}");
-    assert!(report.sold > 400, "{name}: {report:?}");
+    assert!(report.sold > 200 * scale, "{name}: {report:?}");
 }
 
 /// Waits until more tickets are held. After a slow fault the crowd may have left, so one more buyer

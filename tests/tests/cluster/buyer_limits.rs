@@ -19,6 +19,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use test_size::small_or_full;
 use uuid::Uuid;
 
 const EAST: usize = 0;
@@ -134,7 +135,8 @@ async fn create_free_concert(
 #[tokio::test(flavor = "multi_thread")]
 async fn accounts_in_three_regions_never_exceed_their_limit_unless_a_cut_is_long() {
     let test_cluster = &mut start_cluster(TestClusterSpec::default()).await;
-    let mut bought = buy_during_short_faults(test_cluster, crowd_size(200)).await;
+    let mut bought =
+        buy_during_short_faults(test_cluster, crowd_size(small_or_full(64, 200))).await;
     assert!(bought.iter().all(|bought| *bought >= LIMIT), "everybody gets the limit: {bought:?}");
     run_ops_json(test_cluster, &["keys", "add", "person"]).await;
     run_ops_json(test_cluster, &["keys", "activate", "person", "2"]).await;

@@ -7,6 +7,7 @@ use ops::drill::catalogue::Drill;
 use ops::drill::judge::DrillReport;
 use ops::drill::{DrillOptions, judge_again, report, run_drill};
 use ops::full_cluster::RunMode;
+use test_size::small_or_full;
 
 /// Runs a drill, after which every region must sell again. Its files stay below `target/drills`.
 async fn run(name: &str, has_sabotage: bool) -> DrillReport {
@@ -19,7 +20,9 @@ async fn run(name: &str, has_sabotage: bool) -> DrillReport {
         old_programs: None,
     };
     let folder = source_root().join(format!("target/drills/test-{name}"));
-    let judged = run_drill(&Drill::find(name, 1).unwrap(), &options, &folder).await.unwrap();
+    let drill = Drill::find(name, 1).unwrap();
+    let drill = small_or_full(drill.clone().shortened(), drill);
+    let judged = run_drill(&drill, &options, &folder).await.unwrap();
     let (text, figures) = (report::text(&judged), &judged.figures);
     assert!(figures.recovery_ms.is_some(), "{text}");
     for region in &judged.record.regions {

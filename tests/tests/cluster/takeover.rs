@@ -14,6 +14,7 @@ use futures::stream;
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
+use test_size::small_or_full;
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -237,15 +238,15 @@ async fn check_takeover(fault: RegionFault, buyer_count: usize) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn buyers_of_a_lost_region_wait_elsewhere_and_everybody_gets_a_final_answer() {
-    check_takeover(RegionFault::Killed, crowd_size(5_000)).await;
+    check_takeover(RegionFault::Killed, crowd_size(small_or_full(500, 5_000))).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn buyers_wait_elsewhere_while_their_region_is_cut_off_in_one_direction() {
-    check_takeover(RegionFault::CutOneWay, crowd_size(1_000)).await;
+    check_takeover(RegionFault::CutOneWay, crowd_size(small_or_full(500, 1_000))).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn buyers_wait_elsewhere_while_their_region_is_cut_off_in_both_directions() {
-    check_takeover(RegionFault::CutBothWays, crowd_size(1_000)).await;
+    check_takeover(RegionFault::CutBothWays, crowd_size(small_or_full(500, 1_000))).await;
 }

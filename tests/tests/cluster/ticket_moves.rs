@@ -13,18 +13,20 @@ use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
+use test_size::small_or_full;
 use tests::wait_until;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
     let test_cluster = &start_cluster(TestClusterSpec::default()).await;
-    test_cluster.create_concert("skew", concert_with_long_holds(1_500)).await.unwrap();
+    let (total, users, over_s) = small_or_full((600, 1_040, 4), (1_500, 2_600, 10));
+    test_cluster.create_concert("skew", concert_with_long_holds(total)).await.unwrap();
     let options = LoadOptions {
         spread: Some("east=90,west=5,south=5".to_owned()),
         curve: ArrivalCurve::Spike,
         // More polls of so many buyers leave a slow machine no time for their payments.
         poll_every: Some(Duration::from_secs(2)),
-        ..buyers("skew", 2_600, Duration::from_secs(10))
+        ..buyers("skew", users, Duration::from_secs(over_s))
     };
     let running_sale = start_buyers_with_long_holds(test_cluster, &options).await;
     let done = running_sale.await.unwrap();
@@ -36,9 +38,9 @@ async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
     );
     for tier in &verdict.concerts {
         let sold: i64 = tier.regions.values().map(|row| row.sold - row.refunded).sum();
-        assert_eq!((sold, tier.pool, tier.stranded), (1_500, 0, 0), "{tier:?}");
+        assert_eq!((sold, tier.pool, tier.stranded), (total as i64, 0, 0), "{tier:?}");
         let east = tier.regions["east"].sold;
-        assert!(east > 1_000, "most tickets should be sold in east: {tier:?}");
+        assert!(east > sold * 2 / 3, "most tickets should be sold in east: {tier:?}");
     }
 }
 

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use tests::{wait_within, watch_within};
 
 use super::edge_setup::*;
+use test_size::small_or_full;
 
 /// Joins per second that each region can handle.
 const CAPACITY: f64 = 40.0;
@@ -157,7 +158,7 @@ async fn more_buyers_than_capacity(setup: &Arc<EdgeWithRegions>) {
         "{found} of the answers, {least} to {most} of the buyers"
     );
     let settled = |away: f64| (0.1..0.7).contains(&away);
-    for _ in 0..8 {
+    for _ in 0..small_or_full(2, 8) {
         tokio::time::sleep(STEP.1).await;
         setup.wait_for_handover("it stays about there", Duration::from_secs(10), settled).await;
     }

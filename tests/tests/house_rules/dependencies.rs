@@ -210,6 +210,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "quota-protocol",
             "quota-simulator",
             "region-node",
+            "test-size",
             "tests",
         ],
     ),

@@ -8,6 +8,7 @@ use tests::buyer::Buyer;
 use tests::raw_http::bearer;
 
 use super::fixtures::*;
+use test_size::small_or_full;
 
 /// Ends a fuzzer that hangs. On a busy machine, its work takes minutes.
 const MOST: Duration = Duration::from_secs(600);
@@ -32,7 +33,8 @@ async fn the_node_behaves_as_its_openapi_description_says() {
             "--checks",
             "response_schema_conformance,response_headers_conformance,unsupported_method",
         ])
-        .args(["--phases", "examples,coverage,fuzzing", "--max-examples", "25"])
+        .args(["--phases", "examples,coverage,fuzzing"])
+        .args(["--max-examples", small_or_full("5", "25")])
         // One worker, because Python 3.11.0 to 3.11.7 shares the depth counter of its parser
         // between threads, which sometimes ends the fuzzer
         // (https://github.com/python/cpython/issues/106905).

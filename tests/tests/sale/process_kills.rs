@@ -4,16 +4,17 @@ use super::support::{assert_sale_in_order, concert, crowd, start, start_crowd};
 use harness::{TestRegion, TestRegionSpec};
 use load::LoadOptions;
 use std::time::Duration;
+use test_size::small_or_full;
 use tokio::time::sleep;
 
 /// Runs `outage` while a crowd buys.
 async fn sale_during(mut test_region: TestRegion, outage: impl AsyncFnOnce(&mut TestRegion)) {
-    test_region.create_concert("trouble", concert(400)).await.unwrap();
+    let (tickets, users) = small_or_full((128, 800), (400, 2_500));
+    test_region.create_concert("trouble", concert(tickets)).await.unwrap();
     let options = LoadOptions {
         curve: load::crowd_plan::ArrivalCurve::Flat,
-        ..crowd("trouble", 2_500, Duration::from_secs(12))
+        ..crowd("trouble", users, Duration::from_secs(12))
     };
-    let users = options.users;
     let buyers = start_crowd(&test_region, options).await;
     outage(&mut test_region).await;
     test_region.wait_until_ready().await.unwrap();

@@ -2,6 +2,7 @@
 
 use super::sealed;
 use region_api::draw::*;
+use test_size::small_or_full;
 
 const SEED: DrawSeed = DrawSeed(DrawHash([1; 32]));
 
@@ -106,7 +107,9 @@ fn odds_are_equal_in_all_regions_and_at_all_times_of_entry() {
     let lists = [0, 1, 2].map(|at| sealed(&terms, ["east", "south", "west"][at], &lines[at]));
 
     let (mut by_region, mut by_tenth) = ([0_u32; 3], [0_u32; 10]);
-    for draw in 0..200 {
+    // Both tolerances are 4.5 standard errors of a small region.
+    let (draws, fair) = small_or_full((22, 0.94..=1.06), (200, 0.98..=1.02));
+    for draw in 0..draws {
         let seed = DrawSeed::new(&terms.draw, &BeaconSignature([draw; 48]));
         let winners = DrawOrder::new(&terms, &lists, seed).outcome().winners;
         assert_eq!(winners.iter().map(|winner| winner.tickets).sum::<u16>(), 9_000);
@@ -120,6 +123,6 @@ fn odds_are_equal_in_all_regions_and_at_all_times_of_entry() {
     let regions = by_region.into_iter().zip(lists.map(|list| list.count() as usize));
     for (wins, entrants) in regions.chain(by_tenth.map(|wins| (wins, ENTRANTS / 10))) {
         let relative = f64::from(wins) / entrants as f64 / mean;
-        assert!((0.98..=1.02).contains(&relative), "{relative}: {by_region:?} {by_tenth:?}");
+        assert!(fair.contains(&relative), "{relative}: {by_region:?} {by_tenth:?}");
     }
 }

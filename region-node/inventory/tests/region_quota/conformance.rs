@@ -26,6 +26,7 @@ use tokio::runtime::Runtime;
 use uuid::Uuid;
 
 use super::sql::{FencedNode, RegionDatabase};
+use test_size::small_or_full;
 
 /// An order of the suite and its latest reservation. Holding a released order again creates a new
 /// reservation of the same user.
@@ -461,7 +462,7 @@ fn an_unregistered_database_sells_no_free_tickets() {
 #[test]
 fn the_sql_holder_agrees_with_the_memory_holder_on_random_walks() {
     let runtime = runtime();
-    for seed in 0..12 {
+    for seed in 0..small_or_full(4, 12) {
         conformance::run_random_walk(
             |region, identity| SqlHolder::new(&runtime, region, identity),
             seed,

@@ -18,6 +18,7 @@ use region::SimulatedRegion;
 use sale::allocate::TicketLimits;
 use sale::reservation_state::ReservationState;
 use std::collections::BTreeSet;
+use test_size::small_or_full;
 
 const TIERS: usize = 3;
 /// Tickets per tier.
@@ -316,7 +317,7 @@ fn run(operations: &[Operation]) -> BTreeSet<String> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 4_000,
+        cases: small_or_full(400, 4_000),
         max_shrink_iters: 20_000,
         ..ProptestConfig::default()
     })]
