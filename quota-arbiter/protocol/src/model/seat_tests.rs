@@ -8,6 +8,7 @@ use super::{
     },
 };
 use crate::mutant::Mutant;
+use test_size::small_or_full;
 
 /// A region that only takes grants.
 const IDLE: RegionBounds = RegionBounds { holds: 0, ..SELLER };
@@ -20,7 +21,8 @@ fn seated(bounds: ModelBounds) -> ModelBounds {
 #[test]
 fn two_regions_sell_three_seats() {
     let more = scale();
-    let first = RegionBounds { holds: 2 + more, returns: 2, ..TRADER };
+    let first =
+        RegionBounds { holds: small_or_full(1, 2) + more, returns: small_or_full(1, 2), ..TRADER };
     let other = RegionBounds { returns: more, ..ONE_SALE };
     expect_no_violation(&seated(bounds(3, &[first, other])));
 }
@@ -35,7 +37,7 @@ fn seats_go_out_of_sale_and_come_back() {
 fn a_database_with_seats_fails_over() {
     let more = scale();
     let first = RegionBounds { returns: 2, failovers: 1, reports: true, holds: more, ..SELLER };
-    expect_no_violation(&seated(bounds(3, &[first])));
+    expect_no_violation(&seated(bounds(small_or_full(2, 3), &[first])));
 }
 
 #[test]
@@ -49,33 +51,33 @@ fn a_backup_with_seats_is_restored() {
         reports: true,
         ..ONE_SALE
     };
-    expect_no_violation(&seated(bounds(2 + more, &[first, IDLE])));
+    expect_no_violation(&seated(bounds(2 + more, &small_or_full(vec![first], vec![first, IDLE]))));
 }
 
 #[test]
 fn a_region_with_seats_is_written_off_and_starts_again() {
     let more = scale();
     let first = RegionBounds {
-        holds: 2,
+        holds: small_or_full(1, 2),
         returns: 1,
         losses: 1 + more,
         refunds: more,
         reports: true,
         ..SELLER
     };
-    expect_no_violation(&seated(bounds(3, &[first])));
+    expect_no_violation(&seated(bounds(small_or_full(2, 3), &[first])));
 }
 
 #[test]
 fn arbiters_with_seats_are_restored() {
     let first = RegionBounds { returns: 1, holds: scale(), ..SELLER };
-    expect_no_violation(&seated(arbiters_restored(2, 1, &[first, IDLE])));
+    expect_no_violation(&seated(arbiters_restored(small_or_full(1, 2), 1, &[first, IDLE])));
 }
 
 #[test]
 fn arbiters_with_seats_are_restored_around_a_write_off() {
     let first = RegionBounds { losses: 1, returns: scale(), ..ONE_SALE };
-    expect_no_violation(&seated(arbiters_restored(2, 1, &[first])));
+    expect_no_violation(&seated(arbiters_restored(small_or_full(1, 2), 1, &[first])));
 }
 
 #[test]

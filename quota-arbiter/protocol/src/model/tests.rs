@@ -1,5 +1,6 @@
-//! The bounds to search, and the mutants that the search must detect. The default bounds take
-//! seconds; `QUOTA_MODEL_SCALE=1` raises them (minutes), `QUOTA_MODEL_SCALE=2` once more (hours).
+//! The bounds to search, and the mutants that the search must detect. The small bounds take
+//! seconds, and those of `--long` minutes. `QUOTA_MODEL_SCALE=1` raises either, and
+//! `QUOTA_MODEL_SCALE=2` once more (hours).
 
 use std::time::Instant;
 
@@ -8,6 +9,7 @@ use super::{
     state::{ModelBounds, RegionBounds},
 };
 use crate::mutant::{Mutant, with_mutant};
+use test_size::small_or_full;
 
 /// A region that only holds and sells.
 pub(super) const SELLER: RegionBounds = RegionBounds {
@@ -94,6 +96,7 @@ fn the_invariants_hold_when_totals_change() {
 fn the_invariants_hold_when_databases_fail_over() {
     let more = scale();
     let first = RegionBounds {
+        holds: small_or_full(1, 2),
         releases: more,
         refunds: more,
         failovers: 2,
@@ -102,13 +105,14 @@ fn the_invariants_hold_when_databases_fail_over() {
         ..TRADER
     };
     let other = RegionBounds { holds: 1 + more, ..SELLER };
-    expect_no_violation(&bounds(3, &[first, other]));
+    expect_no_violation(&bounds(small_or_full(2, 3), &[first, other]));
 }
 
 #[test]
 fn backups_are_restored() {
     let more = scale();
     let first = RegionBounds {
+        holds: small_or_full(1, 2),
         backups: 1,
         restores: 1,
         releases: more,
@@ -118,15 +122,15 @@ fn backups_are_restored() {
         late_reports: more as usize,
         ..TRADER
     };
-    let other = RegionBounds { holds: 2, ..SELLER };
-    expect_no_violation(&bounds(3, &[first, other]));
+    let other = RegionBounds { holds: small_or_full(1, 2), ..SELLER };
+    expect_no_violation(&bounds(small_or_full(2, 3), &[first, other]));
 }
 
 #[test]
 fn backups_are_restored_after_refunds_and_late_reports() {
     let more = scale();
     let first = RegionBounds {
-        holds: 2,
+        holds: small_or_full(1, 2),
         refunds: 1,
         backups: 1,
         restores: 1,
@@ -136,13 +140,14 @@ fn backups_are_restored_after_refunds_and_late_reports() {
         ..SELLER
     };
     let other = RegionBounds { holds: 1 + more, ..SELLER };
-    expect_no_violation(&bounds(3, &[first, other]));
+    expect_no_violation(&bounds(small_or_full(2, 3), &[first, other]));
 }
 
 #[test]
 fn regions_are_written_off() {
     let more = scale();
     let first = RegionBounds {
+        holds: small_or_full(1, 2),
         losses: 2,
         failovers: more,
         releases: more,
@@ -151,7 +156,7 @@ fn regions_are_written_off() {
         ..TRADER
     };
     let other = RegionBounds { holds: 1 + more, ..SELLER };
-    expect_no_violation(&bounds(3, &[first, other]));
+    expect_no_violation(&bounds(small_or_full(2, 3), &[first, other]));
 }
 
 #[test]
@@ -168,7 +173,7 @@ fn backups_are_restored_after_a_write_off() {
         ..SELLER
     };
     let other = RegionBounds { holds: 1 + more, ..SELLER };
-    expect_no_violation(&bounds(3, &[first, other]));
+    expect_no_violation(&bounds(small_or_full(1, 3), &[first, other]));
 }
 
 #[test]
@@ -184,7 +189,7 @@ fn one_of_three_regions_has_accidents() {
         ..SELLER
     };
     let other = RegionBounds { holds: 1, ..SELLER };
-    expect_no_violation(&bounds(4, &[first, other, other]));
+    expect_no_violation(&bounds(small_or_full(2, 4), &[first, other, other]));
 }
 
 /// Bounds with restored arbiters. All messages are kept: the arbiters reuse the epochs since their
@@ -208,7 +213,8 @@ fn arbiters_are_restored() {
     let first =
         RegionBounds { holds: 1 + more, returns: 1, failovers: 1, reports: more > 0, ..SELLER };
     let other = RegionBounds { holds: 1, returns: more, ..SELLER };
-    expect_no_violation(&arbiters_restored(1 + more, 1, &[first, other]));
+    let regions = small_or_full(vec![first], vec![first, other]);
+    expect_no_violation(&arbiters_restored(1 + more, 1, &regions));
 }
 
 #[test]
@@ -221,14 +227,15 @@ fn arbiters_are_restored_from_before_a_write_off() {
 
 #[test]
 fn arbiters_are_restored_twice() {
-    let first = RegionBounds { holds: 1, returns: scale(), failovers: 1, ..SELLER };
+    let first =
+        RegionBounds { holds: 1, returns: scale(), failovers: small_or_full(0, 1), ..SELLER };
     let others = vec![RegionBounds { holds: 1, ..SELLER }; scale() as usize];
     expect_no_violation(&arbiters_restored_twice(&[vec![first], others].concat()));
 }
 
 #[test]
 fn arbiters_are_restored_twice_around_a_write_off() {
-    let first = RegionBounds { holds: 1, returns: scale(), losses: 1, ..SELLER };
+    let first = RegionBounds { holds: small_or_full(0, 1), returns: scale(), losses: 1, ..SELLER };
     expect_no_violation(&arbiters_restored_twice(&[first]));
 }
 
