@@ -4,6 +4,7 @@
 //! crashes affect the whole process.
 
 mod lanes;
+mod lints;
 mod nextest;
 mod phases;
 mod report;
@@ -23,7 +24,6 @@ use phases::PhaseTimer;
 use report::TestRunReport;
 use std::path::Path;
 
-const CLIPPY: [&str; 6] = ["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"];
 /// Advisories are left out, because a new one would fail unchanged code.
 const DENY: [&str; 6] = ["--log-level", "error", "check", "bans", "licenses", "sources"];
 /// Most tests of `--long`, so that it stays short enough to be run.
@@ -48,7 +48,14 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
         check_sources(&mut report)?;
     }
 
-    match report.measure("building", || build(&nextest, &args))? {
+    let lanes = report.measure("building", || build(&nextest, &args))?;
+    if args.has_source_checks() {
+        output::note("== lints");
+        if !report.measure("lints", lints::check)? {
+            report.failed_steps.push("lints");
+        }
+    }
+    match lanes {
         Some(lanes) => run_tests(&nextest, &args, lanes, &mut report)?,
         None => report.failed_steps.push(NOT_BUILT),
     }
@@ -101,7 +108,6 @@ fn run_tests(
 fn check_sources(report: &mut TestRunReport) -> Result<()> {
     for (name, mut command) in [
         ("formatting", cargo(["fmt", "--all", "--check"])),
-        ("lints", cargo(CLIPPY)),
         ("dependencies", cargo_plugin(CARGO_DENY.path()?, DENY)),
     ] {
         output::note(format_args!("== {name}"));
