@@ -20,7 +20,7 @@ use local::servers::testing::stop_shared_if_unused;
 use nextest::NextestOutcome;
 use operator::cargo::{cargo, cargo_plugin};
 use operator::{CommandContext, CommandFailure, output, packages};
-use phases::PhaseTimer;
+use phases::{PhaseTimer, TestRunPhase};
 use report::TestRunReport;
 use std::path::Path;
 
@@ -32,6 +32,8 @@ const NOT_BUILT: &str = "building the tests";
 
 /// Runs all selected checks, also after a failure, and reports those that failed.
 pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
+    let mut report = TestRunReport::default();
+    report.phases.extend(TestRunPhase::since_process_start("building ops"));
     let (whole_run, installing) = (PhaseTimer::start(), PhaseTimer::start());
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
     packages::ensure(&packages::FOR_TESTS)?;
@@ -42,7 +44,6 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
     }
     let nextest = CARGO_NEXTEST.path()?;
 
-    let mut report = TestRunReport::default();
     report.phases.push(installing.finish("installing"));
     if args.has_source_checks() {
         check_sources(&mut report)?;
@@ -59,7 +60,7 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
         Some(lanes) => run_tests(&nextest, &args, lanes, &mut report)?,
         None => report.failed_steps.push(NOT_BUILT),
     }
-    report.finish(context, whole_run.finish("whole run"))
+    report.finish(context, whole_run.finish("since ops began"))
 }
 
 /// Returns `None` if the tests do not compile. Only a whole tier has lanes: single tests are built

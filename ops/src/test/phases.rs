@@ -12,6 +12,22 @@ pub(super) struct TestRunPhase {
     pub(super) idle_percent: Option<u64>,
 }
 
+impl TestRunPhase {
+    /// `cargo run` replaces its process with the program, so this time includes Cargo's build.
+    pub(super) fn since_process_start(name: &'static str) -> Option<Self> {
+        let read = |file| std::fs::read_to_string(file).ok();
+        let elapsed_ms = process_age_ms(&read("/proc/self/stat")?, &read("/proc/uptime")?)?;
+        Some(Self { name, elapsed_ms, idle_percent: None })
+    }
+}
+
+/// Field 22 of proc_pid_stat(5) is the start, in hundredths of a second since the machine's.
+fn process_age_ms(stat: &str, uptime: &str) -> Option<u64> {
+    let started: u64 = stat.rsplit_once(')')?.1.split_whitespace().nth(19)?.parse().ok()?;
+    let uptime_s: f64 = uptime.split_whitespace().next()?.parse().ok()?;
+    Some(((uptime_s * 1e3) as u64).saturating_sub(10 * started))
+}
+
 /// Measures a phase from its start.
 pub(super) struct PhaseTimer {
     begun: Instant,
@@ -59,6 +75,12 @@ impl ProcessorTicks {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_age_of_a_process_is_the_uptime_since_its_start() {
+        let stat = "7 (a) b) R 1 7 7 0 -1 4194304 90 0 0 0 0 0 0 0 20 0 1 0 1200 2695168 230";
+        assert_eq!(process_age_ms(stat, "20.50 33.10\n"), Some(8_500));
+    }
 
     #[test]
     fn the_idle_share_is_that_between_two_readings() {
