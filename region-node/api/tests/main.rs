@@ -19,5 +19,7 @@ mod order_numbers;
 mod requests;
 mod seat_drawings;
 mod seats;
+mod setting_changes;
+mod settings;
 mod tokens;
 mod values;

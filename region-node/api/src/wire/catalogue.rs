@@ -3,41 +3,40 @@
 
 use super::ConcertDefinition;
 use super::definition_checks::check_line;
+use super::setting::{CATALOGUE_FORMAT, CONCERT_SETTINGS, ConcertSetting, SettingKind};
 use crate::body::InvalidField;
 use crate::limits;
 
 impl ConcertDefinition {
     /// Whether it has a field of format 5.
     pub fn uses_catalogue(&self) -> bool {
-        let has_text = !(self.description.is_empty() && self.address.is_empty());
-        has_text
-            || self.picture_url.is_some()
-            || self.public_opens_at.is_some()
+        self.first_used_setting(|it| it.format == CATALOGUE_FORMAT).is_some()
             || !self.codes.is_empty()
-            || self.field_about_selling().is_some()
+            || self.catalogue_field_of_tier().is_some()
     }
 
-    /// The first field of format 5 that makes sense only if tickets are sold.
+    fn first_used_setting(&self, is_meant: fn(&ConcertSetting) -> bool) -> Option<&'static str> {
+        CONCERT_SETTINGS.iter().find(|it| is_meant(it) && it.is_used(self)).map(|it| it.name)
+    }
+
+    /// The first field that makes sense only if tickets are sold.
     fn field_about_selling(&self) -> Option<String> {
-        let of_concert = [
-            ("vat_rate", self.vat_rate.is_some()),
-            ("transferable", self.transferable),
-            ("refundable_until", self.refundable_until.is_some()),
-            ("refundable_if_wanted", self.refundable_if_wanted),
-        ];
-        first_used(of_concert).map(str::to_owned).or_else(|| {
-            self.tiers.iter().enumerate().find_map(|(index, tier)| {
-                let (has_prices, has_fee) = (!tier.prices.is_empty(), tier.fee.is_some());
-                let of_tier = [("prices", has_prices), ("fee", has_fee), ("hidden", tier.hidden)];
-                first_used(of_tier).map(|name| format!("tiers[{index}].{name}"))
-            })
+        let of_concert = self.first_used_setting(|it| it.needs_tickets);
+        of_concert.map(str::to_owned).or_else(|| self.catalogue_field_of_tier())
+    }
+
+    fn catalogue_field_of_tier(&self) -> Option<String> {
+        self.tiers.iter().enumerate().find_map(|(index, tier)| {
+            let (has_prices, has_fee) = (!tier.prices.is_empty(), tier.fee.is_some());
+            let of_tier = [("prices", has_prices), ("fee", has_fee), ("hidden", tier.hidden)];
+            first_used(of_tier).map(|name| format!("tiers[{index}].{name}"))
         })
     }
 
     pub(super) fn check_catalogue(&self) -> Result<(), InvalidField> {
-        check_description(&self.description)?;
+        check_paragraphs("description", &self.description)?;
         check_line("address", &self.address)?;
-        self.picture_url.as_deref().map(check_picture_url).transpose()?;
+        self.picture_url.as_deref().map(|it| check_web_address("picture_url", it)).transpose()?;
         self.check_combinations()?;
         self.check_codes()?;
         self.check_returns()
@@ -60,25 +59,26 @@ impl ConcertDefinition {
     fn check_returns(&self) -> Result<(), InvalidField> {
         let (field, message) = if self.transferable && self.max_per_identity.is_some() {
             ("transferable", "tickets that are bound to an identity cannot be transferred")
-        } else if self.refundable_until.is_some() && !self.refundable {
-            ("refundable_until", "needs refundable")
-        } else if self.refundable_if_wanted && !self.refundable {
-            ("refundable_if_wanted", "needs refundable")
+        } else if !self.refundable
+            && let Some(term) = self.first_used_setting(|it| it.needs_returns)
+        {
+            (term, "needs refundable")
         } else {
             return Ok(());
         };
         Err(InvalidField::new(field, message))
     }
 
-    /// Size of the texts, categories and codes of format 5.
+    /// Size of the texts, categories and codes from format 5 on.
     pub(super) fn catalogue_size_bytes(&self) -> usize {
         let categories = self.tiers.iter().flat_map(|tier| &tier.prices).map(json_size_bytes);
         let codes = self.codes.iter().map(json_size_bytes);
-        let picture = self.picture_url.as_ref().map_or(0, String::len);
-        categories.chain(codes).sum::<usize>()
-            + self.description.len()
-            + self.address.len()
-            + picture
+        let texts = ConcertSetting::kept()
+            .filter(|it| {
+                matches!(it.kind, SettingKind::Line | SettingKind::Text | SettingKind::Url)
+            })
+            .map(|it| it.value(self).as_str().map_or(0, str::len));
+        categories.chain(codes).chain(texts).sum()
     }
 }
 
@@ -90,7 +90,7 @@ fn json_size_bytes(value: &impl serde::Serialize) -> usize {
     serde_json::to_vec(value).map_or(0, |json| json.len())
 }
 
-fn check_description(text: &str) -> Result<(), InvalidField> {
+pub(super) fn check_paragraphs(field: &str, text: &str) -> Result<(), InvalidField> {
     let most = limits::DESCRIPTION_MAX_BYTES;
     let message = if text.len() > most {
         format!("has {} bytes, and may have {most}", text.len())
@@ -99,10 +99,10 @@ fn check_description(text: &str) -> Result<(), InvalidField> {
     } else {
         return Ok(());
     };
-    Err(InvalidField::new("description", message))
+    Err(InvalidField::new(field, message))
 }
 
-fn check_picture_url(address: &str) -> Result<(), InvalidField> {
+pub(super) fn check_web_address(field: &str, address: &str) -> Result<(), InvalidField> {
     if super::gate::is_web_address(address) {
         return Ok(());
     }
@@ -111,5 +111,5 @@ fn check_picture_url(address: &str) -> Result<(), InvalidField> {
          at most {} bytes",
         limits::SHOP_URL_MAX_BYTES
     );
-    Err(InvalidField::new("picture_url", message))
+    Err(InvalidField::new(field, message))
 }

@@ -1,6 +1,6 @@
 //! `GET /v1/concerts` and `GET /v1/concerts/{concert}`.
 
-use super::{DrawSettings, DrawState, GateDefinition, PriceCategory, VatRate};
+use super::{ConcertDefinition, DrawSettings, DrawState, GateDefinition, PriceCategory, VatRate};
 use crate::VenueZone;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Money, Timestamp};
@@ -110,6 +110,55 @@ pub struct Concert {
     pub as_of: Timestamp,
     /// Region that answers.
     pub region: RegionName,
+}
+
+impl Concert {
+    /// An announced concert with the public settings of a definition, but no tiers, draw or queue.
+    #[doc(hidden)]
+    pub fn with_settings(
+        concert: ConcertName,
+        definition: &ConcertDefinition,
+        region: RegionName,
+        as_of: Timestamp,
+    ) -> Self {
+        Self {
+            concert,
+            title: definition.title.clone(),
+            venue: definition.venue.clone(),
+            address: definition.address.clone(),
+            description: definition.description.clone(),
+            picture_url: definition.picture_url.clone(),
+            starts_at: definition.starts_at,
+            ends_at: definition.ends_at,
+            doors_open_at: definition.doors_open_at,
+            time_zone: definition.time_zone.clone(),
+            sale_opens_at: definition.sale_opens_at,
+            public_opens_at: definition.public_opens_at,
+            has_tier_codes: definition.codes.iter().any(|code| !code.tiers.is_empty()),
+            sale_closes_at: definition.sale_closes_at,
+            refundable: definition.refundable,
+            refundable_until: definition.refundable_until,
+            refundable_if_wanted: definition.refundable_if_wanted,
+            transferable: definition.transferable,
+            vat_rate: definition.vat_rate,
+            hold_ms: definition.hold_ms,
+            max_per_order: definition.order_limit(),
+            max_per_person: definition.max_per_person,
+            max_per_identity: definition.max_per_identity,
+            guests: definition.guests,
+            challenge: definition.challenge,
+            gate: definition.gate.clone(),
+            state: ConcertState::Announced,
+            paused: false,
+            notice: None,
+            draw: None,
+            draw_state: None,
+            tiers: Vec::new(),
+            queue: QueueSummary { waiting: 0, estimated_wait_ms: None },
+            as_of,
+            region,
+        }
+    }
 }
 
 /// State of a concert's sale.

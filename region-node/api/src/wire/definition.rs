@@ -1,5 +1,10 @@
-//! `PUT /v1/concerts/{concert}`: a concert as an operator defines it.
+//! `PUT /v1/concerts/{concert}`: a concert as an operator defines it, and the table of its plain
+//! settings.
 
+use super::setting::ChangePeriod::{Always, InSale, OutsideDraw};
+use super::setting::FormSection::{Dates, Limits, Returns, Rules, Texts, Tickets};
+use super::setting::SettingKind::{Count, Duration, Flag, Line, Rate, Text, Time, Url, Zone};
+use super::setting::{ConcertSetting, latest_format, setting};
 use super::{AccessCode, DrawDefinition, GateDefinition, PriceCategory, VatRate};
 use crate::body::{object, objects};
 use crate::limits;
@@ -119,6 +124,90 @@ pub struct ConcertDefinition {
     pub weights: Option<BTreeMap<RegionName, u32>>,
 }
 
+/// The plain settings, in the order in which commands list them. Checks, formats, import, form and
+/// database follow this table. Tiers, codes, draws, gates, seats and the queue have their own code.
+#[doc(hidden)]
+pub static CONCERT_SETTINGS: &[ConcertSetting] = &[
+    setting!(title, Line, Always).form(Texts, 1, "Title"),
+    setting!(venue, Line, Always).form(Texts, 2, "Venue"),
+    setting!(time_zone, Zone, Always).since_format(2).form(Dates, 1, "Time zone of the venue"),
+    setting!(starts_at, Time, Always).aliases(&["starts"]).form(Dates, 2, "Concert starts"),
+    setting!(ends_at, Time, Always)
+        .since_format(2)
+        .aliases(&["ends"])
+        .form(Dates, 4, "Concert ends")
+        .hint("Optional."),
+    setting!(doors_open_at, Time, Always)
+        .since_format(2)
+        .aliases(&["doors_open"])
+        .form(Dates, 3, "Doors open")
+        .hint("Optional."),
+    setting!(sale_opens_at, Time, InSale)
+        .aliases(&["opens", "sale_opens"])
+        .form(Dates, 6, "Sale opens")
+        .hint("For everybody."),
+    setting!(sale_closes_at, Time, InSale)
+        .aliases(&["closes", "sale_closes"])
+        .form(Dates, 7, "Sale closes")
+        .hint("If empty, when the concert starts."),
+    setting!(hold_ms, Duration(limits::HOLD_MS_MIN, limits::HOLD_MS_MAX), InSale)
+        .form(Limits, 4, "Time to pay")
+        .hint("Such as 10m or 1h 30m."),
+    setting!(max_per_order, Count(1, limits::QUANTITY_MAX), OutsideDraw).form(
+        Limits,
+        1,
+        "Most tickets per order",
+    ),
+    setting!(max_per_person, Count(1, limits::PER_PERSON_MAX), OutsideDraw).form(
+        Limits,
+        2,
+        "Most tickets per buyer",
+    ),
+    setting!(max_per_identity, Count(1, limits::PER_PERSON_MAX), OutsideDraw)
+        .form(Limits, 3, "Most per identity document")
+        .hint("Optional. Buyers must then name a document."),
+    setting!(guests, Flag, OutsideDraw).form(Limits, 5, "Buyers need no account"),
+    setting!(challenge, Flag, OutsideDraw)
+        .form(Limits, 6, "Browsers must solve a challenge")
+        .hint("It takes a moment, and slows down bots."),
+    setting!(refundable, Flag, Always).form(Rules, 2, "Buyers may return tickets for a refund"),
+    setting!(address, Line, Always).since_format(5).form(Texts, 3, "Address of the venue"),
+    setting!(description, Text, Always)
+        .since_format(5)
+        .form(Texts, 4, "Description")
+        .hint("An empty line begins a paragraph."),
+    setting!(picture_url, Url, Always)
+        .since_format(5)
+        .form(Texts, 5, "Web address of a picture")
+        .hint("Optional. The shop shows only pictures from the hosts that it allows."),
+    setting!(vat_rate, Rate, InSale)
+        .since_format(5)
+        .only_with_tickets()
+        .form(Tickets, 1, "VAT in %")
+        .hint("Optional. Orders then get invoices, if the shop names its seller."),
+    // The form asks for the opening of the presale instead of its end.
+    setting!(public_opens_at, Time, InSale)
+        .since_format(5)
+        .aliases(&["public_opens"])
+        .form(Dates, 5, "Presale opens")
+        .hint("Optional. Buyers need a code for it."),
+    setting!(transferable, Flag, Always).since_format(5).only_with_tickets().form(
+        Rules,
+        1,
+        "Buyers may give tickets to other people",
+    ),
+    setting!(refundable_until, Time, Always)
+        .since_format(5)
+        .only_with_returns()
+        .form(Returns, 1, "Returns end")
+        .hint("If empty, when the concert starts."),
+    setting!(refundable_if_wanted, Flag, Always).since_format(5).only_with_returns().form(
+        Returns,
+        2,
+        "Only while another buyer waits",
+    ),
+];
+
 /// A tier as an operator defines it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -231,13 +320,18 @@ impl ConcertDefinition {
     }
 
     /// The latest format that this program reads.
-    pub const FORMAT_VERSION: u32 = 6;
+    pub const FORMAT_VERSION: u32 = latest_format(6);
 
     /// The earliest format that holds this definition. Format 1 has no zone, end or opening of the
     /// doors, texts of at most 200 bytes, and prices of at most [`limits::PRICE_MINOR_MAX`].
     /// Format 2 has no draw, format 3 no gate, format 4 nothing of [`Self::uses_catalogue`], and
     /// format 5 no seats.
     pub fn format_version(&self) -> u32 {
+        let used = CONCERT_SETTINGS.iter().filter(|it| it.format > 1 && it.is_used(self));
+        used.map(|it| it.format).fold(self.format_of_other_fields(), u32::max)
+    }
+
+    fn format_of_other_fields(&self) -> u32 {
         if self.seat_map.is_some() {
             return 6;
         }
@@ -251,9 +345,8 @@ impl ConcertDefinition {
             return 3;
         }
         let mut texts = self.tiers.iter().map(|tier| &tier.title).chain([&self.title, &self.venue]);
-        let has_times = self.time_zone.is_some() || self.ends_at.or(self.doors_open_at).is_some();
         let has_high_price = self.tiers.iter().any(|it| it.price.amount > limits::PRICE_MINOR_MAX);
-        if has_times || has_high_price || texts.any(|text| text.len() > 200) { 2 } else { 1 }
+        if has_high_price || texts.any(|text| text.len() > 200) { 2 } else { 1 }
     }
 
     /// A time for operators, in the zone of the venue.

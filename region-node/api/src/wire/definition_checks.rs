@@ -4,6 +4,8 @@
 //! reordered. The number of queue shards never changes either.
 
 use super::ConcertDefinition;
+use super::catalogue::{check_paragraphs, check_web_address};
+use super::setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind};
 use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::ConcertName;
@@ -17,13 +19,12 @@ impl Checked for ConcertDefinition {
         check_line("title", &self.title)?;
         check_line("venue", &self.venue)?;
         self.check_dates()?;
-        check_range("hold_ms", self.hold_ms, limits::HOLD_MS_MIN, limits::HOLD_MS_MAX)?;
-        let per_order_max = limits::QUANTITY_MAX.into();
-        let per_person_max = limits::PER_PERSON_MAX.into();
-        check_range("max_per_order", self.max_per_order.into(), 1, per_order_max)?;
-        check_range("max_per_person", self.max_per_person.into(), 1, per_person_max)?;
-        if let Some(most) = self.max_per_identity {
-            check_range("max_per_identity", most.into(), 1, per_person_max)?;
+        for setting in CONCERT_SETTINGS {
+            let is_number =
+                matches!(setting.kind, SettingKind::Duration(..) | SettingKind::Count(..));
+            if is_number || setting.is_newer() {
+                setting.check(self)?;
+            }
         }
         if self.waitlist_factor.is_some_and(|factor| !factor.is_finite() || factor < 1.0) {
             return Err(InvalidField::new("waitlist_factor", "must be a number of at least 1"));
@@ -161,6 +162,23 @@ impl ConcertDefinition {
                 Err(InvalidField::new("shards", "can only be set for a new concert"))
             }
             _ => Ok(()),
+        }
+    }
+}
+
+impl ConcertSetting {
+    /// Refuses a value that its kind does not allow, whatever the other settings are.
+    pub fn check(&self, definition: &ConcertDefinition) -> Result<(), InvalidField> {
+        let (name, value) = (self.name, self.value(definition));
+        let (text, number) = (value.as_str().unwrap_or_default(), value.as_u64().unwrap_or(0));
+        match self.kind {
+            _ if value.is_null() => Ok(()),
+            SettingKind::Line => check_line(name, text),
+            SettingKind::Text => check_paragraphs(name, text),
+            SettingKind::Url => check_web_address(name, text),
+            SettingKind::Duration(least, most) => check_range(name, number, least, most),
+            SettingKind::Count(least, most) => check_range(name, number, least.into(), most.into()),
+            SettingKind::Zone | SettingKind::Time | SettingKind::Flag | SettingKind::Rate => Ok(()),
         }
     }
 }

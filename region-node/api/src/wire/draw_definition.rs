@@ -3,6 +3,7 @@
 //! Invariant: from the opening of the entry, nothing changes that the terms or an entry rely on.
 
 use super::ConcertDefinition;
+use super::setting::{CONCERT_SETTINGS, ChangePeriod};
 use crate::body::InvalidField;
 use crate::draw::{self, DrawName};
 use crate::keys::KeyId;
@@ -210,16 +211,12 @@ impl ConcertDefinition {
             });
             terms.collect()
         };
-        let changes = [
-            ("tiers", tiers(self) != tiers(before)),
-            ("max_per_order", self.max_per_order != before.max_per_order),
-            ("max_per_person", self.max_per_person != before.max_per_person),
-            ("max_per_identity", self.max_per_identity != before.max_per_identity),
-            ("guests", self.guests != before.guests),
-            ("challenge", self.challenge != before.challenge),
-            ("waitlist_factor", self.waitlist_factor != before.waitlist_factor),
-        ];
-        changes.into_iter().find_map(|(field, has_changed)| has_changed.then_some(field))
+        let conditions =
+            CONCERT_SETTINGS.iter().filter(|it| it.changes == ChangePeriod::OutsideDraw);
+        std::iter::once(("tiers", tiers(self) != tiers(before)))
+            .chain(conditions.map(|it| (it.name, it.differs(self, before))))
+            .chain([("waitlist_factor", self.waitlist_factor != before.waitlist_factor)])
+            .find_map(|(field, has_changed)| has_changed.then_some(field))
     }
 }
 

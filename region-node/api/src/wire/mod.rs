@@ -28,6 +28,8 @@ pub mod reversal;
 pub mod sale_change;
 mod seating;
 pub mod session;
+#[doc(hidden)]
+pub mod setting;
 pub mod settlement;
 pub mod ticket;
 pub mod ticket_changes;

@@ -377,45 +377,19 @@ impl ConcertView {
         let state = self.state(now_ms);
         let draw = self.parts.concert.draw.as_deref();
         let is_over = matches!(state, ConcertState::Closed | ConcertState::Cancelled);
+        let (name, region) = (self.parts.concert.concert.clone(), self.parts.region.clone());
         Concert {
-            concert: self.parts.concert.concert.clone(),
-            title: definition.title.clone(),
-            venue: definition.venue.clone(),
-            address: definition.address.clone(),
-            description: definition.description.clone(),
-            picture_url: definition.picture_url.clone(),
-            starts_at: definition.starts_at,
-            ends_at: definition.ends_at,
-            doors_open_at: definition.doors_open_at,
-            time_zone: definition.time_zone.clone(),
-            sale_opens_at: definition.sale_opens_at,
-            public_opens_at: definition.public_opens_at,
-            has_tier_codes: definition.codes.iter().any(|code| !code.tiers.is_empty()),
-            sale_closes_at: definition.sale_closes_at,
             state,
             paused: self.parts.concert.sale_paused && !is_over,
             notice: self.parts.concert.notice.clone(),
-            refundable: definition.refundable,
-            refundable_until: definition.refundable_until,
-            refundable_if_wanted: definition.refundable_if_wanted,
-            transferable: definition.transferable,
-            vat_rate: definition.vat_rate,
-            hold_ms: definition.hold_ms,
-            max_per_order: definition.order_limit(),
-            max_per_person: definition.max_per_person,
-            max_per_identity: definition.max_per_identity,
-            guests: definition.guests,
-            challenge: definition.challenge,
             draw: draw.map(|draw| draw.settings.clone()),
             draw_state: draw.map(|draw| draw.state(Timestamp::from_ms(now_ms))),
-            gate: definition.gate.clone(),
             tiers: self.tiers.iter().enumerate().map(tier).collect(),
             queue: QueueSummary {
                 waiting: self.waiting,
                 estimated_wait_ms: self.wait_ms(self.waiting),
             },
-            as_of: self.as_of,
-            region: self.parts.region.clone(),
+            ..Concert::with_settings(name, definition, region, self.as_of)
         }
     }
 }

@@ -1,0 +1,82 @@
+//! The table of settings agrees with the schema, the formats and the public copy of a definition.
+
+use crate::setting_changes::{SettingChange, setting_changes};
+use region_api::body::{self, Checked as _};
+use region_api::wire::setting::{CONCERT_SETTINGS, SettingKind};
+use region_api::wire::{Concert, ConcertDefinition};
+use serde_json::json;
+use std::collections::BTreeSet;
+use utoipa::PartialSchema as _;
+
+/// The fields that have code of their own instead of a row.
+const OTHER_FIELDS: [&str; 9] = [
+    "concert",
+    "waitlist_factor",
+    "shards",
+    "draw",
+    "gate",
+    "codes",
+    "seat_map",
+    "tiers",
+    "weights",
+];
+
+#[test]
+fn every_field_of_the_schema_has_one_row_with_a_place_in_the_form() {
+    let schema = json!(ConcertDefinition::schema());
+    let mut fields = Vec::from_iter(schema["properties"].as_object().unwrap().keys().cloned());
+    let mut rows = Vec::from_iter(CONCERT_SETTINGS.iter().map(|it| it.name).chain(OTHER_FIELDS));
+    fields.sort();
+    rows.sort();
+    assert_eq!(fields, rows);
+
+    let mut places = BTreeSet::new();
+    for setting in CONCERT_SETTINGS {
+        let is_free = places.insert((setting.section, setting.position));
+        assert!(is_free && !setting.label.is_empty(), "{}", setting.name);
+    }
+}
+
+#[test]
+fn a_number_has_the_bounds_that_the_schema_names() {
+    let schema = json!(ConcertDefinition::schema());
+    for SettingChange { setting, mut after, .. } in setting_changes() {
+        let (least, most) = match setting.kind {
+            SettingKind::Duration(least, most) => (least, most),
+            SettingKind::Count(least, most) => (u64::from(least), u64::from(most)),
+            _ => continue,
+        };
+        let field = &schema["properties"][setting.name];
+        let named = [field["minimum"].as_f64(), field["maximum"].as_f64()];
+        assert_eq!(named, [Some(least as f64), Some(most as f64)], "{}", setting.name);
+
+        let checked = setting.set(&mut after, json!(most + 1)).and_then(|()| after.check());
+        assert_eq!(checked.unwrap_err().field, setting.name);
+    }
+}
+
+#[test]
+fn only_a_definition_that_uses_a_setting_has_its_field_and_its_format() {
+    for SettingChange { setting, before, after } in setting_changes() {
+        let mut alone = ConcertDefinition::new(before.title, before.sale_opens_at, before.tiers);
+        assert_eq!(alone.format_version(), 1);
+        let is_written = json!(alone).get(setting.name).is_some();
+        assert!(setting.format == 1 || !is_written, "older servers refuse {}", setting.name);
+
+        setting.copy(&mut alone, &after);
+        assert_eq!(alone.format_version(), setting.format, "{}", setting.name);
+        assert!(setting.format <= ConcertDefinition::FORMAT_VERSION);
+    }
+}
+
+#[test]
+fn every_setting_passes_from_a_request_to_the_buyers() {
+    for SettingChange { setting, after, .. } in setting_changes() {
+        let read: ConcertDefinition = body::parse(json!(after).to_string().as_bytes()).unwrap();
+        assert_eq!(read, after);
+
+        let (name, region) = ("may".parse().unwrap(), "east".parse().unwrap());
+        let shown = Concert::with_settings(name, &read, region, read.sale_opens_at);
+        assert_eq!(json!(shown)[setting.name], setting.value(&after), "{}", setting.name);
+    }
+}
