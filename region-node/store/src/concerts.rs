@@ -23,7 +23,7 @@ pub use seating::{move_seats, set_seats};
 
 use crate::db::{Db, DbError, ReadColumns as _, to_i64, to_u64};
 use common::http::Refusal;
-use concert_columns::{DETAIL_COLUMNS, FIXED_COLUMNS, SALE_COLUMNS, TIER_COLUMNS, of_table};
+use concert_columns::{ChangingColumns, FIXED_COLUMNS, TIER_COLUMNS, of_table};
 use concert_lock::FencingSource;
 use draws::ConcertDraw;
 use queue::ConcertQueue;
@@ -140,7 +140,7 @@ SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
        c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
        c.notice, c.refundable, c.hash_key, c.draw, c.draw_totals, c.gate,
        c.address, c.description, c.picture_url, c.codes, to_jsonb(c.vat_rate) AS vat_rate,
-       c.transferable, c.refundable_if_wanted, c.seat_map, t.seats, t.wheelchair,
+       c.transferable, c.refundable_if_wanted, c.seat_map, c.settings, t.seats, t.wheelchair,
        (extract(epoch FROM c.public_opens_at) * 1000)::bigint AS public_opens_at,
        (extract(epoch FROM c.refundable_until) * 1000)::bigint AS refundable_until,
        CASE WHEN c.draw_name IS NOT NULL
@@ -194,9 +194,9 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
     let flag = |column: &str| row.get::<_, Option<bool>>(column).unwrap_or_default();
     let concert = ConcertName::new(row.get("concert")).map_err(corrupt)?;
     let shards = row.small("shards");
-    let definition = ConcertDefinition {
+    let sale_opens_at = Timestamp::from_ms(row.number("sale_opens_at"));
+    let mut definition = ConcertDefinition {
         concert: Some(concert.clone()),
-        title: row.get("title"),
         venue: row.get("venue"),
         address: text("address"),
         description: text("description"),
@@ -205,7 +205,6 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         ends_at: at("ends_at"),
         doors_open_at: at("doors_open_at"),
         time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
-        sale_opens_at: Timestamp::from_ms(row.number("sale_opens_at")),
         public_opens_at: at("public_opens_at"),
         sale_closes_at: at("sale_closes_at"),
         hold_ms: row.number("hold_ms"),
@@ -225,9 +224,9 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         gate: read_json(row, "gate")?,
         codes: read_json(row, "codes")?.unwrap_or_default(),
         seat_map: parse(row.get("seat_map"))?,
-        tiers: tier_definitions(row)?,
-        weights: None,
+        ..ConcertDefinition::new(row.get("title"), sale_opens_at, tier_definitions(row)?)
     };
+    concert_columns::read_settings(&mut definition, row.get("settings")).map_err(corrupt)?;
     Ok(ConcertRow {
         concert_id: row.get("concert_id"),
         draw: ConcertDraw::read(row, &concert, &definition).map(Box::new),
@@ -420,8 +419,9 @@ async fn upsert(
     shards: u16,
     hash_key: KeyId,
 ) -> Result<(i32, bool), PutConcertError> {
-    let columns = format!("{DETAIL_COLUMNS}, {SALE_COLUMNS}");
-    let (old, new) = (of_table("c", &columns), of_table("excluded", &columns));
+    let changing = ChangingColumns::during_sale();
+    let columns = changing.names();
+    let (old, new) = (of_table("c", &columns), changing.updated("c", "excluded"));
     let upsert = format!(
         "INSERT INTO concert AS c ({FIXED_COLUMNS}, search_text, {columns})
          SELECT {FIXED_COLUMNS}, search_text, {columns}

@@ -38,6 +38,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ("V16__invoices", include_str!("../../../migrations/V16__invoices.sql")),
     ("V17__transfers", include_str!("../../../migrations/V17__transfers.sql")),
     ("V18__seats", include_str!("../../../migrations/V18__seats.sql")),
+    ("V19__settings_compatible", include_str!("../../../migrations/V19__settings_compatible.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

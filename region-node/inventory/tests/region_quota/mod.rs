@@ -13,3 +13,4 @@ mod region_mode;
 mod seat_sync;
 mod sql;
 mod stored_seats;
+mod stored_settings;

@@ -1,23 +1,61 @@
 //! The rows of `concert` and `tier` that a definition leads to, for `jsonb_populate_record`.
+//!
+//! Invariant: a node neither reads nor changes the keys of `concert.settings` that it does not
+//! know. A later release may have written them.
 
 use super::concert_list::search_text;
+use region_api::InvalidField;
 use region_api::keys::KeyId;
+use region_api::wire::setting::{CONCERT_SETTINGS, ConcertSetting};
 use region_api::wire::{ConcertDefinition, TierDefinition};
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 /// Columns that never change.
 pub(crate) const FIXED_COLUMNS: &str = "concert, shards, hash_key";
-/// Columns that still change after the sale.
-pub(crate) const DETAIL_COLUMNS: &str = "title, venue, time_zone, starts_at, ends_at, \
-     doors_open_at, refundable, address, description, picture_url, refundable_until, \
-     refundable_if_wanted, transferable";
-/// Columns that change until the sale is over.
-pub(crate) const SALE_COLUMNS: &str = "sale_opens_at, sale_closes_at, hold_ms, max_per_order, \
-     max_per_person, max_per_identity, guests, challenge, waitlist_factor, draw, draw_name, \
-     draw_totals, gate, gate_capacity, public_opens_at, vat_rate, codes, seat_map";
+/// Columns that change until the sale is over, and have no row in the table of settings.
+const OTHER_SALE_COLUMNS: &str =
+    "waitlist_factor, draw, draw_name, draw_totals, gate, gate_capacity, codes, seat_map";
 /// Columns of the table `tier` that can change.
 pub(crate) const TIER_COLUMNS: &str =
     "title, price_amount, price_currency, fee, prices, hidden, seats, wheelchair";
+
+/// The columns of `concert` that a definition sets.
+pub(crate) struct ChangingColumns {
+    /// All but `settings`.
+    own: String,
+    /// The keys of `settings`.
+    keys: String,
+}
+
+impl ChangingColumns {
+    pub(crate) fn during_sale() -> Self {
+        let Self { own, keys } = Self::of(|_| true);
+        Self { own: format!("{own}, {OTHER_SALE_COLUMNS}"), keys }
+    }
+
+    pub(super) fn after_sale() -> Self {
+        Self::of(ConcertSetting::changes_after_sale)
+    }
+
+    fn of(changes: fn(&ConcertSetting) -> bool) -> Self {
+        let names = |is_key: bool| {
+            let found = CONCERT_SETTINGS.iter().filter(|it| changes(it) && it.is_newer() == is_key);
+            Vec::from_iter(found.map(|it| it.name)).join(", ")
+        };
+        Self { own: names(false), keys: names(true) }
+    }
+
+    pub(crate) fn names(&self) -> String {
+        format!("{}, settings", self.own)
+    }
+
+    /// Their values when the row `old` takes them from the row `new`.
+    pub(super) fn updated(&self, old: &str, new: &str) -> String {
+        let (own, keys) = (of_table(new, &self.own), &self.keys);
+        let others = format!("coalesce({old}.settings, '{{}}') - '{{{keys}}}'::text[]");
+        format!("{own}, nullif(({others}) || coalesce({new}.settings, '{{}}'), '{{}}')")
+    }
+}
 
 /// A list of columns, each with the name of its table.
 pub(super) fn of_table(table: &str, columns: &str) -> String {
@@ -25,13 +63,29 @@ pub(super) fn of_table(table: &str, columns: &str) -> String {
 }
 
 /// Values of the columns that can change. They are named like the fields of a definition.
-pub(super) fn changing_values(definition: &ConcertDefinition) -> Value {
+pub(super) fn changing_values(
+    definition: &ConcertDefinition,
+    changes: fn(&ConcertSetting) -> bool,
+) -> Value {
+    let used = ConcertSetting::newer().filter(|it| changes(it) && it.is_used(definition));
+    let settings: Map<_, _> = used.map(|it| (it.name.to_owned(), it.value(definition))).collect();
+
     let mut values = json!(definition);
     values["sale_closes_at"] = json!(definition.sale_ends_at());
     values["refundable"] = json!(definition.refundable);
     values["search_text"] = json!(search_text(&definition.title, &definition.venue));
     values["tiers"] = Value::Null;
+    values["settings"] = if settings.is_empty() { Value::Null } else { settings.into() };
     values
+}
+
+/// Completes a definition with the content of the column `settings`.
+pub(super) fn read_settings(
+    definition: &mut ConcertDefinition,
+    stored: Option<Value>,
+) -> Result<(), InvalidField> {
+    let Some(stored) = stored else { return Ok(()) };
+    ConcertSetting::newer().try_for_each(|it| it.set(definition, stored[it.name].clone()))
 }
 
 /// Values of a new row. `shards` applies if the definition contains no number.
@@ -41,7 +95,7 @@ pub(crate) fn new_values(
     shards: u16,
     hash_key: KeyId,
 ) -> Value {
-    let mut values = changing_values(definition);
+    let mut values = changing_values(definition, |_| true);
     values["concert"] = json!(concert);
     values["shards"] = json!(definition.shards.unwrap_or(shards));
     values["hash_key"] = json!(hash_key);

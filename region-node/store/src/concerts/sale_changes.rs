@@ -1,10 +1,11 @@
 //! Pauses, closes, reopens and cancels a sale, and changes what buyers read about it. None of this
 //! moves tickets.
 
-use super::concert_columns::{self, DETAIL_COLUMNS, of_table};
+use super::concert_columns::{self, ChangingColumns, of_table};
 use super::{ConcertRow, concert_lock, load};
 use crate::db::{Db, DbError};
 use region_api::wire::ConcertDefinition;
+use region_api::wire::setting::ConcertSetting;
 use region_api::{ConcertName, Timestamp};
 use serde_json::json;
 use tokio_postgres::types::ToSql;
@@ -47,10 +48,12 @@ pub async fn set_details(
     operator: &str,
 ) -> Result<ConcertRow, DbError> {
     let given = "jsonb_populate_record(NULL::concert, $2) AS given";
-    let (old, new) = (of_table("concert", DETAIL_COLUMNS), of_table("given", DETAIL_COLUMNS));
+    let changing = ChangingColumns::after_sale();
+    let columns = changing.names();
+    let (old, new) = (of_table("concert", &columns), changing.updated("concert", "given"));
     let only_if = format!("SELECT ({old}) IS DISTINCT FROM ({new}) FROM {given}");
-    let set = format!("(search_text, {DETAIL_COLUMNS}) = (SELECT search_text, {new} FROM {given})");
-    let values = concert_columns::changing_values(definition);
+    let set = format!("(search_text, {columns}) = (SELECT search_text, {new} FROM {given})");
+    let values = concert_columns::changing_values(definition, ConcertSetting::changes_after_sale);
     change_sale(db, concert, operator, "put concert", &only_if, &set, &[&values]).await
 }
 

@@ -7,7 +7,7 @@
 
 use super::stored_state::parse;
 use crate::concerts::concert_columns::{
-    DETAIL_COLUMNS, FIXED_COLUMNS, SALE_COLUMNS, TIER_COLUMNS, new_values, tier_values,
+    ChangingColumns, FIXED_COLUMNS, TIER_COLUMNS, new_values, tier_values,
 };
 use crate::db::{Db, DbError, to_i64};
 use arbiter_api::audit::OperatorAction;
@@ -48,7 +48,8 @@ pub async fn existing_concerts(
 /// A new concert takes the region's registration. The shared lock keeps the region from being
 /// registered in between.
 fn insert_concerts_sql() -> String {
-    let columns = format!("{FIXED_COLUMNS}, search_text, {DETAIL_COLUMNS}, {SALE_COLUMNS}");
+    let columns =
+        format!("{FIXED_COLUMNS}, search_text, {}", ChangingColumns::during_sale().names());
     format!(
         "
 WITH concerts AS (
