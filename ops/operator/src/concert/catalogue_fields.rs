@@ -1,11 +1,14 @@
-//! The fields of format 5 as a whole: which of them a new definition takes over from the stored
-//! one, and their values for people.
+//! The fields from format 5 on as a whole: which of them a new definition takes over from the
+//! stored one, and their values for people.
 //!
 //! A file or a command line that was written before somebody added codes or hid a tier must not
 //! undo that. So these fields change only where they are named.
 
+use region_api::wire::setting::{ConcertSetting, SettingKind};
 use region_api::wire::{AccessCode, ConcertDefinition, PriceCategory, TierDefinition};
 use region_api::{Money, TierName, Timestamp};
+use serde_json::Value;
+use std::time::Duration;
 
 /// The value of a setting that is absent.
 pub(super) const NONE: &str = "none";
@@ -16,6 +19,29 @@ pub(super) fn or_none(value: Option<impl ToString>) -> String {
 
 pub(super) fn yes_or_no(value: bool) -> String {
     if value { "yes" } else { "no" }.to_owned()
+}
+
+pub(super) fn duration_text(ms: u64) -> String {
+    humantime::format_duration(Duration::from_millis(ms)).to_string()
+}
+
+/// The value of a setting for people.
+pub(super) fn value_text(
+    setting: &ConcertSetting,
+    definition: &ConcertDefinition,
+    time: impl Fn(Timestamp) -> String,
+) -> String {
+    match (setting.kind, setting.value(definition)) {
+        (_, Value::Null) => NONE.to_owned(),
+        (SettingKind::Line, Value::String(text)) if !setting.is_kept() => format!("\"{text}\""),
+        (SettingKind::Line | SettingKind::Text, Value::String(text)) => or_none(quoted(&text)),
+        (SettingKind::Time, _) => or_none(setting.time(definition).map(time)),
+        (SettingKind::Duration(..), ms) => or_none(ms.as_u64().map(duration_text)),
+        (SettingKind::Rate, rate) => format!("{rate} %"),
+        (_, Value::Bool(value)) => yes_or_no(value),
+        (_, Value::String(text)) => text,
+        (_, number) => number.to_string(),
+    }
 }
 
 /// Copies the fields from `old` that are not given. `is_given` gets the tier, if the field is a
@@ -31,20 +57,13 @@ pub(super) fn keep_fields(
         }
     }
 
-    let has = |field: &str| is_given(None, field);
-    keep(has("description"), &mut new.description, &old.description);
-    keep(has("address"), &mut new.address, &old.address);
-    keep(has("picture_url"), &mut new.picture_url, &old.picture_url);
-    keep(has("vat_rate"), &mut new.vat_rate, &old.vat_rate);
-    keep(has("public_opens_at"), &mut new.public_opens_at, &old.public_opens_at);
-    keep(has("codes"), &mut new.codes, &old.codes);
-    keep(has("transferable"), &mut new.transferable, &old.transferable);
-    // The terms of returns end with the returns.
-    if new.refundable {
-        keep(has("refundable_until"), &mut new.refundable_until, &old.refundable_until);
-        let if_wanted = &mut new.refundable_if_wanted;
-        keep(has("refundable_if_wanted"), if_wanted, &old.refundable_if_wanted);
+    for setting in ConcertSetting::kept().filter(|it| !is_given(None, it.name)) {
+        // The terms of returns end with the returns.
+        if new.refundable || !setting.needs_returns {
+            setting.copy(new, old);
+        }
     }
+    keep(is_given(None, "codes"), &mut new.codes, &old.codes);
 
     for new in &mut new.tiers {
         let Some(old) = old.tiers.iter().find(|old| old.tier == new.tier) else { continue };
@@ -61,7 +80,7 @@ pub(super) fn without_fields(definition: &ConcertDefinition) -> ConcertDefinitio
     let tiers = definition.tiers.iter().map(plain).collect();
     let blank = ConcertDefinition::new(String::new(), definition.sale_opens_at, tiers);
     let mut without = definition.clone();
-    (without.refundable_until, without.refundable_if_wanted) = (None, false);
+    ConcertSetting::kept().for_each(|it| it.reset(&mut without));
     keep_fields(&mut without, &blank, |_, _| false);
     without
 }
@@ -71,17 +90,9 @@ pub(super) fn settings(
     d: &ConcertDefinition,
     time: impl Fn(Timestamp) -> String + Copy,
 ) -> Vec<(String, String)> {
-    let of_concert = [
-        ("address", or_none(quoted(&d.address))),
-        ("description", or_none(quoted(&d.description))),
-        ("picture_url", or_none(d.picture_url.as_ref())),
-        ("vat_rate", or_none(d.vat_rate.map(|rate| format!("{rate} %")))),
-        ("public_opens_at", or_none(d.public_opens_at.map(time))),
-        ("transferable", yes_or_no(d.transferable)),
-        ("refundable_until", or_none(d.refundable_until.map(time))),
-        ("refundable_if_wanted", yes_or_no(d.refundable_if_wanted)),
-    ];
-    let mut all = Vec::from(of_concert.map(|(name, value)| (name.to_owned(), value)));
+    let of_concert =
+        ConcertSetting::kept().map(|it| (it.heading().to_owned(), value_text(it, d, time)));
+    let mut all = Vec::from_iter(of_concert);
 
     for tier in &d.tiers {
         let name = |field: &str| format!("{field} of tier {}", tier.tier);
@@ -99,7 +110,9 @@ pub(super) fn settings(
 /// Like [`settings`], without those that have their default.
 pub(super) fn used_settings(definition: &ConcertDefinition) -> Vec<(String, String)> {
     let mut all = settings(definition, |at| definition.time_text(at));
-    all.retain(|(_, value)| value != NONE && *value != yes_or_no(false));
+    for unused in ConcertSetting::kept().filter(|it| !it.is_used(definition)) {
+        all.retain(|(name, _)| name != unused.heading());
+    }
     all
 }
 

@@ -6,6 +6,7 @@ use super::catalogue_parsers::{
     parse_fee, parse_hidden, parse_rate_or_none, parse_time_or_none, parse_url_or_none,
 };
 use region_api::body::Checked as _;
+use region_api::wire::setting::ConcertSetting;
 use region_api::wire::{AccessCode, ConcertDefinition, PriceCategory, TierDefinition, VatRate};
 use region_api::{InvalidField, Money, TierName, TitleText, TypedTime};
 
@@ -191,17 +192,8 @@ fn with_flag(definition: &ConcertDefinition, error: InvalidField) -> Option<Inva
     let number = |text: &str| text.parse::<usize>().ok();
     let parts: Vec<&str> = error.field.split(['[', ']', '.']).filter(|it| !it.is_empty()).collect();
     let flag = match parts[..] {
-        ["public_opens_at"] => "--public-opens".to_owned(),
-        [
-            field @ ("description"
-            | "address"
-            | "picture_url"
-            | "vat_rate"
-            | "transferable"
-            | "refundable_until"
-            | "refundable_if_wanted"),
-        ] => format!("--{}", field.replace('_', "-")),
         ["codes"] => "--code".to_owned(),
+        [field] => ConcertSetting::kept().find(|it| it.name == field)?.flag(),
         ["codes", index, ..] => format!("--code {:?}", definition.codes.get(number(index)?)?.code),
         ["tiers", tier, "prices", index, field] => {
             let tier = definition.tiers.get(number(tier)?)?;

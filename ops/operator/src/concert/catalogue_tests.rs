@@ -9,7 +9,7 @@ use region_api::wire::ConcertDefinition;
 use serde_json::{Value, json};
 
 #[derive(Debug, Parser)]
-enum TestCommand {
+pub(super) enum TestCommand {
     Create(Box<CreateArgs>),
     Change(Box<ChangeArgs>),
 }

@@ -17,6 +17,7 @@ use anyhow::Result;
 use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
+use region_api::wire::setting::ConcertSetting;
 use region_api::wire::{ConcertDefinition, DrawPer};
 use region_api::{ConcertName, SeatMap, TitleText, TypedTime, VenueZone};
 
@@ -51,6 +52,11 @@ pub struct ChangeArgs {
 }
 
 impl ChangeArgs {
+    /// Whether a flag was typed that regions ignore after the sale.
+    pub(super) fn concern_the_sale(&self) -> bool {
+        self.changes.concern_the_sale() || self.catalogue.concern_the_sale()
+    }
+
     /// The definition with the typed settings.
     pub(super) fn apply(
         self,
@@ -220,11 +226,14 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     let arbiters = ArbiterClient::of(cluster)?;
     let order: ConcertOrder = arbiters.get(&path).await?;
     let (name, is_sale_over) = (args.name.clone(), order.has_ended(now()));
-    if is_sale_over && (args.changes.concern_the_sale() || args.catalogue.concern_the_sale()) {
+    if is_sale_over && args.concern_the_sale() {
+        let newer = ConcertSetting::newer().filter(|it| it.changes_after_sale());
+        let newer: String = newer.map(|it| it.flag() + ", ").collect();
         let why = format!(
             "the sale of {name} has ended, so only --title, --venue, --starts, --ends, \
-             --doors-open, --time-zone, --description, --address, --picture-url, --transferable \
-             and the terms of returns can change. Run `cargo ops concert reopen {name}` first"
+             --doors-open, --time-zone, --description, --address, --picture-url, \
+             {newer}--transferable and the terms of returns can change. \
+             Run `cargo ops concert reopen {name}` first"
         );
         return Err(CommandFailure::Usage(why).into());
     }

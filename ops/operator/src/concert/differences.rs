@@ -1,11 +1,11 @@
 //! The settings in which two definitions of a concert differ, for people.
 
-use super::catalogue_fields::{self, NONE, or_none, yes_or_no};
+use super::catalogue_fields::{self, NONE, duration_text, or_none, value_text, yes_or_no};
 use super::seat_fields;
 use crate::output::state_text;
 use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
-use std::time::Duration;
+use region_api::wire::setting::CONCERT_SETTINGS;
 
 /// One line for each setting that changes, such as `refundable: yes → no`. Tiers are never removed.
 pub(super) fn differences(old: &ConcertDefinition, new: &ConcertDefinition) -> Vec<String> {
@@ -32,31 +32,17 @@ fn settings(
     d: &ConcertDefinition,
     time: impl Fn(Timestamp) -> String + Copy,
 ) -> Vec<(String, String)> {
-    let duration = |ms| humantime::format_duration(Duration::from_millis(ms)).to_string();
+    let plain = CONCERT_SETTINGS.iter().filter(|it| !it.is_kept());
+    let plain = plain.map(|it| (it.heading(), value_text(it, d, time)));
     let draw = d.draw.as_ref();
     let of_concert = [
-        ("title", format!("\"{}\"", d.title)),
-        ("venue", format!("\"{}\"", d.venue)),
-        ("time_zone", or_none(d.time_zone.as_ref())),
-        ("starts_at", or_none(d.starts_at.map(time))),
-        ("ends_at", or_none(d.ends_at.map(time))),
-        ("doors_open_at", or_none(d.doors_open_at.map(time))),
-        ("sale_opens_at", time(d.sale_opens_at)),
-        ("sale_closes_at", or_none(d.sale_closes_at.map(time))),
-        ("hold", duration(d.hold_ms)),
-        ("max_per_order", d.max_per_order.to_string()),
-        ("max_per_person", d.max_per_person.to_string()),
-        ("max_per_identity", or_none(d.max_per_identity)),
-        ("guests", yes_or_no(d.guests)),
-        ("challenge", yes_or_no(d.challenge)),
-        ("refundable", yes_or_no(d.refundable)),
         ("waitlist_factor", or_none(d.waitlist_factor)),
         ("shards", or_none(d.shards)),
         ("draw.name", or_none(draw.and_then(|draw| draw.name.as_ref()))),
         ("draw.entry_opens_at", or_none(draw.map(|draw| time(draw.entry_opens_at)))),
         ("draw.entry_closes_at", or_none(draw.and_then(|draw| draw.entry_closes_at).map(time))),
         ("draw.draw_at", or_none(draw.and_then(|draw| draw.draw_at).map(time))),
-        ("draw.wait", or_none(draw.map(|draw| duration(draw.wait_ms)))),
+        ("draw.wait", or_none(draw.map(|draw| duration_text(draw.wait_ms)))),
         ("draw.per", or_none(draw.map(|draw| state_text(draw.per)))),
         ("draw.save_card", or_none(draw.map(|draw| yes_or_no(draw.save_card)))),
         ("gate.shop_url", or_none(d.gate.as_ref().map(|gate| &gate.shop_url))),
@@ -69,7 +55,7 @@ fn settings(
         [("title", title), ("total", tier.total.to_string()), ("price", tier.price.to_string())]
             .map(|(name, value)| (format!("{name} of tier {}", tier.tier), value))
     });
-    let of_concert = of_concert.into_iter().map(|(name, value)| (name.to_owned(), value));
+    let of_concert = plain.chain(of_concert).map(|(name, value)| (name.to_owned(), value));
     of_concert.chain(of_tiers).chain(catalogue_fields::settings(d, time)).collect()
 }
 

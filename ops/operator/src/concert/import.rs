@@ -19,6 +19,7 @@ use cluster::arbiter_client::ArbiterClient;
 use indicatif::ProgressBar;
 use region_api::ConcertName;
 use region_api::wire::ConcertDefinition;
+use region_api::wire::setting::ConcertSetting;
 use std::collections::HashMap;
 use std::fmt::Display;
 use std::io::Read as _;
@@ -31,7 +32,7 @@ const ENVELOPE_BYTES: usize = 128;
 
 /// Arguments of `ops concert import`.
 #[derive(Debug, clap::Args)]
-#[command(after_help = "\
+#[command(after_help = format!("\
 A table has one row for each tier; see ops/concerts.example.csv. A row above them names the columns.
   required: concert, title, sale_opens_at, tier, total, currency,
             and price (120.00) or price_minor (12000)
@@ -39,17 +40,19 @@ A table has one row for each tier; see ops/concerts.example.csv. A row above the
             max_per_order, max_per_person, max_per_identity, guests, challenge, refundable,
             tier_title
   optional, and kept if the column is missing: description, address, picture_url, vat_rate,
-            public_opens_at, transferable, refundable_until, refundable_if_wanted,
+            public_opens_at, transferable, refundable_until, refundable_if_wanted,{}
             and a tier's fee (2.50) and hidden
 Times are local (2031-03-07 10:00) if the concert has a time_zone, or have an offset
 (2031-03-07T10:00+01:00). Later rows of a concert may leave its columns empty.
 
-A JSON file is an array of bodies of `PUT /v1/concerts/{concert}`, each with its name in `concert`.
+A JSON file is an array of bodies of `PUT /v1/concerts/{{concert}}`, each with its name in \
+`concert`.
 
 An existing concert gets the definition in the file, with defaults for what that leaves out.
 Its draw stays, unless a JSON file has the field `draw`; null removes the draw. So do `codes`, a
 tier's `prices`, and the fields of the columns that are kept. A gate stays a gate; a JSON file
-changes it with the field `gate`. Numbered seats stay too, so `total` must be their number.")]
+changes it with the field `gate`. Numbered seats stay too, so `total` must be their number.",
+    newer_columns()))]
 pub struct ImportArgs {
     /// CSV, .xlsx or JSON file of up to 128 MiB
     file: PathBuf,
@@ -58,6 +61,11 @@ pub struct ImportArgs {
     dry_run: bool,
     #[command(flatten)]
     confirmation: Confirmation,
+}
+
+/// One line of the help for each newer setting.
+fn newer_columns() -> String {
+    ConcertSetting::newer().flat_map(|it| ["\n            ", it.heading(), ","]).collect()
 }
 
 /// Runs the command.

@@ -17,6 +17,7 @@ use super::seat_fields::keep_seats;
 use columns::{CONCERT_TABLE, TableHeading};
 use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
+use region_api::wire::setting::CATALOGUE_FORMAT;
 use region_api::{ConcertName, InvalidField, TierName, TitleText};
 use std::collections::{HashMap, HashSet};
 use table::ConcertLines;
@@ -65,7 +66,7 @@ pub(super) struct ImportedFile {
     has_zones: bool,
     /// Concerts with the field `draw`, even if it is null. A table has no column for it.
     with_draw_field: HashSet<ConcertName>,
-    /// The fields of format 5 that each concert of a JSON file has, in the order of `concerts`.
+    /// The kept fields that each concert of a JSON file has, in the order of `concerts`.
     given_fields: Vec<json::GivenFields>,
     heading: TableHeading,
     /// In the order of `concerts`; empty for JSON.
@@ -111,7 +112,7 @@ impl ImportedFile {
         count
     }
 
-    /// Takes over the stored seats, and fields of format 5, for which the file has no column or
+    /// Takes over the stored seats, and the kept fields, for which the file has no column or
     /// field. Only then can these be checked: the end of a presale may be in the file, and its code
     /// stored.
     pub(super) fn keep_catalogue(
@@ -123,13 +124,13 @@ impl ImportedFile {
             let is_given = |tier: Option<&TierName>, field: &str| match self.given_fields.get(index)
             {
                 Some(given) => given.iter().any(|it| (it.0.as_ref(), it.1) == (tier, field)),
-                None => self.heading.has(field),
+                None => self.heading.has(field.trim_end_matches("_ms")),
             };
             if let Some(old) = new.concert.as_ref().and_then(|name| stored.get(name)) {
                 keep_fields(new, old, is_given);
                 keep_seats(new, old);
             }
-            if (new.uses_catalogue() || new.seat_map.is_some())
+            if new.format_version() >= CATALOGUE_FORMAT
                 && let Err(error) = new.check()
             {
                 mistakes.push(match self.lines.get(index) {

@@ -28,6 +28,8 @@ pub(crate) mod save;
 mod seat_fields;
 #[cfg(test)]
 mod seat_tests;
+#[cfg(test)]
+mod setting_tests;
 mod show;
 mod typed_tiers;
 mod value_parsers;

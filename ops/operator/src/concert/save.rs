@@ -7,11 +7,12 @@ use arbiter_api::{CommandReply, ConcertOrder};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::{self, AdminClient, ErrorAnswer};
 use cluster::{ClusterError, ClusterFile, RegionAccess};
+use region_api::wire::setting::CONCERT_SETTINGS;
 use region_api::wire::{
     Concert, ConcertDefinition, ConcertState, PriceCategory, TierAvailability, TierDefinition,
 };
 use region_api::{ConcertName, RegionName};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
 /// Time limit for a change to reach all regions: a heartbeat, and reserve for a busy machine.
@@ -96,39 +97,26 @@ async fn wait_until_stocked(region: &RegionAccess, name: &ConcertName) -> Result
 }
 
 /// Returns whether a region already shows this definition.
-fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
+pub(super) fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
     let tier = |(shown, defined): (&region_api::wire::ConcertTier, &TierDefinition)| {
         (&shown.tier, shown.price, shown.fee) == (&defined.tier, defined.price, defined.fee)
             && public_amounts(&shown.prices) == public_amounts(&defined.prices)
     };
-    let has_details = shown.title == definition.title
-        && shown.venue == definition.venue
-        && shown.time_zone == definition.time_zone
-        && (shown.ends_at, shown.doors_open_at) == (definition.ends_at, definition.doors_open_at)
-        && (shown.starts_at, shown.refundable) == (definition.starts_at, definition.refundable)
-        && (&shown.description, &shown.address) == (&definition.description, &definition.address)
-        && shown.picture_url == definition.picture_url
-        && shown.transferable == definition.transferable
-        && shown.refundable_until == definition.refundable_until
-        && shown.refundable_if_wanted == definition.refundable_if_wanted;
+    let (name, region) = (shown.concert.clone(), shown.region.clone());
+    let mut wanted = Concert::with_settings(name, definition, region, shown.as_of);
+    wanted.sale_closes_at = definition.sale_ends_at();
+    let (found, wanted) = (json!(shown), json!(wanted));
+    let mut lacking = CONCERT_SETTINGS.iter().filter(|it| found[it.name] != wanted[it.name]);
     // A sale that is over takes nothing else from a definition.
     if is_over(shown) {
-        return has_details;
+        return !lacking.any(|it| it.changes_after_sale());
     }
     // A node shows more than the shop does.
     let shown_tiers = || shown.tiers.iter().filter(|tier| !tier.hidden);
     let public_tiers = || definition.tiers.iter().filter(|tier| !tier.hidden);
-    has_details
-        && shown.sale_opens_at == definition.sale_opens_at
-        && shown.sale_closes_at == definition.sale_ends_at()
-        && shown.hold_ms == definition.hold_ms
-        && (shown.max_per_order, shown.max_per_person)
-            == (definition.order_limit(), definition.max_per_person)
-        && shown.max_per_identity == definition.max_per_identity
+    lacking.next().is_none()
         && shown.draw == definition.draw_settings(&shown.concert)
         && shown.gate == definition.gate
-        && shown.public_opens_at == definition.public_opens_at
-        && shown.vat_rate == definition.vat_rate
         && shown_tiers().count() == public_tiers().count()
         && shown_tiers().zip(public_tiers()).all(tier)
 }

@@ -5,62 +5,16 @@ use super::cells::{TableCell, TableRow};
 use super::table_kind::TableKind;
 use crate::concert::limits::QUOTED_MAX_CHARS;
 use region_api::search_text::fold;
+use region_api::wire::setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind};
 
-/// The columns that every import sets. Those of the concert are named like its fields in the HTTP
-/// interface, but `hold`.
-const COLUMNS: [&str; 22] = [
-    "concert",
-    "title",
-    "venue",
-    "time_zone",
-    "starts_at",
-    "ends_at",
-    "doors_open_at",
-    "sale_opens_at",
-    "sale_closes_at",
-    "hold",
-    "max_per_order",
-    "max_per_person",
-    "max_per_identity",
-    "guests",
-    "challenge",
-    "refundable",
-    "tier",
-    "tier_title",
-    "total",
-    "price",
-    "price_minor",
-    "currency",
-];
-/// Columns without which a concert keeps its values. Tables often have columns of their own with
-/// similar names, such as `Feedback`, so a resemblance to one of these is only a warning.
-const KEPT_COLUMNS: [(&str, &str); 11] = [
-    ("description", "description"),
-    ("address", "address"),
-    ("picture_url", "picture_url"),
-    ("vat_rate", "vat_rate"),
-    ("public_opens_at", "public_opens_at"),
-    ("public_opens", "public_opens_at"),
-    ("transferable", "transferable"),
-    ("refundable_until", "refundable_until"),
-    ("refundable_if_wanted", "refundable_if_wanted"),
-    ("fee", "fee"),
-    ("hidden", "hidden"),
-];
-/// Names without `_at`, and those of the flags of `concert create`.
-const ALIASES: [(&str, &str); 7] = [
-    ("starts", "starts_at"),
-    ("ends", "ends_at"),
-    ("doors_open", "doors_open_at"),
-    ("opens", "sale_opens_at"),
-    ("sale_opens", "sale_opens_at"),
-    ("closes", "sale_closes_at"),
-    ("sale_closes", "sale_closes_at"),
-];
+/// The columns of a tier that every import sets.
+const TIER_COLUMNS: [&str; 6] = ["tier", "tier_title", "total", "price", "price_minor", "currency"];
+/// The columns without which a tier keeps its values.
+const KEPT_TIER_COLUMNS: [&str; 2] = ["fee", "hidden"];
 /// Words that may mean a column, although they are spelled differently.
 const RELATED_WORDS: [(&str, &str); 4] =
     [("date", "starts_at"), ("zone", "time_zone"), ("tz", "time_zone"), ("location", "venue")];
-const REQUIRED: [&str; 5] = ["concert", "title", "sale_opens_at", "tier", "total"];
+pub(super) const REQUIRED: [&str; 5] = ["concert", "title", "sale_opens_at", "tier", "total"];
 /// A title row may contain a word such as "Venue" too.
 const KNOWN_NAMES_MIN: usize = 3;
 
@@ -85,14 +39,34 @@ pub(crate) fn letters(name: &str) -> String {
     fold(&name).replace(|letter: char| !letter.is_alphanumeric(), "")
 }
 
-/// Each spelling, as [`letters`] gives it, with its column.
+/// The spellings of the columns that every import sets.
 fn spellings() -> impl Iterator<Item = (String, &'static str)> {
-    let all = COLUMNS.map(|column| (column, column)).into_iter().chain(ALIASES);
-    all.map(|(name, column)| (name.replace('_', ""), column))
+    let settings = || CONCERT_SETTINGS.iter().filter(|it| !it.is_kept());
+    let columns = ["concert"].into_iter().chain(settings().map(ConcertSetting::heading));
+    columns.chain(TIER_COLUMNS).map(spelling).chain(settings().flat_map(other_spellings))
 }
 
+/// The spellings of the columns without which a concert keeps its values. Tables often have columns
+/// of their own with similar names, such as `Feedback`, so a resemblance is only a warning.
 fn kept_spellings() -> impl Iterator<Item = (String, &'static str)> {
-    KEPT_COLUMNS.into_iter().map(|(name, column)| (name.replace('_', ""), column))
+    let of_concert = kept_settings()
+        .flat_map(|it| [spelling(it.heading())].into_iter().chain(other_spellings(it)));
+    of_concert.chain(KEPT_TIER_COLUMNS.map(spelling))
+}
+
+/// The kept settings in the order of the help: long texts first.
+pub(super) fn kept_settings() -> impl Iterator<Item = &'static ConcertSetting> {
+    let texts = ConcertSetting::kept().filter(|it| it.kind == SettingKind::Text);
+    texts.chain(ConcertSetting::kept().filter(|it| it.kind != SettingKind::Text))
+}
+
+/// A column's name as [`letters`] gives it, with the column.
+fn spelling(column: &'static str) -> (String, &'static str) {
+    (column.replace('_', ""), column)
+}
+
+fn other_spellings(setting: &ConcertSetting) -> impl Iterator<Item = (String, &'static str)> {
+    setting.aliases.iter().map(move |alias| (alias.replace('_', ""), setting.heading()))
 }
 
 fn known_column(name: &str) -> Option<&'static str> {
@@ -167,7 +141,7 @@ impl TableHeading {
         misspelt.or(missing).map(|(_, column)| column)
     }
 
-    /// A missing one of [`KEPT_COLUMNS`] that a name may stand for.
+    /// A missing column of [`kept_spellings`] that a name may stand for.
     fn resembled_kept_column(&self, name: &str) -> Option<&'static str> {
         let name = letters(name);
         let found = kept_spellings().find(|(known, column)| {

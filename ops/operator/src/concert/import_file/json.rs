@@ -7,36 +7,17 @@ use crate::concert::dates::check_sale_ends_first;
 use anyhow::{Context as _, Result, ensure};
 use region_api::body::{self, BodyError, Checked};
 use region_api::wire::ConcertDefinition;
+use region_api::wire::setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind};
 use region_api::{ConcertName, Currency, InvalidField, TierName, TitleText, TypedTime, VenueZone};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
-const TIME_FIELDS: [&str; 7] = [
-    "starts_at",
-    "ends_at",
-    "doors_open_at",
-    "sale_opens_at",
-    "sale_closes_at",
-    "public_opens_at",
-    "refundable_until",
-];
 const DRAW_TIME_FIELDS: [&str; 3] = ["entry_opens_at", "entry_closes_at", "draw_at"];
-/// Fields that keep their stored values if they are missing. Null removes one.
-const KEPT_FIELDS: [&str; 9] = [
-    "description",
-    "address",
-    "picture_url",
-    "vat_rate",
-    "public_opens_at",
-    "codes",
-    "transferable",
-    "refundable_until",
-    "refundable_if_wanted",
-];
+/// Fields of a tier that keep their stored values if they are missing. Null removes one.
 const KEPT_TIER_FIELDS: [&str; 3] = ["fee", "prices", "hidden"];
 
-/// Those of these fields that a concert has, each with its tier if it is a tier's.
+/// The kept fields that a concert has, each with its tier if it is a tier's.
 pub(super) type GivenFields = Vec<(Option<TierName>, &'static str)>;
 
 /// A definition that may still lack fields that are kept.
@@ -81,7 +62,8 @@ fn take_given_fields(fields: &mut Value) -> GivenFields {
             value => value.is_some(),
         }
     };
-    let of_concert = KEPT_FIELDS.into_iter().filter(|field| take(fields, field));
+    let kept = ConcertSetting::kept().map(|it| it.name).chain(["codes"]);
+    let of_concert = kept.filter(|field| take(fields, field));
     let mut given: GivenFields = of_concert.map(|field| (None, field)).collect();
     for tier in fields.get_mut("tiers").and_then(Value::as_array_mut).into_iter().flatten() {
         let Some(Ok(name)) = tier["tier"].as_str().map(TierName::new) else { continue };
@@ -94,10 +76,12 @@ fn take_given_fields(fields: &mut Value) -> GivenFields {
 fn read_concert(mut fields: Value, names: &mut HashSet<ConcertName>) -> Result<ConcertDefinition> {
     resolve_times(&mut fields)?;
     let title = |text: &str| text.parse::<TitleText>().ok().map(String::from);
-    respell(fields.get_mut("title"), title);
-    respell(fields.get_mut("venue"), title);
-    respell(fields.get_mut("address"), title);
-    respell(fields.get_mut("description"), |text| Some(normal_description(text)));
+    for field in fields_of(SettingKind::Line) {
+        respell(fields.get_mut(field), title);
+    }
+    for field in fields_of(SettingKind::Text) {
+        respell(fields.get_mut(field), |text| Some(normal_description(text)));
+    }
     for tier in fields.get_mut("tiers").and_then(Value::as_array_mut).into_iter().flatten() {
         respell(tier.get_mut("title"), title);
         let code = |text: &str| Some(Currency::parse_typed(text).ok()?.to_string());
@@ -110,6 +94,10 @@ fn read_concert(mut fields: Value, names: &mut HashSet<ConcertName>) -> Result<C
     let name = definition.concert.as_ref().context("concert: is missing")?;
     ensure!(names.insert(name.clone()), "{name} is defined twice");
     Ok(definition)
+}
+
+fn fields_of(kind: SettingKind) -> impl Iterator<Item = &'static str> {
+    CONCERT_SETTINGS.iter().filter(move |it| it.kind == kind).map(|it| it.name)
 }
 
 /// Replaces a text by its normal spelling. The check of the body refuses one that has none.
@@ -128,7 +116,7 @@ fn resolve_times(fields: &mut Value) -> Result<()> {
     if zone.is_some() {
         fields["time_zone"] = json!(zone);
     }
-    for field in TIME_FIELDS {
+    for field in fields_of(SettingKind::Time) {
         let Some(text) = fields[field].as_str() else { continue };
         let time = text.parse::<TypedTime>().context(field)?;
         fields[field] = json!(time.instant(zone.as_ref()).context(field)?);

@@ -2,20 +2,21 @@
 //! may be repeated or left empty.
 
 use super::cells::{CellTable, TableRow, parse_count, parse_minor_units, parse_yes_or_no};
-use super::columns::{CONCERT_TABLE, TableHeading, no_heading};
+use super::columns::{CONCERT_TABLE, REQUIRED, TableHeading, kept_settings, no_heading};
 use super::{FileMistake, ImportedFile};
 use crate::concert::catalogue_fields::without_fields;
 use crate::concert::catalogue_parsers::normal_description;
 use crate::concert::dates::check_sale_ends_first;
 use crate::concert::value_parsers::parse_duration_ms;
 use region_api::body::Checked as _;
-use region_api::limits::{HOLD_MS_DEFAULT, PER_ORDER_DEFAULT};
 use region_api::search_text::fold;
+use region_api::wire::setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind};
 use region_api::wire::{ConcertDefinition, TierDefinition, VatRate};
 use region_api::{
     ConcertName, Currency, InvalidField, Money, TierName, Timestamp, TitleText, TypedTime,
     VenueZone,
 };
+use serde_json::json;
 use std::collections::HashMap;
 use std::convert::Infallible;
 use std::fmt::Display;
@@ -251,58 +252,60 @@ impl ConcertReader<'_> {
 
     fn definition(&mut self, name: ConcertName) -> Result<ConcertDefinition, FileMistake> {
         let (heading, rows) = (self.heading, self.rows);
-        let empty = |column| heading.mistake(rows[0].line, column, "is empty");
-        let zone = self.value("time_zone", str::parse::<VenueZone>)?;
+        let mut definition =
+            ConcertDefinition::new(String::new(), Timestamp::from_ms(0), Vec::new());
+        definition.concert = Some(name);
+
+        // The times need the zone. Otherwise the order only decides which mistake is reported.
+        let replaced = CONCERT_SETTINGS.iter().filter(|it| !it.is_kept());
+        let (mut first, last): (Vec<_>, Vec<_>) = replaced
+            .chain(kept_settings())
+            .partition(|it| !it.is_kept() || it.kind == SettingKind::Time);
+        first.sort_by_key(|it| match it.kind {
+            SettingKind::Zone => 0,
+            SettingKind::Line | SettingKind::Time => 1,
+            _ => 2,
+        });
+        first.into_iter().try_for_each(|it| self.read_setting(it, &mut definition))?;
+        let tiers = rows.iter().map(|row| RowReader { heading, row }.tier());
+        definition.tiers = tiers.collect::<Result<_, _>>()?;
+        last.into_iter().try_for_each(|it| self.read_setting(it, &mut definition))?;
+
         let offset =
             |row| heading.cell(row, "starts_at")?.text.parse::<TypedTime>().ok()?.offset_zone();
-        let time = |text: &str| text.parse::<TypedTime>()?.instant(zone.as_ref());
-        let duration = |text: &str| {
-            parse_duration_ms(&text.to_lowercase()).map_err(|_| "must be a duration, such as 10m")
-        };
-
-        let mut definition = ConcertDefinition {
-            concert: Some(name),
-            title: self.value("title", parse_title)?.ok_or_else(|| empty("title"))?,
-            venue: self.value("venue", parse_title)?.unwrap_or_default(),
-            starts_at: self.value("starts_at", time)?,
-            ends_at: self.value("ends_at", time)?,
-            doors_open_at: self.value("doors_open_at", time)?,
-            sale_opens_at: self
-                .value("sale_opens_at", time)?
-                .ok_or_else(|| empty("sale_opens_at"))?,
-            sale_closes_at: self.value("sale_closes_at", time)?,
-            public_opens_at: self.value("public_opens_at", time)?,
-            refundable_until: self.value("refundable_until", time)?,
-            time_zone: zone.or_else(|| rows.iter().find_map(offset)),
-            hold_ms: self.value("hold", duration)?.unwrap_or(HOLD_MS_DEFAULT),
-            max_per_order: self.value("max_per_order", parse_count)?.unwrap_or(PER_ORDER_DEFAULT),
-            max_per_person: self.value("max_per_person", parse_count)?.unwrap_or(PER_ORDER_DEFAULT),
-            max_per_identity: self.value("max_per_identity", parse_count)?,
-            guests: self.value("guests", parse_yes_or_no)?.unwrap_or(true),
-            challenge: self.value("challenge", parse_yes_or_no)?.unwrap_or(false),
-            refundable: self.value("refundable", parse_yes_or_no)?.unwrap_or(false),
-            tiers: rows
-                .iter()
-                .map(|row| RowReader { heading, row }.tier())
-                .collect::<Result<_, _>>()?,
-            ..ConcertDefinition::new(String::new(), Timestamp::from_ms(0), Vec::new())
-        };
-        self.read_catalogue(&mut definition)?;
+        definition.time_zone = definition.time_zone.or_else(|| rows.iter().find_map(offset));
         let checked = without_fields(&definition).check();
         let checked = checked.and_then(|()| check_sale_ends_first(&definition));
         checked.map_err(|error| self.lines.locate(heading, &error))?;
         Ok(definition)
     }
 
-    fn read_catalogue(&mut self, d: &mut ConcertDefinition) -> Result<(), FileMistake> {
-        let description = |text: &str| Ok::<_, Infallible>(normal_description(text));
-        d.description = self.value("description", description)?.unwrap_or_default();
-        d.address = self.value("address", parse_title)?.unwrap_or_default();
-        d.picture_url = self.value("picture_url", str::parse::<String>)?;
-        d.vat_rate = self.value("vat_rate", parse_rate)?;
-        d.transferable = self.value("transferable", parse_yes_or_no)?.unwrap_or(false);
-        d.refundable_if_wanted =
-            self.value("refundable_if_wanted", parse_yes_or_no)?.unwrap_or(false);
-        Ok(())
+    fn read_setting(
+        &mut self,
+        setting: &ConcertSetting,
+        definition: &mut ConcertDefinition,
+    ) -> Result<(), FileMistake> {
+        let (column, zone) = (setting.heading(), definition.time_zone.as_ref());
+        let paragraphs = |text: &str| Ok::<_, Infallible>(normal_description(text));
+        let time = |text: &str| text.parse::<TypedTime>()?.instant(zone);
+        let duration = |text: &str| {
+            parse_duration_ms(&text.to_lowercase()).map_err(|_| "must be a duration, such as 10m")
+        };
+
+        let value = match setting.kind {
+            SettingKind::Line => json!(self.value(column, parse_title)?),
+            SettingKind::Text => json!(self.value(column, paragraphs)?),
+            SettingKind::Url => json!(self.value(column, str::parse::<String>)?),
+            SettingKind::Zone => json!(self.value(column, str::parse::<VenueZone>)?),
+            SettingKind::Time => json!(self.value(column, time)?),
+            SettingKind::Duration(..) => json!(self.value(column, duration)?),
+            SettingKind::Count(..) => json!(self.value(column, parse_count::<u16>)?),
+            SettingKind::Flag => json!(self.value(column, parse_yes_or_no)?),
+            SettingKind::Rate => json!(self.value(column, parse_rate)?),
+        };
+        if value.is_null() && REQUIRED.contains(&column) {
+            return Err(self.heading.mistake(self.lines.first(), column, "is empty"));
+        }
+        setting.set(definition, value).map_err(|error| self.lines.locate(self.heading, &error))
     }
 }
