@@ -2,7 +2,7 @@
 
 use region_api::{Currency, Timestamp, wire::ConcertDefinition};
 
-use super::values::{FormRow, FormValues, RowList, times};
+use super::values::{FormRow, FormValues, RowList, field_name, time_settings};
 
 /// What saving the form does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl ConcertForm {
     pub(super) fn copy(base: ConcertDefinition) -> Self {
         let mut values = FormValues::of(&base);
         values.set("concert", "");
-        for (field, _) in times(&base) {
+        for field in time_settings().map(field_name) {
             values.set(field, "");
         }
         for code in values.rows(&RowList::codes()) {

@@ -1,7 +1,10 @@
 //! The page of the form: its fields with their labels and hints, in their order.
 
 use jiff::tz::TimeZoneDatabase;
-use region_api::wire::ConcertDefinition;
+use region_api::wire::{
+    ConcertDefinition,
+    setting::{ConcertSetting, FormSection, SettingKind},
+};
 
 use super::{
     form::{ConcertForm, FormPurpose},
@@ -10,7 +13,7 @@ use super::{
         FieldKind::{self, Amount, Line, Number, Paragraphs, Tick, Time, WideLine, Zone},
         FormButton, FormField, FormGroup, FormPart, GroupKind, ListedMistake,
     },
-    values::{FormRow, FormValues, RowList, times},
+    values::{FormRow, FormValues, RowList, field_name, form_settings, shown_time},
 };
 
 /// The zones below these names are suggested. The others are former names.
@@ -128,44 +131,16 @@ struct FormLayout<'a> {
 
 impl FormLayout<'_> {
     fn concert(&self) -> FormPart {
-        let mut parts = vec![self.field("title", WideLine, "Title", "")];
+        let mut parts = self.settings(FormSection::Texts);
         if !self.form.is_edit() {
             let hint = "Never changes. If empty, it is made from the title.";
-            parts.push(self.field("concert", Line, "Name in the web address", hint));
+            parts.insert(1, self.field("concert", Line, "Name in the web address", hint));
         }
-        let picture_hint = "Optional. The shop shows only pictures from the hosts that it allows.";
-        parts.extend([
-            self.field("venue", Line, "Venue", ""),
-            self.field("address", Line, "Address of the venue", ""),
-            self.field(
-                "description",
-                Paragraphs,
-                "Description",
-                "An empty line begins a paragraph.",
-            ),
-            self.field("picture_url", WideLine, "Web address of a picture", picture_hint),
-        ]);
         section("Concert", "", parts)
     }
 
     fn dates(&self) -> FormPart {
-        let zone_hint = match (self.form.is_edit(), &self.form.base.time_zone) {
-            (false, _) => "Such as Europe/Berlin. All times are on the clocks of the venue.",
-            (true, Some(_)) => "With another zone, the times stay the same on the venue's clocks.",
-            (true, None) => {
-                "Without one, times are in UTC. With one, unchanged times are converted."
-            }
-        };
-        let zone = self.field("time_zone", Zone, "Time zone of the venue", zone_hint);
-        let mut parts = vec![
-            group(GroupKind::Line, "", vec![zone]),
-            self.time("starts_at", "Concert starts", ""),
-            self.time("doors_open_at", "Doors open", "Optional."),
-            self.time("ends_at", "Concert ends", "Optional."),
-            self.time("presale_opens_at", "Presale opens", "Optional. Buyers need a code for it."),
-            self.time("sale_opens_at", "Sale opens", "For everybody."),
-            self.time("sale_closes_at", "Sale closes", "If empty, when the concert starts."),
-        ];
+        let mut parts = self.settings(FormSection::Dates);
         if self.form.purpose == FormPurpose::Copy && self.form.base.draw.is_some() {
             let hint = "Like the original's. Its times move with the first opening of the sale.";
             parts.push(self.field("draw", Tick, "The copy has a draw of its own", hint));
@@ -180,8 +155,8 @@ impl FormLayout<'_> {
             is_fixed: saved.is_some_and(|tier| tier.price.currency.is_known()),
             ..self.plain_field("currency", Line, "Currency", "Such as EUR. Never changes.")
         };
-        let vat_hint = "Optional. Orders then get invoices, if the shop names its seller.";
-        let mut parts = vec![currency.into(), self.field("vat_rate", Amount, "VAT in %", vat_hint)];
+        let mut parts = vec![FormPart::from(currency)];
+        parts.extend(self.settings(FormSection::Tickets));
 
         let (list, rows) = (RowList::tiers(), self.form.values.rows(&RowList::tiers()));
         parts.extend((1..).zip(&rows).map(|(position, row)| self.tier(position, row, rows.len())));
@@ -295,27 +270,41 @@ impl FormLayout<'_> {
     }
 
     fn rules(&self) -> FormPart {
-        let returns = vec![
-            self.time("refundable_until", "Returns end", "If empty, when the concert starts."),
-            self.field("refundable_if_wanted", Tick, "Only while another buyer waits", ""),
-        ];
-        let identity_hint = "Optional. Buyers must then name a document.";
-        let challenge_hint = "It takes a moment, and slows down bots.";
-        let limits = vec![
-            self.field("max_per_order", Number, "Most tickets per order", ""),
-            self.field("max_per_person", Number, "Most tickets per buyer", ""),
-            self.field("max_per_identity", Number, "Most per identity document", identity_hint),
-            self.field("hold_ms", Line, "Time to pay", "Such as 10m or 1h 30m."),
-            self.field("guests", Tick, "Buyers need no account", ""),
-            self.field("challenge", Tick, "Browsers must solve a challenge", challenge_hint),
-        ];
-        let parts = vec![
-            self.field("transferable", Tick, "Buyers may give tickets to other people", ""),
-            self.field("refundable", Tick, "Buyers may return tickets for a refund", ""),
-            group(GroupKind::Fold, "Conditions for returns", returns),
-            group(GroupKind::Fold, "Limits, time to pay, accounts", limits),
-        ];
+        let fold = |heading, section| group(GroupKind::Fold, heading, self.settings(section));
+        let mut parts = self.settings(FormSection::Rules);
+        parts.push(fold("Conditions for returns", FormSection::Returns));
+        parts.push(fold("Limits, time to pay, accounts", FormSection::Limits));
         section("Rules", "", parts)
+    }
+
+    fn settings(&self, section: FormSection) -> Vec<FormPart> {
+        form_settings().filter(|it| it.section == section).map(|it| self.setting(it)).collect()
+    }
+
+    fn setting(&self, setting: &ConcertSetting) -> FormPart {
+        let kind = match setting.kind {
+            SettingKind::Zone => return self.zone(setting),
+            SettingKind::Time => return self.time(setting),
+            SettingKind::Line if setting.name == "title" => WideLine,
+            SettingKind::Line | SettingKind::Duration(..) => Line,
+            SettingKind::Text => Paragraphs,
+            SettingKind::Url => WideLine,
+            SettingKind::Count(..) => Number,
+            SettingKind::Flag => Tick,
+            SettingKind::Rate => Amount,
+        };
+        self.field(setting.name, kind, setting.label, setting.hint)
+    }
+
+    fn zone(&self, setting: &ConcertSetting) -> FormPart {
+        let zone_hint = match (self.form.is_edit(), &self.form.base.time_zone) {
+            (false, _) => "Such as Europe/Berlin. All times are on the clocks of the venue.",
+            (true, Some(_)) => "With another zone, the times stay the same on the venue's clocks.",
+            (true, None) => {
+                "Without one, times are in UTC. With one, unchanged times are converted."
+            }
+        };
+        group(GroupKind::Line, "", vec![self.field(setting.name, Zone, setting.label, zone_hint)])
     }
 
     fn plain_field(&self, id: &str, kind: FieldKind, label: &str, hint: &str) -> FormField {
@@ -353,14 +342,14 @@ impl FormLayout<'_> {
     }
 
     /// In a copy, the hint names the time of the original.
-    fn time(&self, id: &str, label: &str, hint: &str) -> FormPart {
-        let base = &self.form.base;
-        let original = times(base).into_iter().find(|(field, _)| *field == id).and_then(|it| it.1);
+    fn time(&self, setting: &ConcertSetting) -> FormPart {
+        let (base, hint) = (&self.form.base, setting.hint);
+        let original = shown_time(setting, base);
         let hint = match original.filter(|_| self.form.purpose == FormPurpose::Copy) {
             Some(at) => format!("{hint} The original has {}.", base.time_text(at)),
             None => hint.to_owned(),
         };
-        self.field(id, Time, label, hint.trim_start())
+        self.field(field_name(setting), Time, setting.label, hint.trim_start())
     }
 
     fn button(&self, id: String, label: &str) -> FormPart {

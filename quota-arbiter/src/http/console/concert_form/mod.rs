@@ -10,6 +10,8 @@ mod mistakes;
 mod parts;
 mod reader;
 mod row_reader;
+#[cfg(test)]
+mod setting_tests;
 mod submit;
 #[cfg(test)]
 mod tests;

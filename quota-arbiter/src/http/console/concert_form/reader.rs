@@ -12,31 +12,21 @@ use region_api::{
     ConcertName, Currency, InvalidField, Money, TierName, Timestamp, TitleText, TypedTime,
     VenueZone,
     body::Checked as _,
-    limits::{HOLD_MS_MAX, HOLD_MS_MIN, PER_PERSON_MAX, QUANTITY_MAX},
     search_text::fold,
-    wire::{ConcertDefinition, DrawDefinition, TierDefinition, VatRate},
+    wire::{
+        ConcertDefinition, DrawDefinition, TierDefinition, VatRate,
+        setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind},
+    },
 };
+use serde_json::json;
 
 use super::{
     form::{ConcertForm, FormPurpose},
     mistakes::FormMistakes,
-    values::{FormValues, times},
+    values::{FormValues, duration_text, field_name, shown_time, time_settings},
 };
 
-/// The fields of a concert that regions no longer take once its sale is over, besides the rows.
-const SALE_FIELDS: [&str; 11] = [
-    "presale_opens_at",
-    "sale_opens_at",
-    "sale_closes_at",
-    "currency",
-    "vat_rate",
-    "hold_ms",
-    "max_per_order",
-    "max_per_person",
-    "max_per_identity",
-    "guests",
-    "challenge",
-];
+const DAY_MS: u64 = 24 * 3_600_000;
 
 /// Reads the fields of one form. A field with a mistake gives a harmless value.
 pub(super) struct FormReader<'a> {
@@ -57,9 +47,15 @@ impl<'a> FormReader<'a> {
             self.refuse_changes_of_sale();
         }
         let mut definition = self.form.base.clone();
-        self.read_texts(&mut definition);
+        self.require("title", "enter the title that buyers see");
+        if !self.form.is_edit() {
+            definition.concert = self.read_name();
+        }
+        for setting in CONCERT_SETTINGS {
+            self.read_setting(setting, &mut definition);
+        }
         self.read_dates(&mut definition);
-        self.read_rules(&mut definition);
+        self.check_rules(&definition);
         definition.tiers = self.read_tiers();
         definition.codes = self.read_codes(&definition.tiers);
 
@@ -75,32 +71,41 @@ impl<'a> FormReader<'a> {
     fn refuse_changes_of_sale(&mut self) {
         let values = &self.form.values;
         for field in values.fields().chain(self.shown.fields()) {
-            let is_of_row = field.starts_with("tier-") || field.starts_with("code-");
-            if (is_of_row || SALE_FIELDS.contains(&field)) && !self.is_untouched(field) {
+            if is_of_sale(field) && !self.is_untouched(field) {
                 self.mistakes
                     .add(field, "cannot change, because the sale is over; reopen it first");
             }
         }
     }
 
-    fn read_texts(&mut self, definition: &mut ConcertDefinition) {
-        let (base, values) = (&self.form.base, &self.form.values);
-        self.require("title", "enter the title that buyers see");
-        definition.title = self.line("title", &base.title);
-        definition.venue = self.line("venue", &base.venue);
-        definition.address = self.line("address", &base.address);
-        if !self.form.is_edit() {
-            definition.concert = self.read_name();
-        }
+    /// Leaves out the zone and the times, which depend on each other.
+    fn read_setting(&mut self, setting: &ConcertSetting, definition: &mut ConcertDefinition) {
+        let field = setting.name;
+        let value = match setting.kind {
+            SettingKind::Zone | SettingKind::Time => return,
+            SettingKind::Line | SettingKind::Text if self.is_untouched(field) => return,
+            SettingKind::Line => {
+                json!(self.parse(field, str::parse::<TitleText>).map(String::from))
+            }
+            SettingKind::Text | SettingKind::Url => json!(self.parse(field, str::parse::<String>)),
+            SettingKind::Duration(least, most) => {
+                self.require_unless_optional(setting, "enter a time such as 10m");
+                json!(self.parse(field, |text| parse_duration_ms(text, least, most)))
+            }
+            SettingKind::Count(least, most) => {
+                self.require_unless_optional(setting, "enter a number");
+                json!(self.number(field, least..=most))
+            }
+            SettingKind::Flag => json!(self.form.values.is_filled(field)),
+            SettingKind::Rate => json!(self.parse(field, str::parse::<VatRate>)),
+        };
+        self.note(field, setting.set(definition, value).and_then(|()| setting.check(definition)));
+    }
 
-        if !self.is_untouched("description") {
-            let description = values.text("description").to_owned();
-            self.check_alone("description", |it| it.description.clone_from(&description));
-            definition.description = description;
+    fn require_unless_optional(&mut self, setting: &ConcertSetting, message: &str) {
+        if !setting.is_optional() {
+            self.require(setting.name, message);
         }
-        let picture = Some(values.text("picture_url").to_owned()).filter(|it| !it.is_empty());
-        self.check_alone("picture_url", |it| it.picture_url.clone_from(&picture));
-        definition.picture_url = picture;
     }
 
     fn read_name(&mut self) -> Option<ConcertName> {
@@ -128,13 +133,18 @@ impl<'a> FormReader<'a> {
         }
 
         let zone = definition.time_zone.clone();
-        let [starts, doors, ends, presale, sale, closes, returns] =
-            times(base).map(|(field, stored)| self.read_time(field, stored, zone.as_ref()));
-        (definition.starts_at, definition.doors_open_at) = (starts, doors);
-        (definition.ends_at, definition.sale_closes_at) = (ends, closes);
+        let (mut presale, mut sale) = (None, None);
+        for setting in time_settings() {
+            let field = field_name(setting);
+            let at = self.read_time(field, shown_time(setting, base), zone.as_ref());
+            match field {
+                "presale_opens_at" => presale = at,
+                "sale_opens_at" => sale = at,
+                _ => self.note(field, setting.set(definition, json!(at))),
+            }
+        }
         definition.sale_opens_at = presale.or(sale).unwrap_or(base.sale_opens_at);
         definition.public_opens_at = presale.and(sale);
-        definition.refundable_until = returns;
         if !self.form.is_edit() {
             definition.draw = self.copied_draw(definition.sale_opens_at);
         }
@@ -142,6 +152,7 @@ impl<'a> FormReader<'a> {
         if presale.zip(sale).is_some_and(|(presale, sale)| presale >= sale) {
             self.mistakes.add("presale_opens_at", "must be before the sale opens");
         }
+        let (closes, ends) = (definition.sale_closes_at, definition.ends_at);
         // An operator may have reopened the sale until any time.
         let is_as_saved = (closes, ends) == (base.sale_closes_at, base.ends_at);
         if !is_as_saved && closes.zip(ends).is_some_and(|(closes, ends)| closes > ends) {
@@ -187,23 +198,9 @@ impl<'a> FormReader<'a> {
         })
     }
 
-    fn read_rules(&mut self, definition: &mut ConcertDefinition) {
+    fn check_rules(&mut self, definition: &ConcertDefinition) {
         let values = &self.form.values;
-        self.require("hold_ms", "enter a time such as 10m");
-        definition.hold_ms = self.parse("hold_ms", parse_hold_ms).unwrap_or_default();
-        self.require("max_per_order", "enter a number");
-        self.require("max_per_person", "enter a number");
-        definition.max_per_order = self.number("max_per_order", 1..=QUANTITY_MAX).unwrap_or(1);
-        definition.max_per_person = self.number("max_per_person", 1..=PER_PERSON_MAX).unwrap_or(1);
-        definition.max_per_identity = self.number("max_per_identity", 1..=PER_PERSON_MAX);
-        definition.vat_rate = self.parse("vat_rate", str::parse::<VatRate>);
-
-        definition.guests = values.is_filled("guests");
-        definition.challenge = values.is_filled("challenge");
-        definition.refundable = values.is_filled("refundable");
-        definition.refundable_if_wanted = values.is_filled("refundable_if_wanted");
-        definition.transferable = values.is_filled("transferable");
-        for field in ["refundable_until", "refundable_if_wanted"] {
+        for field in CONCERT_SETTINGS.iter().filter(|it| it.needs_returns).map(field_name) {
             if values.is_filled(field) && !definition.refundable {
                 self.mistakes.add(field, "applies only if buyers may return tickets");
             }
@@ -276,11 +273,20 @@ pub(super) fn plain_definition() -> ConcertDefinition {
     ConcertDefinition::new("Plain".to_owned(), Timestamp::from_ms(0), vec![tier])
 }
 
-fn parse_hold_ms(text: &str) -> Result<u64, &'static str> {
+/// Whether regions no longer take this field once the sale is over.
+fn is_of_sale(field: &str) -> bool {
+    let is_of_row = field.starts_with("tier-") || field.starts_with("code-") || field == "currency";
+    is_of_row
+        || CONCERT_SETTINGS.iter().any(|it| field_name(it) == field && !it.changes_after_sale())
+}
+
+fn parse_duration_ms(text: &str, least: u64, most: u64) -> Result<u64, String> {
     let duration = humantime::parse_duration(&fold(text)).ok();
     let ms = duration.and_then(|duration| u64::try_from(duration.as_millis()).ok());
-    ms.filter(|ms| (HOLD_MS_MIN..=HOLD_MS_MAX).contains(ms))
-        .ok_or("must be a time of up to a day with its unit, such as 10m or 1h 30m")
+    ms.filter(|ms| (least..=most).contains(ms)).ok_or_else(|| {
+        let most = if most == DAY_MS { "a day".to_owned() } else { duration_text(most) };
+        format!("must be a time of up to {most} with its unit, such as 10m or 1h 30m")
+    })
 }
 
 /// The Latin letters and digits of a title, with hyphens between its words. May be empty.

@@ -14,8 +14,12 @@ use region_api::{
     limits::{CATEGORIES_PER_TIER_MAX, CODES_PER_CONCERT_MAX, TIERS_PER_CONCERT_MAX},
     title::trim,
     venue_zone::venue_time,
-    wire::{AccessCode, ConcertDefinition, TierDefinition},
+    wire::{
+        AccessCode, ConcertDefinition, TierDefinition,
+        setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind},
+    },
 };
+use serde_json::Value;
 
 /// The texts by the names of their fields. A box that is not ticked has no text.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -132,29 +136,9 @@ impl FormValues {
     pub(super) fn of(definition: &ConcertDefinition) -> Self {
         let mut values = Self::default();
         values.set_optional("concert", definition.concert.as_ref());
-        values.set("title", &definition.title);
-        values.set("venue", &definition.venue);
-        values.set("address", &definition.address);
-        values.set("description", &definition.description);
-        values.set_optional("picture_url", definition.picture_url.as_ref());
-
-        let zone = definition.time_zone.as_ref();
-        values.set_optional("time_zone", zone);
-        for (field, at) in times(definition) {
-            values.set_optional(field, at.map(|at| time_text(zone, at)));
+        for setting in CONCERT_SETTINGS {
+            values.show_setting(setting, definition);
         }
-
-        let hold = humantime::format_duration(Duration::from_millis(definition.hold_ms));
-        values.set("hold_ms", &hold.to_string());
-        values.set("max_per_order", &definition.max_per_order.to_string());
-        values.set("max_per_person", &definition.max_per_person.to_string());
-        values.set_optional("max_per_identity", definition.max_per_identity);
-        values.set_tick("guests", definition.guests);
-        values.set_tick("challenge", definition.challenge);
-        values.set_tick("refundable", definition.refundable);
-        values.set_tick("refundable_if_wanted", definition.refundable_if_wanted);
-        values.set_tick("transferable", definition.transferable);
-        values.set_optional("vat_rate", definition.vat_rate);
         values.set_optional("currency", definition.tiers.first().map(|it| it.price.currency));
 
         for (number, tier) in definition.tiers.iter().take(TIERS_PER_CONCERT_MAX).enumerate() {
@@ -164,6 +148,23 @@ impl FormValues {
             values.show_code(&RowList::codes().row(number), code, &definition.tiers);
         }
         values
+    }
+
+    fn show_setting(&mut self, setting: &ConcertSetting, definition: &ConcertDefinition) {
+        let (field, zone) = (field_name(setting), definition.time_zone.as_ref());
+        match (setting.kind, setting.value(definition)) {
+            (SettingKind::Time, _) => {
+                let at = shown_time(setting, definition);
+                self.set_optional(field, at.map(|at| time_text(zone, at)));
+            }
+            (SettingKind::Duration(..), ms) => {
+                self.set_optional(field, ms.as_u64().map(duration_text))
+            }
+            (_, Value::Null) => self.set(field, ""),
+            (_, Value::Bool(is_ticked)) => self.set_tick(field, is_ticked),
+            (_, Value::String(text)) => self.set(field, &text),
+            (_, number) => self.set(field, &number.to_string()),
+        }
     }
 
     fn show_tier(&mut self, row: &FormRow, tier: &TierDefinition) {
@@ -204,19 +205,37 @@ impl FormValues {
     }
 }
 
-/// The times of a definition by their fields. In the form, the sale opens after the presale. In a
+/// The plain settings in the order of the page.
+pub(super) fn form_settings() -> impl Iterator<Item = &'static ConcertSetting> {
+    let mut settings = Vec::from_iter(CONCERT_SETTINGS);
+    settings.sort_by_key(|it| (it.section, it.position));
+    settings.into_iter()
+}
+
+pub(super) fn time_settings() -> impl Iterator<Item = &'static ConcertSetting> {
+    form_settings().filter(|it| it.kind == SettingKind::Time)
+}
+
+pub(super) fn field_name(setting: &ConcertSetting) -> &'static str {
+    if setting.name == "public_opens_at" { "presale_opens_at" } else { setting.name }
+}
+
+/// The time in the field of a setting. In the form, the sale opens after the presale. In a
 /// definition, the presale is the first part of the sale.
-pub(super) fn times(definition: &ConcertDefinition) -> [(&'static str, Option<Timestamp>); 7] {
+pub(super) fn shown_time(
+    setting: &ConcertSetting,
+    definition: &ConcertDefinition,
+) -> Option<Timestamp> {
     let (first_opening, public_opening) = (definition.sale_opens_at, definition.public_opens_at);
-    [
-        ("starts_at", definition.starts_at),
-        ("doors_open_at", definition.doors_open_at),
-        ("ends_at", definition.ends_at),
-        ("presale_opens_at", public_opening.map(|_| first_opening)),
-        ("sale_opens_at", public_opening.or(Some(first_opening))),
-        ("sale_closes_at", definition.sale_closes_at),
-        ("refundable_until", definition.refundable_until),
-    ]
+    match field_name(setting) {
+        "presale_opens_at" => public_opening.map(|_| first_opening),
+        "sale_opens_at" => public_opening.or(Some(first_opening)),
+        _ => setting.time(definition),
+    }
+}
+
+pub(super) fn duration_text(ms: u64) -> String {
+    humantime::format_duration(Duration::from_millis(ms)).to_string()
 }
 
 /// A time as a browser's date field has it. One that occurs twice also gets its offset.
