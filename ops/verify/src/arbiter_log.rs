@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, HashSet};
 /// Index of the state that every new cluster starts with.
 pub const INITIAL_INDEX: u64 = 1;
 /// Latest supported format of snapshots.
-const SNAPSHOT_VERSION: u64 = 6;
+const SNAPSHOT_VERSION: u64 = ConcertDefinition::FORMAT_VERSION as u64;
 
 /// Log of one arbiter.
 #[derive(Debug, Clone)]

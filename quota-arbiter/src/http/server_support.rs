@@ -70,6 +70,9 @@ fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
         LogFeature::Channel => !state.channels().is_empty(),
         LogFeature::Seats => state.concerts(..).any(|order| order.definition.seat_map.is_some()),
         LogFeature::SeatMap => !state.seat_maps().is_empty(),
+        LogFeature::NewerSetting(format) => {
+            state.concerts(..).any(|order| order.definition.format_version() >= format)
+        }
     }
 }
 

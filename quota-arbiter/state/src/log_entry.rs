@@ -6,7 +6,7 @@
 //! Some names are stored under an earlier spelling (`serde(rename)`), here and in the snapshots, so
 //! that existing logs and backups stay readable.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::LazyLock};
 
 use arbiter_api::{KeyFingerprint, TicketPlace, channels::ChannelCall};
 use arbiter_raft::store::DiskId;
@@ -14,7 +14,7 @@ use quota_protocol::{ChannelId, ConcertId, PoolId, QuotaCommand, RegionId, Ticke
 use region_api::keys::KeyId;
 use region_api::{
     SeatMap, Timestamp,
-    wire::{ConcertDefinition, SeatMove, settlement::SettlementRequest},
+    wire::{ConcertDefinition, SeatMove, setting::ConcertSetting, settlement::SettlementRequest},
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use thiserror::Error;
@@ -24,7 +24,12 @@ use crate::format_version::read_version;
 use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
 
 /// The latest version that this program writes and reads.
-pub const VERSION: u32 = 6;
+pub const VERSION: u32 = ConcertDefinition::FORMAT_VERSION;
+
+static NEWER_SETTINGS: LazyLock<String> = LazyLock::new(|| {
+    let names = ConcertSetting::newer().map(|it| format!("{} (format {})", it.name, it.format));
+    format!(". Newer settings are {}", Vec::from_iter(names).join(", "))
+});
 
 /// Something that older servers cannot read. The leader refuses it until all show their support.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,11 +46,17 @@ pub enum LogFeature {
     Seats,
     /// A seat map, or a quota command with seats. No node has to read these.
     SeatMap,
+    /// A definition with a setting of this format, which is later than all others here.
+    #[doc(hidden)]
+    NewerSetting(u32),
 }
 
 impl LogFeature {
     /// The feature that a format of definitions has added.
     pub fn of_format(format: u32) -> Option<Self> {
+        if format > Self::Seats.version() {
+            return Some(Self::NewerSetting(format));
+        }
         [Self::Seats, Self::Catalogue, Self::Gate, Self::Draw]
             .into_iter()
             .find(|feature| format >= feature.version())
@@ -58,6 +69,7 @@ impl LogFeature {
             Self::Gate | Self::Channel => 4,
             Self::Catalogue => 5,
             Self::Seats | Self::SeatMap => 6,
+            Self::NewerSetting(format) => format,
         }
     }
 
@@ -75,6 +87,7 @@ impl LogFeature {
             Self::Catalogue => "catalogue field",
             Self::Seats => "numbered seat",
             Self::SeatMap => "seat map",
+            Self::NewerSetting(_) => "newer setting",
         }
     }
 
@@ -82,6 +95,7 @@ impl LogFeature {
     pub fn explanation(self) -> &'static str {
         match self {
             Self::Draw | Self::Gate | Self::Channel | Self::Seats | Self::SeatMap => "",
+            Self::NewerSetting(_) => NEWER_SETTINGS.as_str(),
             Self::Catalogue => {
                 ". Catalogue fields are description, address, picture_url, public_opens_at, codes, \
                  vat_rate, transferable, refundable_until, refundable_if_wanted, and fee, prices \
@@ -151,25 +165,32 @@ impl OperatorRequest {
 
     /// Whether it has a seat map or sets of seats.
     pub fn has_seats(&self) -> bool {
+        // A later format does not tell whether there are seats.
         matches!(self.feature(), Some(LogFeature::Seats | LogFeature::SeatMap))
+            || self.definitions().iter().any(|it| it.seat_map.is_some())
     }
 
     /// The earliest format that holds the concert definitions in this request, and their change.
     pub fn definition_format(&self) -> u32 {
-        let format = ConcertDefinition::format_version;
-        match &self.order {
-            OperatorCommand::PutConcert { definition, .. } => format(definition),
-            OperatorCommand::ChangeConcert { replaces, definition, .. } => {
-                format(replaces).max(format(definition))
-            }
-            OperatorCommand::ImportConcerts { definitions, replaces } => {
-                definitions.iter().chain(replaces).map(format).max().unwrap_or(1)
-            }
-            OperatorCommand::CorrectCurrencies { replaces, definition, .. } => {
-                format(replaces).max(format(definition)).max(2)
-            }
+        let least = match &self.order {
+            OperatorCommand::CorrectCurrencies { .. } => 2,
             OperatorCommand::MoveSeats { .. } => LogFeature::Seats.version(),
             _ => 1,
+        };
+        self.definitions().into_iter().map(ConcertDefinition::format_version).fold(least, u32::max)
+    }
+
+    fn definitions(&self) -> Vec<&ConcertDefinition> {
+        match &self.order {
+            OperatorCommand::PutConcert { definition, .. } => vec![definition.as_ref()],
+            OperatorCommand::ChangeConcert { replaces, definition, .. }
+            | OperatorCommand::CorrectCurrencies { replaces, definition, .. } => {
+                vec![replaces.as_ref(), definition.as_ref()]
+            }
+            OperatorCommand::ImportConcerts { definitions, replaces } => {
+                definitions.iter().chain(replaces).collect()
+            }
+            _ => Vec::new(),
         }
     }
 }

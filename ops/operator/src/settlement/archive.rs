@@ -6,8 +6,8 @@
 
 use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
 use super::concert_archive::{
-    ConcertArchive, DRAW_FORMAT_VERSION, FORMAT_VERSION, GATE_FORMAT_VERSION,
-    LATEST_FORMAT_VERSION, SEAT_FORMAT_VERSION, needs_latest_format,
+    CATALOGUE_FORMAT_VERSION, ConcertArchive, DRAW_FORMAT_VERSION, FORMAT_VERSION,
+    GATE_FORMAT_VERSION, SEAT_FORMAT_VERSION, needs_latest_format,
 };
 use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
@@ -166,10 +166,13 @@ fn new_archive(
     let ids = records.books.iter().filter_map(|books| books.state.definition.seat_map);
     let seat_maps: BTreeMap<_, _> =
         ids.filter_map(|id| Some((id, all_maps.get(&id)?.clone()))).collect();
+    let formats = records.books.iter().map(|books| books.state.definition.format_version());
+    let format = formats.max().unwrap_or(1);
     ConcertArchive {
         version: match has_draw {
+            _ if format > SEAT_FORMAT_VERSION => format,
             _ if !seat_maps.is_empty() => SEAT_FORMAT_VERSION,
-            _ if records.books.iter().any(needs_latest_format) => LATEST_FORMAT_VERSION,
+            _ if records.books.iter().any(needs_latest_format) => CATALOGUE_FORMAT_VERSION,
             _ if is_gate || !channels.is_empty() => GATE_FORMAT_VERSION,
             true => DRAW_FORMAT_VERSION,
             false => FORMAT_VERSION,

@@ -10,6 +10,7 @@ use arbiter_api::channels::{ChannelShares, kept_by};
 use cluster::ClusterFile;
 use cluster::secrets::read_master_keys;
 use region_api::archive_file::{open_archive, sha256_hex};
+use region_api::wire::ConcertDefinition;
 use region_api::{ConcertName, PublicKey, SeatMap, SeatMapId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -21,14 +22,17 @@ use verify::problems::{AuditProblem, ProblemList};
 use verify::proof::LostRegions;
 use verify::{buyer_limits, draws, payments, seat_owners};
 
-/// The version that this program writes. It also reads the earlier ones.
+/// The earliest version that this program writes. It also reads version 1.
 pub const FORMAT_VERSION: u32 = 2;
 /// The version for a concert with a draw: also has its entries, its winners and `draw_files`.
 pub const DRAW_FORMAT_VERSION: u32 = 3;
 /// The version for a gate, and for a concert with `channels`.
 pub const GATE_FORMAT_VERSION: u32 = 4;
 /// The version for books of which [`needs_latest_format`] is true.
-pub const LATEST_FORMAT_VERSION: u32 = 5;
+pub(super) const CATALOGUE_FORMAT_VERSION: u32 = 5;
+/// Version 5, which is not the latest.
+#[deprecated(note = "the latest version is `ConcertDefinition::FORMAT_VERSION`")]
+pub const LATEST_FORMAT_VERSION: u32 = CATALOGUE_FORMAT_VERSION;
 /// The version for a concert with numbered seats: also has `seat_maps` and the seats of all rows.
 pub const SEAT_FORMAT_VERSION: u32 = 6;
 
@@ -46,7 +50,7 @@ pub fn needs_latest_format(books: &ConcertBooks) -> bool {
 /// The books of one concert in all regions. People are in it only as pseudonyms.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ConcertArchive {
-    /// From 1 to [`SEAT_FORMAT_VERSION`].
+    /// From 1 to [`ConcertDefinition::FORMAT_VERSION`].
     pub version: u32,
     /// Name of the concert.
     pub concert: ConcertName,
@@ -79,7 +83,7 @@ impl ConcertArchive {
             CommandFailure::Check(format!("{} cannot be used: {error}", path.display()))
         })?;
         let version = archive.version;
-        let is_known = (1..=SEAT_FORMAT_VERSION).contains(&version);
+        let is_known = (1..=ConcertDefinition::FORMAT_VERSION).contains(&version);
         ensure!(is_known, "{}: version {version} is unknown", path.display());
         Ok((archive, sha256_hex(&file)))
     }

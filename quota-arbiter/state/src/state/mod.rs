@@ -26,6 +26,8 @@ mod sale_commands;
 #[cfg(test)]
 mod seat_tests;
 mod seats;
+#[cfg(test)]
+mod setting_tests;
 mod settlement;
 mod sold_tickets;
 #[cfg(test)]

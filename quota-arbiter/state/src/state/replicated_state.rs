@@ -35,7 +35,7 @@ use crate::{
 /// Latest version of the snapshot format. Version 1 has no backup plan, and only concert
 /// definitions of format 1. Version 2 has no draws, version 3 no gates and no channels, version 4
 /// no catalogue fields, version 5 no seats.
-const SNAPSHOT_VERSION: u32 = 6;
+const SNAPSHOT_VERSION: u32 = crate::log_entry::VERSION;
 
 /// Stands for the pool where an operator names a region. No region may have this name.
 pub const POOL: &str = "pool";
