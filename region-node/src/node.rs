@@ -12,6 +12,7 @@ use common::http_server::{admin_connections, serve, serve_with_idle_timeout};
 use common::open_files::raise_open_files_limit;
 use common::server::install_crypto_provider;
 use common::tls::AdminTls;
+use futures::future::BoxFuture;
 use inventory::catalog::status_reader::StatusReader;
 use inventory::catalog::{self, ConcertCatalog, revocations};
 use inventory::fencing::rollback_guard;
@@ -451,16 +452,18 @@ fn draw_context(app: &AppState) -> reqwest::Result<inventory::draws::DrawContext
 
 /// Starts the background tasks of this node's roles.
 fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
+    // One type for all tasks, because tokio's task code is compiled for each type.
+    let mut spawn = |task: BoxFuture<'static, ()>| drop(tasks.spawn(task));
     let stop = || app.shutdown.clone();
     let (db, queue, region) = (app.db.clone(), app.queue.clone(), app.config.region.clone());
-    tasks.spawn(catalog::run(app.catalog.clone(), db, queue, region, stop()));
-    tasks.spawn(app.db.clone().close_idle_connections(stop()));
-    tasks.spawn(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop()));
-    tasks.spawn(rollback_guard::run(app.services.clone(), stop()));
-    tasks.spawn(orders::settlement::archive_cleanup::run(app.services.clone(), stop()));
-    tasks.spawn(server_certificates::run(TlsServer::all_in(&app.config), stop()));
+    spawn(Box::pin(catalog::run(app.catalog.clone(), db, queue, region, stop())));
+    spawn(Box::pin(app.db.clone().close_idle_connections(stop())));
+    spawn(Box::pin(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop())));
+    spawn(Box::pin(rollback_guard::run(app.services.clone(), stop())));
+    spawn(Box::pin(orders::settlement::archive_cleanup::run(app.services.clone(), stop())));
+    spawn(Box::pin(server_certificates::run(TlsServer::all_in(&app.config), stop())));
     for peer in app.peers.clients() {
-        tasks.spawn(peer_watch::run(app.peer_watch.clone(), peer.clone(), stop()));
+        spawn(Box::pin(peer_watch::run(app.peer_watch.clone(), peer.clone(), stop())));
     }
     if let Some(arbiter) = &app.config.arbiter {
         let parts = quota::SyncContext {
@@ -470,41 +473,45 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
             config: arbiter.clone(),
             shards: app.config.intake.shards,
         };
-        tasks.spawn(quota::run(parts, stop()));
-        tasks.spawn(vitals::report_vitals(app.clone(), arbiter.clone()));
+        spawn(Box::pin(quota::run(parts, stop())));
+        spawn(Box::pin(vitals::report_vitals(app.clone(), arbiter.clone())));
     }
     if app.config.has_role(NodeRole::Allocator) {
-        tasks.spawn(inventory::allocator::run(app.services.clone(), app.allocator.clone(), stop()));
+        spawn(Box::pin(inventory::allocator::run(
+            app.services.clone(),
+            app.allocator.clone(),
+            stop(),
+        )));
     }
     if app.config.has_role(NodeRole::Recycler) {
-        tasks.spawn(inventory::holds::recycler::run(app.services.clone(), stop()));
-        tasks.spawn(inventory::holds::sales_rollup::run(app.services.clone(), stop()));
-        tasks.spawn(inventory::holds::outbox::run(app.services.clone(), stop()));
+        spawn(Box::pin(inventory::holds::recycler::run(app.services.clone(), stop())));
+        spawn(Box::pin(inventory::holds::sales_rollup::run(app.services.clone(), stop())));
+        spawn(Box::pin(inventory::holds::outbox::run(app.services.clone(), stop())));
         if let Some(seller) = orders::invoices::numbering::invoice_seller(&app.seller) {
-            tasks.spawn(orders::invoices::numbering::run(app.services.clone(), seller, stop()));
+            spawn(Box::pin(orders::invoices::numbering::run(app.services.clone(), seller, stop())));
         }
         if let Some(mailer) = &app.mailer {
-            tasks.spawn(notifications::run(app.db.clone(), mailer.clone(), stop()));
-            tasks.spawn(notifications::announce_moves(app.db.clone(), stop()));
+            spawn(Box::pin(notifications::run(app.db.clone(), mailer.clone(), stop())));
+            spawn(Box::pin(notifications::announce_moves(app.db.clone(), stop())));
         }
         if let Some(webhook) = &app.seller_webhook {
-            tasks.spawn(notifications::run(app.db.clone(), webhook.clone(), stop()));
+            spawn(Box::pin(notifications::run(app.db.clone(), webhook.clone(), stop())));
         }
         let payments = app.payments.clone();
         let end = stop();
-        tasks.spawn(async move { payments.run(end).await });
+        spawn(Box::pin(async move { payments.run(end).await }));
         let (payments, backups, end) = (app.payments.clone(), app.backups.clone(), stop());
-        tasks.spawn(async move { payments.refund_lost_payments(&backups, &end).await });
+        spawn(Box::pin(async move { payments.refund_lost_payments(&backups, &end).await }));
         let (db, backups, region) =
             (app.db.clone(), app.backups.clone(), app.config.region.clone());
         let peers = app.peers.clients().cloned().collect();
-        tasks.spawn(CopyCollector { db, backups, region, peers }.run(stop()));
-        tasks.spawn(revocations::delete_expired(app.db.clone(), stop()));
+        spawn(Box::pin(CopyCollector { db, backups, region, peers }.run(stop())));
+        spawn(Box::pin(revocations::delete_expired(app.db.clone(), stop())));
         for peer in app.peers.clients() {
             let (db, catalog, keys) = (app.db.clone(), app.catalog.clone(), app.keys.clone());
-            tasks.spawn(revocations::send(db, catalog, keys, peer.clone(), stop()));
+            spawn(Box::pin(revocations::send(db, catalog, keys, peer.clone(), stop())));
             let (db, backups) = (app.db.clone(), app.backups.clone());
-            tasks.spawn(TicketCopier { db, copied: peer.clone(), backups }.run(stop()));
+            spawn(Box::pin(TicketCopier { db, copied: peer.clone(), backups }.run(stop())));
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::redis_server::RedisCallError;
 use crate::types::*;
 use crate::wire_format;
 use foldhash::HashMap;
-use futures::future::try_join_all;
+use futures::future::{BoxFuture, try_join_all};
 use redis::{Cmd, Pipeline, Value};
 use region_api::UserHash;
 use std::sync::Arc;
@@ -313,11 +313,17 @@ impl Queue {
         Ok(self.call(slot_of(&key), command).await? != Value::Nil)
     }
 
-    pub(crate) async fn call(&self, slot: u16, command: Cmd) -> Result<Value, RedisCallError> {
-        let mut pipeline = Pipeline::with_capacity(1);
-        pipeline.add_command(command);
-        let mut answers = self.router().call(slot, &pipeline).await?;
-        answers.pop().ok_or_else(|| RedisCallError::Unknown("no answer".to_owned()))
+    pub(crate) fn call(
+        &self,
+        slot: u16,
+        command: Cmd,
+    ) -> BoxFuture<'_, Result<Value, RedisCallError>> {
+        Box::pin(async move {
+            let mut pipeline = Pipeline::with_capacity(1);
+            pipeline.add_command(command);
+            let mut answers = self.router().call(slot, &pipeline).await?;
+            answers.pop().ok_or_else(|| RedisCallError::Unknown("no answer".to_owned()))
+        })
     }
 }
 

@@ -1,6 +1,7 @@
 //! Finds a draw, and ranks a buyer's wishes.
 
 use common::http::Refusal;
+use futures::future::BoxFuture;
 use http::request::Parts;
 use inventory::draws::status;
 use inventory::draws::wishes::{self, RankedEntry};
@@ -31,17 +32,19 @@ pub(super) fn reader_of(parts: &Parts) -> DocumentReader {
 }
 
 /// The status of a draw. Trusted readers get a new one, and never wait behind a crowd.
-pub(super) async fn find_draw(
-    app: &AppState,
-    draw: &str,
+pub(super) fn find_draw<'a>(
+    app: &'a AppState,
+    draw: &'a str,
     reader: DocumentReader,
-) -> Result<Arc<DrawStatus>, Refusal> {
-    let (draw, region) = (parse_draw_name(draw)?, &app.config.region);
-    if reader == DocumentReader::Public {
-        return app.draws.status(&app.db, region, &draw).await;
-    }
-    let status = status::load(&app.db, region, &draw).await?;
-    status.map(Arc::new).ok_or_else(|| Refusal::not_found("draw"))
+) -> BoxFuture<'a, Result<Arc<DrawStatus>, Refusal>> {
+    Box::pin(async move {
+        let (draw, region) = (parse_draw_name(draw)?, &app.config.region);
+        if reader == DocumentReader::Public {
+            return app.draws.status(&app.db, region, &draw).await;
+        }
+        let status = status::load(&app.db, region, &draw).await?;
+        status.map(Arc::new).ok_or_else(|| Refusal::not_found("draw"))
+    })
 }
 
 /// A reservation that wishes name, and its id as they spell it.

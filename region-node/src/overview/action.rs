@@ -9,6 +9,7 @@ use bytes::Bytes;
 use common::http::Refusal;
 use futures::StreamExt as _;
 use futures::TryStreamExt as _;
+use futures::future::BoxFuture;
 use http::{HeaderMap, Request, Uri};
 use inventory::catalog::concert_view::ConcertView;
 use inventory::draws::entries;
@@ -96,43 +97,49 @@ fn join_answers(
 }
 
 /// Reads the buyer's reservations and tickets in this region.
-pub(crate) async fn read_here(app: &AppState, session: &Session) -> Result<BuyerOverview, Refusal> {
-    let Ok(_permit) = app.retry_lookups.try_acquire() else {
-        return Err(Refusal::overloaded("too many overviews are being read at once"));
-    };
-    if app.catalog.age_ms().is_none() {
-        return Err(lookup::catalog_not_loaded());
-    }
-    let (decided, queued) = tokio::join!(read_decided(app, session), read_places(app, session));
-    let (decided, is_complete) = (decided?, queued.is_ok());
-    let queued = queued.unwrap_or_default();
-    let known: HashSet<_> = decided.iter().map(|(id, _)| (id.concert.clone(), id.entry)).collect();
-    let queued =
-        queued.into_iter().filter(|(id, _)| !known.contains(&(id.concert.clone(), id.entry)));
-    let mut all: Vec<(ReservationId, String)> = decided.into_iter().chain(queued).collect();
-    // If this region was written off, its backup region shows what it had sold.
-    all.retain(|(id, _)| !home::is_written_off(app, id));
-    all.sort_by_key(|(id, _)| std::cmp::Reverse(id.arrival_ms));
-    let mut overview = BuyerOverview::default();
-    if !is_complete {
-        overview.unreachable.push(app.config.region.clone());
-    }
-    for (id, text) in all {
-        let Some(view) = app.catalog.find(id.concert.as_str()).await? else { continue };
-        let lookup = reservation_lookup::look_up(app, &view, &id).await?;
-        let shown = reservation_lookup::show(app, &view, &id, text, &lookup);
-        if shown.status == ReservationStatus::Sold {
-            let owner = |hash: UserHash| session.owns(&app.keys.load(), hash);
-            let tickets = shown.tickets.iter().map(|ticket| app.tickets.get(*ticket, owner));
-            overview.tickets.extend(futures::future::try_join_all(tickets).await?);
+pub(crate) fn read_here<'a>(
+    app: &'a AppState,
+    session: &'a Session,
+) -> BoxFuture<'a, Result<BuyerOverview, Refusal>> {
+    Box::pin(async move {
+        let Ok(_permit) = app.retry_lookups.try_acquire() else {
+            return Err(Refusal::overloaded("too many overviews are being read at once"));
+        };
+        if app.catalog.age_ms().is_none() {
+            return Err(lookup::catalog_not_loaded());
         }
-        overview.reservations.push(shown);
-    }
-    add_copied(app, session, &mut overview).await?;
-    let users = user_hashes_of(app, session);
-    let received = app.tickets.list_received(&users, limits::OVERVIEW_TICKETS_MAX).await?;
-    add_tickets(app, &received, &mut overview).await?;
-    Ok(overview)
+        let (decided, queued) = tokio::join!(read_decided(app, session), read_places(app, session));
+        let (decided, is_complete) = (decided?, queued.is_ok());
+        let queued = queued.unwrap_or_default();
+        let known: HashSet<_> =
+            decided.iter().map(|(id, _)| (id.concert.clone(), id.entry)).collect();
+        let queued =
+            queued.into_iter().filter(|(id, _)| !known.contains(&(id.concert.clone(), id.entry)));
+        let mut all: Vec<(ReservationId, String)> = decided.into_iter().chain(queued).collect();
+        // If this region was written off, its backup region shows what it had sold.
+        all.retain(|(id, _)| !home::is_written_off(app, id));
+        all.sort_by_key(|(id, _)| std::cmp::Reverse(id.arrival_ms));
+        let mut overview = BuyerOverview::default();
+        if !is_complete {
+            overview.unreachable.push(app.config.region.clone());
+        }
+        for (id, text) in all {
+            let Some(view) = app.catalog.find(id.concert.as_str()).await? else { continue };
+            let lookup = reservation_lookup::look_up(app, &view, &id).await?;
+            let shown = reservation_lookup::show(app, &view, &id, text, &lookup);
+            if shown.status == ReservationStatus::Sold {
+                let owner = |hash: UserHash| session.owns(&app.keys.load(), hash);
+                let tickets = shown.tickets.iter().map(|ticket| app.tickets.get(*ticket, owner));
+                overview.tickets.extend(futures::future::try_join_all(tickets).await?);
+            }
+            overview.reservations.push(shown);
+        }
+        add_copied(app, session, &mut overview).await?;
+        let users = user_hashes_of(app, session);
+        let received = app.tickets.list_received(&users, limits::OVERVIEW_TICKETS_MAX).await?;
+        add_tickets(app, &received, &mut overview).await?;
+        Ok(overview)
+    })
 }
 
 /// All hashes of the buyer, also those from before a rotation of the key.

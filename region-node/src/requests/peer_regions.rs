@@ -14,6 +14,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::errors::root_cause;
 use common::http::{REQUEST_ID, Refusal};
+use futures::future::BoxFuture;
 use http::header::{
     ACCEPT, ACCEPT_LANGUAGE, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_DISPOSITION,
     CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, HOST, IF_NONE_MATCH, LOCATION,
@@ -104,57 +105,59 @@ impl PeerRegions {
 
     /// Forwards a request and returns the other region's response. `session` is the caller's token,
     /// whether it came in a header or a cookie.
-    pub(crate) async fn forward(
-        &self,
-        home: &RegionName,
-        parts: &Parts,
-        session: Option<&str>,
+    pub(crate) fn forward<'a>(
+        &'a self,
+        home: &'a RegionName,
+        parts: &'a Parts,
+        session: Option<&'a str>,
         body: Bytes,
-    ) -> Result<Response, Refusal> {
-        let peer = self
-            .peers
-            .get(home)
-            .ok_or_else(|| unreachable(home, "no address is configured for it"))?;
-        if let Some(since) = self.watch.lost_since(home, limits::TAKEOVER_AFTER) {
-            let detail = format!(
-                "the region {home} has not been reachable since {since}; what you have there is \
-                 kept"
-            );
-            return Err(Refusal::unavailable(detail, "no answer to the checks"));
-        }
-        if is_from_peer(parts) {
-            return Err(unreachable(home, "the request was already passed on once"));
-        }
-        let Some(url) = url_at(&peer.client.address, &parts.uri) else {
-            return Err(Refusal::not_found("route"));
-        };
-        let _place = peer.places.try_acquire().map_err(|_| {
-            let detail = "too many requests are being forwarded to the home region";
-            Refusal::overloaded(format!("{detail} {home}"))
-        })?;
-        ::metrics::counter!("boxoffice_http_forwarded_total").increment(1);
-        let safe = matches!(parts.method, Method::GET | Method::HEAD);
-        let request = peer
-            .client
-            .http()
-            .request(parts.method.clone(), url)
-            .headers(forwarded_headers(parts, session)?)
-            .body(body);
-        match tokio::time::timeout(limits::FORWARD_TIMEOUT, exchange(request)).await {
-            Ok(Ok(mut answer)) => {
-                if let Ok(home) = HeaderValue::from_str(home.as_str()) {
-                    answer.headers_mut().insert(HOME, home);
+    ) -> BoxFuture<'a, Result<Response, Refusal>> {
+        Box::pin(async move {
+            let peer = self
+                .peers
+                .get(home)
+                .ok_or_else(|| unreachable(home, "no address is configured for it"))?;
+            if let Some(since) = self.watch.lost_since(home, limits::TAKEOVER_AFTER) {
+                let detail = format!(
+                    "the region {home} has not been reachable since {since}; what you have there \
+                     is kept"
+                );
+                return Err(Refusal::unavailable(detail, "no answer to the checks"));
+            }
+            if is_from_peer(parts) {
+                return Err(unreachable(home, "the request was already passed on once"));
+            }
+            let Some(url) = url_at(&peer.client.address, &parts.uri) else {
+                return Err(Refusal::not_found("route"));
+            };
+            let _place = peer.places.try_acquire().map_err(|_| {
+                let detail = "too many requests are being forwarded to the home region";
+                Refusal::overloaded(format!("{detail} {home}"))
+            })?;
+            ::metrics::counter!("boxoffice_http_forwarded_total").increment(1);
+            let safe = matches!(parts.method, Method::GET | Method::HEAD);
+            let request = peer
+                .client
+                .http()
+                .request(parts.method.clone(), url)
+                .headers(forwarded_headers(parts, session)?)
+                .body(body);
+            match tokio::time::timeout(limits::FORWARD_TIMEOUT, exchange(request)).await {
+                Ok(Ok(mut answer)) => {
+                    if let Ok(home) = HeaderValue::from_str(home.as_str()) {
+                        answer.headers_mut().insert(HOME, home);
+                    }
+                    Ok(answer)
                 }
-                Ok(answer)
+                Ok(Err(error)) => {
+                    let had_no_effect = safe || error.is_connect();
+                    let refusal = unreachable(home, root_cause(&error.without_url()));
+                    Err(if had_no_effect { refusal } else { refusal.unknown() })
+                }
+                Err(_) if safe => Err(unreachable(home, "no answer in time")),
+                Err(_) => Err(unreachable(home, "no answer in time").unknown()),
             }
-            Ok(Err(error)) => {
-                let had_no_effect = safe || error.is_connect();
-                let refusal = unreachable(home, root_cause(&error.without_url()));
-                Err(if had_no_effect { refusal } else { refusal.unknown() })
-            }
-            Err(_) if safe => Err(unreachable(home, "no answer in time")),
-            Err(_) => Err(unreachable(home, "no answer in time").unknown()),
-        }
+        })
     }
 }
 

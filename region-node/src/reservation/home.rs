@@ -9,6 +9,7 @@ use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
 use futures::FutureExt as _;
+use futures::future::BoxFuture;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use region_api::{Code, RegionName, ReservationId, Session, Timestamp};
@@ -144,22 +145,24 @@ async fn find_written_off(
 
 /// Finds the caller's reservation, or forwards the request to the reservation's home region.
 /// `token` is the token of `session`.
-pub(crate) async fn find_or_forward(
-    app: &AppState,
-    session: &Session,
-    token: &str,
-    text: &str,
-    parts: &Parts,
+pub(crate) fn find_or_forward<'a>(
+    app: &'a AppState,
+    session: &'a Session,
+    token: &'a str,
+    text: &'a str,
+    parts: &'a Parts,
     body: Bytes,
-) -> Result<FoundReservation, Refusal> {
-    match find_reservation(app, session, text).await? {
-        ReservationHome::ThisRegion(owned) => Ok(FoundReservation::Here(owned)),
-        ReservationHome::WrittenOff(id) => Err(region_lost(&id.region)),
-        ReservationHome::OtherRegion(id) => {
-            let answer = app.peers.forward(&id.region, parts, Some(token), body).await?;
-            Ok(FoundReservation::Answered(answer))
+) -> BoxFuture<'a, Result<FoundReservation, Refusal>> {
+    Box::pin(async move {
+        match find_reservation(app, session, text).await? {
+            ReservationHome::ThisRegion(owned) => Ok(FoundReservation::Here(owned)),
+            ReservationHome::WrittenOff(id) => Err(region_lost(&id.region)),
+            ReservationHome::OtherRegion(id) => {
+                let answer = app.peers.forward(&id.region, parts, Some(token), body).await?;
+                Ok(FoundReservation::Answered(answer))
+            }
         }
-    }
+    })
 }
 
 /// Answers an API request that changes the caller's reservation: with `change` if it is of this

@@ -8,6 +8,7 @@ use super::allocate::{
 use super::buyer_check::BuyerCheck;
 use super::{BATCH_MAX, decide};
 use crate::fencing::services::RegionServices;
+use futures::future::BoxFuture;
 use metrics::{counter, histogram};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -97,51 +98,57 @@ pub(super) async fn run_transaction(
     Ok(results)
 }
 
-async fn decide_and_write(
-    services: &RegionServices,
-    connection: &AllocatorConnection,
-    inputs: &[Arc<BatchInput>],
+fn decide_and_write<'a>(
+    services: &'a RegionServices,
+    connection: &'a AllocatorConnection,
+    inputs: &'a [Arc<BatchInput>],
     lock_wait_max: Option<Duration>,
-    writing: &Notify,
-) -> Result<Vec<BatchResult>, DbError> {
-    let to_read: Vec<_> = inputs.iter().map(|input| input.to_read(services)).collect();
-    let mut snapshots = connection.open(&to_read, BATCH_MAX as i64, lock_wait_max).await?;
-    for (input, snapshot) in inputs.iter().zip(&mut snapshots) {
-        snapshot.gate = connection.read_gate(&input.concert).await?;
-    }
-    // The region's autonomy may have ended while the batches waited for other regions or a slot.
-    let may_hold = services.may_allocate();
-    let mut batches: Vec<PendingBatch> =
-        inputs.iter().zip(snapshots).map(|(input, read)| input.decide(read, may_hold)).collect();
-    if batches.iter().any(|batch| batch.decided.is_empty()) {
-        connection.roll_back().await?;
-        return Ok(batches.into_iter().map(|batch| batch.result).collect());
-    }
-    pace_payments(connection, &mut batches).await?;
-    let to_write: Vec<_> = (to_read.iter().zip(&batches))
-        .map(|(read, PendingBatch { snapshot, requests, decided, .. })| BatchToWrite {
-            concert_id: read.concert_id,
-            snapshot,
-            requests,
-            decided,
-        })
-        .collect();
-    if common::fail_points::is_switched_off("allocator.atomic_cursors") {
-        AllocatorConnection::write_cursors_apart(&services.db, &to_write).await?;
-    }
-    let is_whole = connection.commit(&to_write, writing).await?;
-    for batch in to_write {
-        services.note_commit_seq(batch.concert_id, to_u64(batch.snapshot.locked.commit_seq));
-    }
-    db_fail_point!("allocator.after_note");
-    let committed = |PendingBatch { snapshot, requests, decided, result }| BatchResult {
-        is_committed: true,
-        exact_commit_seq: is_whole.then_some(snapshot.locked.commit_seq),
-        rows: decided.new_reservations(&requests),
-        cursors: decided.cursors,
-        ..result
-    };
-    Ok(batches.into_iter().map(committed).collect())
+    writing: &'a Notify,
+) -> BoxFuture<'a, Result<Vec<BatchResult>, DbError>> {
+    Box::pin(async move {
+        let to_read: Vec<_> = inputs.iter().map(|input| input.to_read(services)).collect();
+        let mut snapshots = connection.open(&to_read, BATCH_MAX as i64, lock_wait_max).await?;
+        for (input, snapshot) in inputs.iter().zip(&mut snapshots) {
+            snapshot.gate = connection.read_gate(&input.concert).await?;
+        }
+        // The region's autonomy may have ended while the batches waited for other regions or a
+        // slot.
+        let may_hold = services.may_allocate();
+        let mut batches: Vec<PendingBatch> = inputs
+            .iter()
+            .zip(snapshots)
+            .map(|(input, read)| input.decide(read, may_hold))
+            .collect();
+        if batches.iter().any(|batch| batch.decided.is_empty()) {
+            connection.roll_back().await?;
+            return Ok(batches.into_iter().map(|batch| batch.result).collect());
+        }
+        pace_payments(connection, &mut batches).await?;
+        let to_write: Vec<_> = (to_read.iter().zip(&batches))
+            .map(|(read, PendingBatch { snapshot, requests, decided, .. })| BatchToWrite {
+                concert_id: read.concert_id,
+                snapshot,
+                requests,
+                decided,
+            })
+            .collect();
+        if common::fail_points::is_switched_off("allocator.atomic_cursors") {
+            AllocatorConnection::write_cursors_apart(&services.db, &to_write).await?;
+        }
+        let is_whole = connection.commit(&to_write, writing).await?;
+        for batch in to_write {
+            services.note_commit_seq(batch.concert_id, to_u64(batch.snapshot.locked.commit_seq));
+        }
+        db_fail_point!("allocator.after_note");
+        let committed = |PendingBatch { snapshot, requests, decided, result }| BatchResult {
+            is_committed: true,
+            exact_commit_seq: is_whole.then_some(snapshot.locked.commit_seq),
+            rows: decided.new_reservations(&requests),
+            cursors: decided.cursors,
+            ..result
+        };
+        Ok(batches.into_iter().map(committed).collect())
+    })
 }
 
 impl BatchInput {

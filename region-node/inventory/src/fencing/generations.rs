@@ -14,7 +14,7 @@ pub mod sql;
 
 use super::services::{RegionServices, RegionServicesError};
 use crate::limits;
-use futures::future::try_join_all;
+use futures::future::{BoxFuture, try_join_all};
 use queue::{AssignedSequence, ShardState};
 use region_api::Entry;
 use std::cmp::Ordering;
@@ -196,46 +196,48 @@ fn compare_shard(sql: Option<QueueGeneration>, redis: Option<ShardState>) -> Sha
     }
 }
 
-async fn ensure_shard(
-    services: &RegionServices,
-    concert: &ConcertRow,
+fn ensure_shard<'a>(
+    services: &'a RegionServices,
+    concert: &'a ConcertRow,
     shard: u16,
     sql: Option<QueueGeneration>,
     redis: Option<ShardState>,
-) -> Result<(), RegionServicesError> {
-    let (id, queue) = (concert.concert_id, concert.queue());
-    match compare_shard(sql, redis) {
-        ShardCondition::Consistent => {
-            if let (Some(sql), Some(redis)) = (sql, redis) {
-                services.queue.note_assigned(
-                    queue,
-                    shard,
-                    redis.generation,
-                    redis.tail_seq.max(sql.tail_seq),
+) -> BoxFuture<'a, Result<(), RegionServicesError>> {
+    Box::pin(async move {
+        let (id, queue) = (concert.concert_id, concert.queue());
+        match compare_shard(sql, redis) {
+            ShardCondition::Consistent => {
+                if let (Some(sql), Some(redis)) = (sql, redis) {
+                    services.queue.note_assigned(
+                        queue,
+                        shard,
+                        redis.generation,
+                        redis.tail_seq.max(sql.tail_seq),
+                    );
+                }
+                Ok(())
+            }
+            // See `begin_first_generations`.
+            ShardCondition::New => Ok(()),
+            ShardCondition::Lost { survived_seq } => {
+                let Some(sql) = sql else { return Ok(()) };
+                let lost = sql.generation;
+                tracing::error!(
+                    concert = %concert.concert, shard, generation = lost, survived_seq,
+                    tail_seq = sql.tail_seq, "queue.acknowledged_entries_lost"
                 );
+                end_generation(services, concert, sql, survived_seq).await
             }
-            Ok(())
-        }
-        // See `begin_first_generations`.
-        ShardCondition::New => Ok(()),
-        ShardCondition::Lost { survived_seq } => {
-            let Some(sql) = sql else { return Ok(()) };
-            let lost = sql.generation;
-            tracing::error!(
-                concert = %concert.concert, shard, generation = lost, survived_seq,
-                tail_seq = sql.tail_seq, "queue.acknowledged_entries_lost"
-            );
-            end_generation(services, concert, sql, survived_seq).await
-        }
-        ShardCondition::RedisAhead => {
-            let Some(redis) = redis else { return Ok(()) };
-            let reached = catch_up(services, id, shard, sql, redis.generation).await?;
-            if reached {
-                sql::note_tails(&services.db, id, std::iter::once(redis)).await?;
+            ShardCondition::RedisAhead => {
+                let Some(redis) = redis else { return Ok(()) };
+                let reached = catch_up(services, id, shard, sql, redis.generation).await?;
+                if reached {
+                    sql::note_tails(&services.db, id, std::iter::once(redis)).await?;
+                }
+                Ok(())
             }
-            Ok(())
         }
-    }
+    })
 }
 
 /// Begins the next generation. The entries that Redis has of `ended` are still decided.

@@ -11,6 +11,7 @@ use crate::peers::buyer_limits::BuyerLimits;
 use arbiter_api::vitals::SettingFinding;
 use common::http::Refusal;
 use foldhash::HashMap;
+use futures::future::BoxFuture;
 use futures::{StreamExt as _, stream};
 use parking_lot::RwLock;
 use queue::{ConcertQueue, Queue, QueueError};
@@ -206,47 +207,54 @@ impl RegionServices {
     /// Checks that the database is not older than the commit sequences noted in Redis and in the
     /// state folder, and halts the concert if it is. Cheap unless the pool has opened a new
     /// connection since the last check, because only then the server can be another one.
-    pub async fn check_not_rolled_back(
-        &self,
-        concert: &ConcertRow,
-    ) -> Result<(), RegionServicesError> {
-        let connects = self.db.connects();
-        let verified = self
-            .concerts
-            .read()
-            .get(&concert.concert_id)
-            .is_some_and(|k| k.checked_at_connect == connects);
-        if verified {
-            return Ok(());
-        }
-        let noted_seq = self.noted_seq(concert).await?;
-        let (found, halted) = concert_lock::read(&self.db, concert.concert_id).await?;
-        if found < noted_seq && !common::fail_points::is_switched_off("fencing.rollback_guard") {
-            // Stops this node's transactions at once. The halt may have to wait for a standby.
-            self.rollback_guard.note(concert.concert_id, noted_seq);
-            let error =
-                DbError::DatabaseRolledBack { concert_id: concert.concert_id, found, noted_seq };
-            if halted.is_none() {
-                self.halt_if_rolled_back(&concert.concert, &error).await?;
-                tracing::error!(
-                    concert = %concert.concert, found, noted_seq, "concert.halted_older_database"
-                );
+    pub fn check_not_rolled_back<'a>(
+        &'a self,
+        concert: &'a ConcertRow,
+    ) -> BoxFuture<'a, Result<(), RegionServicesError>> {
+        Box::pin(async move {
+            let connects = self.db.connects();
+            let verified = self
+                .concerts
+                .read()
+                .get(&concert.concert_id)
+                .is_some_and(|k| k.checked_at_connect == connects);
+            if verified {
+                return Ok(());
             }
-            return Err(error.into());
-        }
-        let first = !self.concerts.read().contains_key(&concert.concert_id);
-        let is_far_ahead = found > noted_seq.saturating_add(COMMITS_NOT_NOTED_MAX);
-        if first && is_far_ahead && !self.arbiter_lease.contacted_since_start() {
-            return Err(RegionServicesError::AwaitingArbiters { found, noted_seq });
-        }
-        self.rollback_guard.note(concert.concert_id, noted_seq);
-        let verified = VerifiedConcert {
-            name: concert.concert.clone(),
-            queue: concert.queue(),
-            checked_at_connect: connects,
-        };
-        self.concerts.write().insert(concert.concert_id, verified);
-        Ok(())
+            let noted_seq = self.noted_seq(concert).await?;
+            let (found, halted) = concert_lock::read(&self.db, concert.concert_id).await?;
+            if found < noted_seq && !common::fail_points::is_switched_off("fencing.rollback_guard")
+            {
+                // Stops this node's transactions at once. The halt may have to wait for a standby.
+                self.rollback_guard.note(concert.concert_id, noted_seq);
+                let error = DbError::DatabaseRolledBack {
+                    concert_id: concert.concert_id,
+                    found,
+                    noted_seq,
+                };
+                if halted.is_none() {
+                    self.halt_if_rolled_back(&concert.concert, &error).await?;
+                    tracing::error!(
+                        concert = %concert.concert, found, noted_seq,
+                        "concert.halted_older_database"
+                    );
+                }
+                return Err(error.into());
+            }
+            let first = !self.concerts.read().contains_key(&concert.concert_id);
+            let is_far_ahead = found > noted_seq.saturating_add(COMMITS_NOT_NOTED_MAX);
+            if first && is_far_ahead && !self.arbiter_lease.contacted_since_start() {
+                return Err(RegionServicesError::AwaitingArbiters { found, noted_seq });
+            }
+            self.rollback_guard.note(concert.concert_id, noted_seq);
+            let verified = VerifiedConcert {
+                name: concert.concert.clone(),
+                queue: concert.queue(),
+                checked_at_connect: connects,
+            };
+            self.concerts.write().insert(concert.concert_id, verified);
+            Ok(())
+        })
     }
 
     /// Like [`Self::check_not_rolled_back`], for a concert that may be newer than the database.

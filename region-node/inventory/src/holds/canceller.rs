@@ -10,6 +10,7 @@ use crate::catalog::status::ReservationRow;
 use crate::fencing::services::RegionServices;
 use crate::limits::{CANCEL_BATCH_MAX, CANCEL_CONCERTS_KEPT, CANCEL_PAUSE};
 use foldhash::HashMap;
+use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use region_api::Entry;
 use std::sync::Arc;
@@ -46,34 +47,36 @@ impl Canceller {
 
     /// Like [`cancel::cancel_reservation`]. After a release it also notes the commit sequence and
     /// wakes the allocator.
-    pub async fn cancel(
+    pub fn cancel(
         &self,
         concert_id: i32,
         request: QueuedRequest,
         reason: CancelReason,
-    ) -> Result<CancelOutcome, DbError> {
-        let (services, batchers) = (&*self.services, self.batchers(concert_id));
-        let asked = CancelRequest { request, reason };
-        let left = match batchers.departures.run(asked.clone()).await {
-            Err(error) if is_caused_by_one_row(&error) => {
-                cancel::leave_queue(&services.db, concert_id, &[asked], false, services)
-                    .await?
-                    .remove(0)
-            }
-            left => left?,
-        };
-
-        let (result, departure) = match left {
-            LeaveResult::Left(row) => (CancelResult::LeftQueue, Some(row)),
-            LeaveResult::Ended(result) => (result, None),
-            LeaveResult::Held(entry) => match batchers.releases.run(entry).await {
+    ) -> BoxFuture<'_, Result<CancelOutcome, DbError>> {
+        Box::pin(async move {
+            let (services, batchers) = (&*self.services, self.batchers(concert_id));
+            let asked = CancelRequest { request, reason };
+            let left = match batchers.departures.run(asked.clone()).await {
                 Err(error) if is_caused_by_one_row(&error) => {
-                    (release(services, concert_id, &[entry]).await?.remove(0), None)
+                    cancel::leave_queue(&services.db, concert_id, &[asked], false, services)
+                        .await?
+                        .remove(0)
                 }
-                released => (released?, None),
-            },
-        };
-        Ok(CancelOutcome { result, departure })
+                left => left?,
+            };
+
+            let (result, departure) = match left {
+                LeaveResult::Left(row) => (CancelResult::LeftQueue, Some(row)),
+                LeaveResult::Ended(result) => (result, None),
+                LeaveResult::Held(entry) => match batchers.releases.run(entry).await {
+                    Err(error) if is_caused_by_one_row(&error) => {
+                        (release(services, concert_id, &[entry]).await?.remove(0), None)
+                    }
+                    released => (released?, None),
+                },
+            };
+            Ok(CancelOutcome { result, departure })
+        })
     }
 
     fn batchers(&self, concert_id: i32) -> Arc<CancelBatchers> {

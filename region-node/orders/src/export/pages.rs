@@ -6,6 +6,7 @@ use super::sql::CONCERT;
 use super::tickets::TicketReader;
 use crate::tickets::sql::inherited_tickets;
 use common::http::Refusal;
+use futures::future::BoxFuture;
 use region_api::export::{ExportKind, ExportPage, ExportQuery};
 use region_api::{Code, ConcertName, RegionName, SeatMap, Timestamp, VenueZone};
 use serde_json::json;
@@ -70,48 +71,57 @@ impl From<ExportError> for Refusal {
 }
 
 /// Loads a page. Every page is audited, because a client can begin at any cursor.
-pub async fn load_page(db: &Db, request: ExportRequest<'_>) -> Result<ExportPage, ExportError> {
-    let ExportRequest { region, concert, query, operator, shop_zone, lines } = request;
-    let position = ExportPosition::of(query).ok_or(ExportError::Cursor)?;
-    // First, so that the page has the tickets that follow from these write-offs.
-    let registration = holder::read_registration(db).await?;
-    if query.kind == ExportKind::Tickets {
-        require_collected(db).await?;
-    }
+pub fn load_page<'a>(
+    db: &'a Db,
+    request: ExportRequest<'a>,
+) -> BoxFuture<'a, Result<ExportPage, ExportError>> {
+    Box::pin(async move {
+        let ExportRequest { region, concert, query, operator, shop_zone, lines } = request;
+        let position = ExportPosition::of(query).ok_or(ExportError::Cursor)?;
+        // First, so that the page has the tickets that follow from these write-offs.
+        let registration = holder::read_registration(db).await?;
+        if query.kind == ExportKind::Tickets {
+            require_collected(db).await?;
+        }
 
-    // Before the transaction, which would otherwise wait for a second connection.
-    let seat_map = load_seat_map(db, concert).await?;
+        // Before the transaction, which would otherwise wait for a second connection.
+        let seat_map = load_seat_map(db, concert).await?;
 
-    let mut client = db.client().await?;
-    let snapshot = client.build_transaction().isolation_level(IsolationLevel::RepeatableRead);
-    let tx = snapshot.start().await?;
-    let row = query_opt(&tx, CONCERT.sql, &[&concert.as_str()]).await?.ok_or(DbError::NoConcert)?;
-    if query.kind == ExportKind::Tickets && row.get::<_, bool>("is_archived") {
-        return Err(ExportError::Archived(concert.clone()));
-    }
-    if let Some(why) = registration.halted_text.or(row.get("halt_reason")) {
-        return Err(ExportError::Halted(why));
-    }
+        let mut client = db.client().await?;
+        let snapshot = client.build_transaction().isolation_level(IsolationLevel::RepeatableRead);
+        let tx = snapshot.start().await?;
+        let row =
+            query_opt(&tx, CONCERT.sql, &[&concert.as_str()]).await?.ok_or(DbError::NoConcert)?;
+        if query.kind == ExportKind::Tickets && row.get::<_, bool>("is_archived") {
+            return Err(ExportError::Archived(concert.clone()));
+        }
+        if let Some(why) = registration.halted_text.or(row.get("halt_reason")) {
+            return Err(ExportError::Halted(why));
+        }
 
-    let write_offs = registration.write_offs.iter().map(|(of, it)| (of.to_string(), it.at));
-    let mut page = ExportPage {
-        time_zone: row.get::<_, Option<_>>("time_zone").map_or(shop_zone, VenueZone::from_stored),
-        write_offs: write_offs.collect(),
-        has_due_invoices: row.get("has_due_invoices"),
-        tickets: Vec::new(),
-        invoices: Vec::new(),
-        next: None,
-    };
-    let (concert_id, wheelchair_tiers) = (row.get("concert_id"), row.get("wheelchair_tiers"));
-    let reader = TicketReader { tx: &tx, region, concert, concert_id, seat_map, wheelchair_tiers };
-    fill(&mut page, &reader, position, lines).await?;
+        let write_offs = registration.write_offs.iter().map(|(of, it)| (of.to_string(), it.at));
+        let mut page = ExportPage {
+            time_zone: row
+                .get::<_, Option<_>>("time_zone")
+                .map_or(shop_zone, VenueZone::from_stored),
+            write_offs: write_offs.collect(),
+            has_due_invoices: row.get("has_due_invoices"),
+            tickets: Vec::new(),
+            invoices: Vec::new(),
+            next: None,
+        };
+        let (concert_id, wheelchair_tiers) = (row.get("concert_id"), row.get("wheelchair_tiers"));
+        let reader =
+            TicketReader { tx: &tx, region, concert, concert_id, seat_map, wheelchair_tiers };
+        fill(&mut page, &reader, position, lines).await?;
 
-    let lines = page.tickets.len() + page.invoices.len();
-    let details = json!({"concert": concert, "after": query.after, "lines": lines});
-    let action = format!("export {}", query.kind.as_str());
-    record_operator_action(&tx, operator, &action, &details).await?;
-    tx.commit().await?;
-    Ok(page)
+        let lines = page.tickets.len() + page.invoices.len();
+        let details = json!({"concert": concert, "after": query.after, "lines": lines});
+        let action = format!("export {}", query.kind.as_str());
+        record_operator_action(&tx, operator, &action, &details).await?;
+        tx.commit().await?;
+        Ok(page)
+    })
 }
 
 async fn load_seat_map(db: &Db, concert: &ConcertName) -> Result<Option<SeatMap>, DbError> {

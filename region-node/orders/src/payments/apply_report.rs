@@ -6,6 +6,7 @@
 use super::context::RevivalPermit;
 use super::service::PaymentService;
 use super::sql::settle::{self, PaymentReport, SettleMode, SettleOutcome};
+use futures::future::BoxFuture;
 use region_api::ConcertName;
 use sale::payment::PaymentAction;
 use store::db::DbError;
@@ -28,62 +29,65 @@ pub(super) enum SettleError {
 impl PaymentService {
     /// Applies a provider's report. Takes the concert lock only if the first attempt, without it,
     /// finds that tickets must move.
-    pub(super) async fn settle(
-        &self,
-        report: PaymentReport<'_>,
-    ) -> Result<SettleOutcome, SettleError> {
-        let inner = &*self.0;
-        let provider = inner.provider.name();
-        let mut outcome =
-            settle::settle(&inner.db, report, SettleMode::Unlocked, &*inner.context, provider)
-                .await?;
-        if let SettleOutcome::NeedsConcertLock { concert_id, entry, may_revive } = outcome {
-            let permit = if may_revive && inner.context.may_hold() {
-                inner.context.permit_revival(concert_id, entry).await
-            } else {
-                RevivalPermit::Refused
-            };
-            let settled = self.settle_locked(report, concert_id, permit).await;
-            if let RevivalPermit::Granted { announcement: Some(batch) } = permit {
-                self.withdraw_announcement(batch, &settled).await;
+    pub(super) fn settle<'a>(
+        &'a self,
+        report: PaymentReport<'a>,
+    ) -> BoxFuture<'a, Result<SettleOutcome, SettleError>> {
+        Box::pin(async move {
+            let inner = &*self.0;
+            let provider = inner.provider.name();
+            let mut outcome =
+                settle::settle(&inner.db, report, SettleMode::Unlocked, &*inner.context, provider)
+                    .await?;
+            if let SettleOutcome::NeedsConcertLock { concert_id, entry, may_revive } = outcome {
+                let permit = if may_revive && inner.context.may_hold() {
+                    inner.context.permit_revival(concert_id, entry).await
+                } else {
+                    RevivalPermit::Refused
+                };
+                let settled = self.settle_locked(report, concert_id, permit).await;
+                if let RevivalPermit::Granted { announcement: Some(batch) } = permit {
+                    self.withdraw_announcement(batch, &settled).await;
+                }
+                outcome = settled?;
             }
-            outcome = settled?;
-        }
-        if outcome == SettleOutcome::NeedsDatabaseCheck {
-            let named = report.metadata.and_then(|it| ConcertName::new(&it.concert).ok());
-            if let Some(concert) = named {
-                inner
-                    .context
-                    .check_database(concert)
-                    .await
-                    .map_err(SettleError::DatabaseInDoubt)?;
+            if outcome == SettleOutcome::NeedsDatabaseCheck {
+                let named = report.metadata.and_then(|it| ConcertName::new(&it.concert).ok());
+                if let Some(concert) = named {
+                    inner
+                        .context
+                        .check_database(concert)
+                        .await
+                        .map_err(SettleError::DatabaseInDoubt)?;
+                }
+                let mode = SettleMode::LockedWithoutRevival;
+                outcome =
+                    settle::settle(&inner.db, report, mode, &*inner.context, provider).await?;
             }
-            let mode = SettleMode::LockedWithoutRevival;
-            outcome = settle::settle(&inner.db, report, mode, &*inner.context, provider).await?;
-        }
-        fail::fail_point!("payments.settle.after_commit");
-        if outcome == SettleOutcome::UnknownReservation && report.metadata.is_some() {
-            inner.owed.notify_one();
-            tracing::error!(payment.intent = report.intent, "payments.reservation_unknown");
-        }
-        if let SettleOutcome::Applied { action, concert_id, commit_seq, entry } = outcome {
-            if let Some(commit_seq) = commit_seq {
-                inner.context.note_commit_seq(concert_id, commit_seq);
-            }
-            if matches!(action, PaymentAction::Refund(_)) {
+            fail::fail_point!("payments.settle.after_commit");
+            if outcome == SettleOutcome::UnknownReservation && report.metadata.is_some() {
                 inner.owed.notify_one();
+                tracing::error!(payment.intent = report.intent, "payments.reservation_unknown");
             }
-            metrics::counter!("boxoffice_payment_actions_total", "action" => action_name(action))
-                .increment(1);
-            tracing::info!(
-                concert.id = concert_id,
-                reservation.entry = entry,
-                payment.intent = report.intent,
-                payment.action = action_name(action),
-                "payments.report_applied"
-            );
-        }
-        Ok(outcome)
+            if let SettleOutcome::Applied { action, concert_id, commit_seq, entry } = outcome {
+                if let Some(commit_seq) = commit_seq {
+                    inner.context.note_commit_seq(concert_id, commit_seq);
+                }
+                if matches!(action, PaymentAction::Refund(_)) {
+                    inner.owed.notify_one();
+                }
+                let name = action_name(action);
+                metrics::counter!("boxoffice_payment_actions_total", "action" => name).increment(1);
+                tracing::info!(
+                    concert.id = concert_id,
+                    reservation.entry = entry,
+                    payment.intent = report.intent,
+                    payment.action = action_name(action),
+                    "payments.report_applied"
+                );
+            }
+            Ok(outcome)
+        })
     }
 
     /// Applies a report under the concert lock.

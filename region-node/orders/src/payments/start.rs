@@ -18,6 +18,7 @@ use crate::limits::CARD_TURN_WAIT_MAX;
 use crate::provider::{NewPayment, NewPaymentPage, ProviderError, ReturnUrls};
 use common::http::Refusal;
 use deadpool_postgres::{PoolError, TimeoutType};
+use futures::future::BoxFuture;
 use inventory::catalog::status::CardChargeState;
 use region_api::Code;
 use region_api::payment_provider::INSTALLATION_KEY;
@@ -141,65 +142,67 @@ impl PaymentService {
     /// Opens a page if there are `return_urls`, and otherwise a payment intent. `language` is the
     /// tag of the page's language; by default that of the buyer's mails. With `shown_amount`,
     /// refuses a hold that costs anything else.
-    pub async fn open(
-        &self,
+    pub fn open<'a>(
+        &'a self,
         concert_id: i32,
         entry: region_api::Entry,
-        signed_id: &str,
-        return_urls: Option<&ReturnUrls>,
-        language: Option<&str>,
+        signed_id: &'a str,
+        return_urls: Option<&'a ReturnUrls>,
+        language: Option<&'a str>,
         shown_amount: Option<i64>,
-    ) -> Result<StartedPayment, PaymentStartError> {
-        let inner = &*self.0;
-        let mut permit = self.wait_for_permit().await?;
-        let mut payable = self.load_payable(concert_id, entry.to_i64()).await?;
-        if shown_amount.is_some_and(|amount| amount != payable.amount) {
-            return Err(PaymentStartError::PricesChanged);
-        }
-        if payable.amount == 0 {
-            return self.sell_free(concert_id, &payable, signed_id).await;
-        }
-        if payable.card_charge == Some(CardChargeState::Waiting) {
-            return Err(PaymentStartError::ChargingCard);
-        }
-        if payable.opened.is_none() {
-            if let Some(wait) = payable.opens_after {
-                return Err(PaymentStartError::NotOpenYet(wait));
-            }
-            // The refused charge has used the opening time of the hold.
-            if payable.card_charge == Some(CardChargeState::Refused) {
-                drop(permit.take());
-                if !wait_for_turn(&inner.db, PlannedCalls::ONE, CARD_TURN_WAIT_MAX).await? {
-                    return Err(PaymentStartError::NotOpenYet(CARD_TURN_WAIT_MAX));
-                }
-                permit = self.wait_for_permit().await?;
-            }
-            fail::fail_point!("payments.start.before_intent");
-            let opened = self.open_at_provider(&payable, return_urls, language).await?;
-            fail::fail_point!("payments.start.after_intent");
-            let (signed_id, prices_id) = (signed_id.to_owned(), payable.prices_id);
-            let payment =
-                PaymentToAttach { concert_id, payable, opened: opened.clone(), signed_id };
-            let outcome = inner.openings.run(payment).await?;
-            fail::fail_point!("payments.start.after_commit");
-            if let AttachOutcome::New { hold_expires_at } = outcome {
-                return Ok(StartedPayment::new(opened, hold_expires_at));
-            }
-            // The hold has ended or has other prices, or a concurrent call stored its payment
-            // first.
-            payable = self.load_payable(concert_id, entry.to_i64()).await?;
-            if payable.prices_id != prices_id {
+    ) -> BoxFuture<'a, Result<StartedPayment, PaymentStartError>> {
+        Box::pin(async move {
+            let inner = &*self.0;
+            let mut permit = self.wait_for_permit().await?;
+            let mut payable = self.load_payable(concert_id, entry.to_i64()).await?;
+            if shown_amount.is_some_and(|amount| amount != payable.amount) {
                 return Err(PaymentStartError::PricesChanged);
             }
-        }
-        drop(permit);
-        match (payable.opened.filter(|opened| opened.open), payable.hold_expires_at) {
-            (Some(opened), _) if opened.checkout_url.is_some() != return_urls.is_some() => {
-                Err(PaymentStartError::OtherKind)
+            if payable.amount == 0 {
+                return self.sell_free(concert_id, &payable, signed_id).await;
             }
-            (Some(opened), Some(expires_at)) => Ok(StartedPayment::new(opened, expires_at)),
-            _ => Err(PaymentStartError::NotHeld),
-        }
+            if payable.card_charge == Some(CardChargeState::Waiting) {
+                return Err(PaymentStartError::ChargingCard);
+            }
+            if payable.opened.is_none() {
+                if let Some(wait) = payable.opens_after {
+                    return Err(PaymentStartError::NotOpenYet(wait));
+                }
+                // The refused charge has used the opening time of the hold.
+                if payable.card_charge == Some(CardChargeState::Refused) {
+                    drop(permit.take());
+                    if !wait_for_turn(&inner.db, PlannedCalls::ONE, CARD_TURN_WAIT_MAX).await? {
+                        return Err(PaymentStartError::NotOpenYet(CARD_TURN_WAIT_MAX));
+                    }
+                    permit = self.wait_for_permit().await?;
+                }
+                fail::fail_point!("payments.start.before_intent");
+                let opened = self.open_at_provider(&payable, return_urls, language).await?;
+                fail::fail_point!("payments.start.after_intent");
+                let (signed_id, prices_id) = (signed_id.to_owned(), payable.prices_id);
+                let payment =
+                    PaymentToAttach { concert_id, payable, opened: opened.clone(), signed_id };
+                let outcome = inner.openings.run(payment).await?;
+                fail::fail_point!("payments.start.after_commit");
+                if let AttachOutcome::New { hold_expires_at } = outcome {
+                    return Ok(StartedPayment::new(opened, hold_expires_at));
+                }
+                // The hold has ended or has other prices, or a concurrent call stored its payment
+                // first.
+                payable = self.load_payable(concert_id, entry.to_i64()).await?;
+                if payable.prices_id != prices_id {
+                    return Err(PaymentStartError::PricesChanged);
+                }
+            }
+            drop(permit);
+            match (payable.opened.filter(|opened| opened.open), payable.hold_expires_at) {
+                (Some(opened), _) if opened.checkout_url.is_some() != return_urls.is_some() => {
+                    Err(PaymentStartError::OtherKind)
+                }
+                (Some(opened), Some(expires_at)) => Ok(StartedPayment::new(opened, expires_at)),
+                _ => Err(PaymentStartError::NotHeld),
+            }
+        })
     }
 
     /// Waits until fewer than [`OPENING_MAX`] payments are being opened.

@@ -9,6 +9,7 @@
 
 use crate::db::{Db, DbError, ReadColumns as _, query_opt, to_i64, to_u64};
 use deadpool_postgres::Transaction;
+use futures::future::BoxFuture;
 use region_api::ConcertName;
 use serde_json::{Value, json};
 use tokio_postgres::Row;
@@ -106,13 +107,15 @@ const READ_PERMISSION: &str =
 
 /// Takes the concert lock until the end of the transaction and returns the next commit sequence.
 /// After an error, roll back.
-pub async fn lock(
-    tx: &Transaction<'_>,
+pub fn lock<'a>(
+    tx: &'a Transaction<'_>,
     concert_id: i32,
     token: FencingToken,
-) -> Result<ConcertLock, DbError> {
-    let row = query_opt(tx, LOCK_ALL, &[&[concert_id].as_slice()]).await?;
-    check_lock_row(concert_id, &row.ok_or(DbError::NoConcert)?, token)
+) -> BoxFuture<'a, Result<ConcertLock, DbError>> {
+    Box::pin(async move {
+        let row = query_opt(tx, LOCK_ALL, &[&[concert_id].as_slice()]).await?;
+        check_lock_row(concert_id, &row.ok_or(DbError::NoConcert)?, token)
+    })
 }
 
 /// Makes the checks of [`lock`] without taking the lock. A sale, or a buyer who leaves the queue,
@@ -229,13 +232,15 @@ pub async fn accept(
 }
 
 /// Records an operator's change in the audit log.
-pub async fn record_operator_action(
-    tx: &Transaction<'_>,
-    operator: &str,
-    action: &str,
-    details: &Value,
-) -> Result<(), DbError> {
-    let insert = "INSERT INTO operator_action (operator, action, details) VALUES ($1, $2, $3)";
-    tx.execute(insert, &[&operator, &action, details]).await?;
-    Ok(())
+pub fn record_operator_action<'a>(
+    tx: &'a Transaction<'_>,
+    operator: &'a str,
+    action: &'a str,
+    details: &'a Value,
+) -> BoxFuture<'a, Result<(), DbError>> {
+    Box::pin(async move {
+        let insert = "INSERT INTO operator_action (operator, action, details) VALUES ($1, $2, $3)";
+        tx.execute(insert, &[&operator, &action, details]).await?;
+        Ok(())
+    })
 }

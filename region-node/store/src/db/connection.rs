@@ -1,6 +1,8 @@
 //! The connection pool, a few reserved connections, and single connections outside both.
 //!
 //! Connections lead to the primary. When none can be had, the node looks for a promoted standby.
+//!
+//! Futures are boxed, because the body of an `async fn` is compiled again wherever it is awaited.
 
 use super::DbError;
 use super::server_settings::SESSION_SETTINGS;
@@ -10,6 +12,7 @@ use deadpool_postgres::{
     GenericClient, Hook, Manager, ManagerConfig, Pool, RecyclingMethod, Runtime,
 };
 use foldhash::HashMap;
+use futures::future::BoxFuture;
 use queue::primary_choice::PrimaryChoice;
 use rustls::RootCertStore;
 use std::fmt;
@@ -95,39 +98,39 @@ impl DbConfig {
 pub(crate) type Values<'a> = &'a [&'a (dyn ToSql + Sync)];
 
 /// Runs a query on a connection or in a transaction. The connection keeps the statement prepared.
-pub async fn query(
-    client: &impl GenericClient,
-    sql: &str,
-    values: Values<'_>,
-) -> Result<Vec<Row>, DbError> {
-    Ok(client.query(&client.prepare_cached(sql).await?, values).await?)
+pub fn query<'a>(
+    client: &'a impl GenericClient,
+    sql: &'a str,
+    values: Values<'a>,
+) -> BoxFuture<'a, Result<Vec<Row>, DbError>> {
+    Box::pin(async move { Ok(client.query(&client.prepare_cached(sql).await?, values).await?) })
 }
 
 /// Like [`query`], for at most one row.
-pub async fn query_opt(
-    client: &impl GenericClient,
-    sql: &str,
-    values: Values<'_>,
-) -> Result<Option<Row>, DbError> {
-    Ok(client.query_opt(&client.prepare_cached(sql).await?, values).await?)
+pub fn query_opt<'a>(
+    client: &'a impl GenericClient,
+    sql: &'a str,
+    values: Values<'a>,
+) -> BoxFuture<'a, Result<Option<Row>, DbError>> {
+    Box::pin(async move { Ok(client.query_opt(&client.prepare_cached(sql).await?, values).await?) })
 }
 
 /// Like [`query`], for exactly one row.
-pub async fn query_one(
-    client: &impl GenericClient,
-    sql: &str,
-    values: Values<'_>,
-) -> Result<Row, DbError> {
-    Ok(client.query_one(&client.prepare_cached(sql).await?, values).await?)
+pub fn query_one<'a>(
+    client: &'a impl GenericClient,
+    sql: &'a str,
+    values: Values<'a>,
+) -> BoxFuture<'a, Result<Row, DbError>> {
+    Box::pin(async move { Ok(client.query_one(&client.prepare_cached(sql).await?, values).await?) })
 }
 
 /// Like [`query`], for a change. Returns the number of changed rows.
-pub async fn execute(
-    client: &impl GenericClient,
-    sql: &str,
-    values: Values<'_>,
-) -> Result<u64, DbError> {
-    Ok(client.execute(&client.prepare_cached(sql).await?, values).await?)
+pub fn execute<'a>(
+    client: &'a impl GenericClient,
+    sql: &'a str,
+    values: Values<'a>,
+) -> BoxFuture<'a, Result<u64, DbError>> {
+    Box::pin(async move { Ok(client.execute(&client.prepare_cached(sql).await?, values).await?) })
 }
 
 /// Runs a query about the concert `$1` for several concerts, see [`for_each_concert`]. `values`
@@ -264,17 +267,19 @@ impl Db {
 
     /// Takes a pooled connection. If a dropped future left a transaction open, it is rolled back
     /// before the next use.
-    pub async fn client(&self) -> Result<deadpool_postgres::Object, DbError> {
-        let client = self.primary.connect(&self.servers, |server| match self.is_reserved {
-            true => server.reserved.get(),
-            false => server.shared.get(),
-        });
-        let client = client.await;
-        if client.is_err() {
-            // A task of its own, because the caller may give up before a dead server times out.
-            tokio::spawn(self.clone().find_primary());
-        }
-        Ok(client?)
+    pub fn client(&self) -> BoxFuture<'_, Result<deadpool_postgres::Object, DbError>> {
+        Box::pin(async move {
+            let client = self.primary.connect(&self.servers, |server| match self.is_reserved {
+                true => server.reserved.get(),
+                false => server.shared.get(),
+            });
+            let client = client.await;
+            if client.is_err() {
+                // A task of its own, because the caller may give up before a dead server times out.
+                tokio::spawn(self.clone().find_primary());
+            }
+            Ok(client?)
+        })
     }
 
     /// Closes idle connections, until shutdown.
@@ -288,44 +293,67 @@ impl Db {
     }
 
     /// Runs [`query`] on a pooled connection.
-    pub async fn query(&self, sql: &str, values: Values<'_>) -> Result<Vec<Row>, DbError> {
-        query(&self.client().await?, sql, values).await
+    pub fn query<'a>(
+        &'a self,
+        sql: &'a str,
+        values: Values<'a>,
+    ) -> BoxFuture<'a, Result<Vec<Row>, DbError>> {
+        Box::pin(async move { query(&self.client().await?, sql, values).await })
     }
 
     /// Runs [`query_opt`] on a pooled connection.
-    pub async fn query_opt(&self, sql: &str, values: Values<'_>) -> Result<Option<Row>, DbError> {
-        query_opt(&self.client().await?, sql, values).await
+    pub fn query_opt<'a>(
+        &'a self,
+        sql: &'a str,
+        values: Values<'a>,
+    ) -> BoxFuture<'a, Result<Option<Row>, DbError>> {
+        Box::pin(async move { query_opt(&self.client().await?, sql, values).await })
     }
 
     /// Runs [`query_one`] on a pooled connection.
-    pub async fn query_one(&self, sql: &str, values: Values<'_>) -> Result<Row, DbError> {
-        query_one(&self.client().await?, sql, values).await
+    pub fn query_one<'a>(
+        &'a self,
+        sql: &'a str,
+        values: Values<'a>,
+    ) -> BoxFuture<'a, Result<Row, DbError>> {
+        Box::pin(async move { query_one(&self.client().await?, sql, values).await })
     }
 
     /// Runs [`execute`] on a pooled connection.
-    pub async fn execute(&self, sql: &str, values: Values<'_>) -> Result<u64, DbError> {
-        execute(&self.client().await?, sql, values).await
+    pub fn execute<'a>(
+        &'a self,
+        sql: &'a str,
+        values: Values<'a>,
+    ) -> BoxFuture<'a, Result<u64, DbError>> {
+        Box::pin(async move { execute(&self.client().await?, sql, values).await })
     }
 
     /// Opens a connection outside the pool, for session locks. It closes when dropped.
-    pub async fn dedicated(&self, application: &str) -> Result<DedicatedConnection, DbError> {
-        let connected = self.primary.connect(&self.servers, |server| {
-            let config = self.config.to_postgres(&server.host, application);
-            async move { config.connect(self.config.tls()).await }
-        });
-        let (client, mut connection) = connected.await?;
-        let notified = Arc::new(Notify::new());
-        let notify = notified.clone();
-        let driver = tokio::spawn(async move {
-            while let Some(message) = std::future::poll_fn(|cx| connection.poll_message(cx)).await {
-                match message {
-                    Ok(AsyncMessage::Notification(_)) => notify.notify_one(),
-                    Ok(_) => {}
-                    Err(error) => return tracing::warn!(%error, "database.connection_lost"),
+    pub fn dedicated<'a>(
+        &'a self,
+        application: &'a str,
+    ) -> BoxFuture<'a, Result<DedicatedConnection, DbError>> {
+        Box::pin(async move {
+            let connected = self.primary.connect(&self.servers, |server| {
+                let config = self.config.to_postgres(&server.host, application);
+                async move { config.connect(self.config.tls()).await }
+            });
+            let (client, mut connection) = connected.await?;
+            let notified = Arc::new(Notify::new());
+            let notify = notified.clone();
+            let driver = tokio::spawn(async move {
+                while let Some(message) =
+                    std::future::poll_fn(|cx| connection.poll_message(cx)).await
+                {
+                    match message {
+                        Ok(AsyncMessage::Notification(_)) => notify.notify_one(),
+                        Ok(_) => {}
+                        Err(error) => return tracing::warn!(%error, "database.connection_lost"),
+                    }
                 }
-            }
-        });
-        Ok(DedicatedConnection { client, notified, driver: driver.abort_handle() })
+            });
+            Ok(DedicatedConnection { client, notified, driver: driver.abort_handle() })
+        })
     }
 
     /// Number of connections opened so far. If it changed, the server may be another one: check the

@@ -1,5 +1,6 @@
 //! The SQL statements of the allocator's transaction, prepared on the allocator's connection.
 
+use futures::future::BoxFuture;
 use store::concerts::{concert_lock, snapshot};
 use store::db::DbError;
 use store::db::statements::{for_each_concert, statements};
@@ -234,42 +235,48 @@ pub(super) struct PrefetchStatements {
 
 impl PrefetchStatements {
     /// Prepares the statements on the prefetching connection.
-    pub(super) async fn prepare(client: &Client) -> Result<Self, DbError> {
-        let commit_seq = "SELECT commit_seq FROM concert_lock WHERE concert_id = $1";
-        Ok(Self {
-            commit_seq: client.prepare(commit_seq).await?,
-            reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
-            reserve_openings: client.prepare(RESERVE_OPENINGS.sql).await?,
+    pub(super) fn prepare(client: &Client) -> BoxFuture<'_, Result<Self, DbError>> {
+        Box::pin(async move {
+            let commit_seq = "SELECT commit_seq FROM concert_lock WHERE concert_id = $1";
+            Ok(Self {
+                commit_seq: client.prepare(commit_seq).await?,
+                reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
+                reserve_openings: client.prepare(RESERVE_OPENINGS.sql).await?,
+            })
         })
     }
 }
 
 impl AllocatorStatements {
     /// Prepares the statements on the allocator's connection.
-    pub(super) async fn prepare(client: &Client) -> Result<Self, DbError> {
-        Ok(Self {
-            lock: client.prepare(concert_lock::LOCK_ALL).await?,
-            concerts: client.prepare(CONCERTS.sql).await?,
-            preview: client.prepare(PREVIEW.sql).await?,
-            withdraw_intent: client.prepare(WITHDRAW_INTENT.sql).await?,
-            stock: client.prepare(&for_each_concert(snapshot::STOCK)).await?,
-            free_seats: client.prepare(FREE_SEATS.sql).await?,
-            generations: client.prepare(&for_each_concert(snapshot::GENERATIONS)).await?,
-            rejected_ranges: client.prepare(&for_each_concert(snapshot::REJECTED_RANGES)).await?,
-            reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
-            identities: client.prepare(IDENTITIES.sql).await?,
-            waitlist: client.prepare(&for_each_concert(SERVABLE_WAITLIST.sql)).await?,
-            move_cursors: client.prepare(MOVE_CURSORS.sql).await?,
-            copy_ledger: client.prepare(COPY_LEDGER.sql).await?,
-            count_held_tickets: client.prepare(COUNT_HELD_TICKETS.sql).await?,
-            copy_reservations: client.prepare(COPY_RESERVATIONS.sql).await?,
-            insert_holds: client.prepare(INSERT_HOLDS.sql).await?,
-            find_conflicts: client.prepare(FIND_CONFLICTS.sql).await?,
-            insert_non_holds: client.prepare(INSERT_NON_HOLDS.sql).await?,
-            insert_waitlisted: client.prepare(INSERT_WAITLISTED.sql).await?,
-            delete_waitlisted: client.prepare(DELETE_WAITLISTED.sql).await?,
-            send_range_rejections: client.prepare(SEND_RANGE_REJECTIONS.sql).await?,
-            store_notifications: client.prepare(notifications::store::STORE.sql).await?,
+    pub(super) fn prepare(client: &Client) -> BoxFuture<'_, Result<Self, DbError>> {
+        Box::pin(async move {
+            Ok(Self {
+                lock: client.prepare(concert_lock::LOCK_ALL).await?,
+                concerts: client.prepare(CONCERTS.sql).await?,
+                preview: client.prepare(PREVIEW.sql).await?,
+                withdraw_intent: client.prepare(WITHDRAW_INTENT.sql).await?,
+                stock: client.prepare(&for_each_concert(snapshot::STOCK)).await?,
+                free_seats: client.prepare(FREE_SEATS.sql).await?,
+                generations: client.prepare(&for_each_concert(snapshot::GENERATIONS)).await?,
+                rejected_ranges: client
+                    .prepare(&for_each_concert(snapshot::REJECTED_RANGES))
+                    .await?,
+                reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
+                identities: client.prepare(IDENTITIES.sql).await?,
+                waitlist: client.prepare(&for_each_concert(SERVABLE_WAITLIST.sql)).await?,
+                move_cursors: client.prepare(MOVE_CURSORS.sql).await?,
+                copy_ledger: client.prepare(COPY_LEDGER.sql).await?,
+                count_held_tickets: client.prepare(COUNT_HELD_TICKETS.sql).await?,
+                copy_reservations: client.prepare(COPY_RESERVATIONS.sql).await?,
+                insert_holds: client.prepare(INSERT_HOLDS.sql).await?,
+                find_conflicts: client.prepare(FIND_CONFLICTS.sql).await?,
+                insert_non_holds: client.prepare(INSERT_NON_HOLDS.sql).await?,
+                insert_waitlisted: client.prepare(INSERT_WAITLISTED.sql).await?,
+                delete_waitlisted: client.prepare(DELETE_WAITLISTED.sql).await?,
+                send_range_rejections: client.prepare(SEND_RANGE_REJECTIONS.sql).await?,
+                store_notifications: client.prepare(notifications::store::STORE.sql).await?,
+            })
         })
     }
 }

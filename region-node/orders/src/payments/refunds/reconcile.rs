@@ -15,6 +15,7 @@ use crate::provider::provider_event::{PaymentMetadata, ProviderEvent, ProviderEv
 use crate::provider::{ProviderError, ProviderRefusal, ProviderStatus};
 use crate::settlement::archive::{self, LateEventRecord};
 use common::http::Refusal;
+use futures::future::BoxFuture;
 use region_api::RegionName;
 use region_api::wire::reversal::ReversalSums;
 use store::db::DbError;
@@ -67,51 +68,53 @@ impl PaymentService {
 
     /// Reads a payment, and applies its success if that event has not come yet. `None` if it is
     /// unpaid or not this region's.
-    pub(super) async fn read_payment(
-        &self,
-        intent: &str,
-    ) -> Result<Option<ProviderReading>, ReconcileError> {
-        let inner = &*self.0;
-        let known = reconcile::load_known(&inner.db, intent).await?;
-        let payment = inner.provider.retrieve_payment(intent).await?;
-        let metadata =
-            payment.metadata.as_ref().filter(|it| !self.is_of_other_installation(Some(it)));
-        let is_written_off = metadata.and_then(|it| self.written_off_seller(it)).is_some();
-        let is_own = metadata.is_some_and(|it| it.region == inner.config.region.as_str());
-        if payment.status != ProviderStatus::Succeeded
-            || !(known.is_applied || is_own || is_written_off)
-        {
-            return Ok(None);
-        }
-        if !known.is_applied && !inner.context.is_registered() {
-            return Err(ReconcileError::Postponed("the database is not registered".to_owned()));
-        }
+    pub(super) fn read_payment<'a>(
+        &'a self,
+        intent: &'a str,
+    ) -> BoxFuture<'a, Result<Option<ProviderReading>, ReconcileError>> {
+        Box::pin(async move {
+            let inner = &*self.0;
+            let known = reconcile::load_known(&inner.db, intent).await?;
+            let payment = inner.provider.retrieve_payment(intent).await?;
+            let metadata =
+                payment.metadata.as_ref().filter(|it| !self.is_of_other_installation(Some(it)));
+            let is_written_off = metadata.and_then(|it| self.written_off_seller(it)).is_some();
+            let is_own = metadata.is_some_and(|it| it.region == inner.config.region.as_str());
+            if payment.status != ProviderStatus::Succeeded
+                || !(known.is_applied || is_own || is_written_off)
+            {
+                return Ok(None);
+            }
+            if !known.is_applied && !inner.context.is_registered() {
+                return Err(ReconcileError::Postponed("the database is not registered".to_owned()));
+            }
 
-        let with_disputes = payment.undone || known.is_disputed;
-        let reversals = inner.provider.list_reversals(&payment, with_disputes).await?;
-        if !known.is_applied && !is_written_off {
-            let (sums, amount) = (ReversalSums::of(&reversals), payment.received);
-            let (intent, currency) = (payment.id.as_str(), payment.currency.as_str());
-            let undone = sums.sent() + sums.lost >= amount;
-            self.settle(PaymentReport {
-                intent,
-                amount,
-                currency,
-                undone,
-                metadata,
-                event_id: None,
-            })
-            .await?;
-        }
-        Ok(Some(ProviderReading {
-            intent: payment.id,
-            charged: payment.received,
-            currency: payment.currency,
-            metadata: payment.metadata,
-            is_written_off,
-            reversals,
-            read_at: known.read_at,
-        }))
+            let with_disputes = payment.undone || known.is_disputed;
+            let reversals = inner.provider.list_reversals(&payment, with_disputes).await?;
+            if !known.is_applied && !is_written_off {
+                let (sums, amount) = (ReversalSums::of(&reversals), payment.received);
+                let (intent, currency) = (payment.id.as_str(), payment.currency.as_str());
+                let undone = sums.sent() + sums.lost >= amount;
+                self.settle(PaymentReport {
+                    intent,
+                    amount,
+                    currency,
+                    undone,
+                    metadata,
+                    event_id: None,
+                })
+                .await?;
+            }
+            Ok(Some(ProviderReading {
+                intent: payment.id,
+                charged: payment.received,
+                currency: payment.currency,
+                metadata: payment.metadata,
+                is_written_off,
+                reversals,
+                read_at: known.read_at,
+            }))
+        })
     }
 
     /// Commits a reading. Returns the refunds of its payment that have to be sent.

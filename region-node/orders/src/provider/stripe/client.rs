@@ -11,6 +11,7 @@ use axum::body::{Body, to_bytes};
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
 use common::server::install_crypto_provider;
+use futures::future::BoxFuture;
 use region_api::payment_provider::STRIPE_API_VERSION;
 use std::time::{Duration, Instant};
 use url::Url;
@@ -84,20 +85,22 @@ impl StripeClient {
 
     /// The first half of [`Self::send`], for callers that need the headers. Repeats the request for
     /// a moment while it meets a rate limit.
-    pub(crate) async fn call(
+    pub(crate) fn call(
         &self,
         request: reqwest::RequestBuilder,
-    ) -> Result<reqwest::Response, ProviderError> {
-        for pause_ms in RATE_LIMIT_PAUSES_MS {
-            let Some(copy) = request.try_clone() else { break };
-            let response = self.call_once(copy).await?;
-            if response.status() != reqwest::StatusCode::TOO_MANY_REQUESTS {
-                return Ok(response);
+    ) -> BoxFuture<'_, Result<reqwest::Response, ProviderError>> {
+        Box::pin(async move {
+            for pause_ms in RATE_LIMIT_PAUSES_MS {
+                let Some(copy) = request.try_clone() else { break };
+                let response = self.call_once(copy).await?;
+                if response.status() != reqwest::StatusCode::TOO_MANY_REQUESTS {
+                    return Ok(response);
+                }
+                let pause = Duration::from_millis(pause_ms + rand::random_range(0..=pause_ms / 2));
+                tokio::time::sleep(pause).await;
             }
-            let pause = Duration::from_millis(pause_ms + rand::random_range(0..=pause_ms / 2));
-            tokio::time::sleep(pause).await;
-        }
-        self.call_once(request).await
+            self.call_once(request).await
+        })
     }
 
     async fn call_once(

@@ -3,6 +3,7 @@
 use super::client::StripeClient;
 use super::objects::{IntentResponse, SessionResponse};
 use crate::provider::{PaymentPage, ProviderError, ProviderPayment};
+use futures::future::BoxFuture;
 use region_api::payment_provider::is_payment_page;
 use serde::Deserialize;
 use std::ops::RangeInclusive;
@@ -18,15 +19,20 @@ struct IntentListResponse {
 
 impl StripeClient {
     /// Reads a payment. The id is that of its intent or checkout session.
-    pub async fn retrieve_payment(&self, id: &str) -> Result<ProviderPayment, ProviderError> {
-        if is_payment_page(id) {
-            let request = self.client.get(self.url(&["checkout", "sessions", id])?);
-            let request = request.query(&[("expand[]", "payment_intent.latest_charge")]);
-            return self.send::<SessionResponse>(request).await?.try_into();
-        }
-        let request = self.client.get(self.url(&["payment_intents", id])?);
-        let request = request.query(&[("expand[]", "latest_charge")]);
-        self.send::<IntentResponse>(request).await?.try_into()
+    pub fn retrieve_payment<'a>(
+        &'a self,
+        id: &'a str,
+    ) -> BoxFuture<'a, Result<ProviderPayment, ProviderError>> {
+        Box::pin(async move {
+            if is_payment_page(id) {
+                let request = self.client.get(self.url(&["checkout", "sessions", id])?);
+                let request = request.query(&[("expand[]", "payment_intent.latest_charge")]);
+                return self.send::<SessionResponse>(request).await?.try_into();
+            }
+            let request = self.client.get(self.url(&["payment_intents", id])?);
+            let request = request.query(&[("expand[]", "latest_charge")]);
+            self.send::<IntentResponse>(request).await?.try_into()
+        })
     }
 
     /// Lists payment intents that were opened in this time (seconds since 1970), the newest first.

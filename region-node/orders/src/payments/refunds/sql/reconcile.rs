@@ -9,6 +9,7 @@ use crate::payments::refunds::refund_plan::{
 };
 use crate::provider::provider_event::PaymentMetadata;
 use deadpool_postgres::Transaction;
+use futures::future::BoxFuture;
 use region_api::wire::reversal::{OpenRefundStatus, PaymentReversal, ReversalStatus, ReversalSums};
 use store::concerts::concert_lock::FencingSource;
 use store::db::seconds;
@@ -141,30 +142,32 @@ pub(crate) struct ReconciledPayment {
 }
 
 /// Applies a reading. Takes the concert lock only if a first attempt finds that tickets must move.
-pub(crate) async fn apply(
-    db: &Db,
-    reading: &ProviderReading,
-    fencing: &(impl FencingSource + ?Sized),
-) -> Result<ReconciledPayment, DbError> {
-    let mut client = db.client().await?;
-    let mut locking = None;
-    loop {
-        let tx = client.transaction().await?;
-        // A payment without an order has no row that could be locked.
-        let lock = "SELECT pg_advisory_xact_lock(hashtextextended($1, 0))";
-        execute(&tx, lock, &[&reading.intent]).await?;
-        let mut order = ReversedOrder::lock(&tx, reading, locking).await?;
-        if let Some(balance) = apply_to_tickets(&tx, db, reading, &mut order).await? {
-            let reconciled = store_debts(&tx, reading, &order, &balance).await?;
-            if !reconciled.failed.is_empty() {
-                notify_failure(&tx, db, &reading.intent).await?;
+pub(crate) fn apply<'a>(
+    db: &'a Db,
+    reading: &'a ProviderReading,
+    fencing: &'a (impl FencingSource + Sync + ?Sized),
+) -> BoxFuture<'a, Result<ReconciledPayment, DbError>> {
+    Box::pin(async move {
+        let mut client = db.client().await?;
+        let mut locking = None;
+        loop {
+            let tx = client.transaction().await?;
+            // A payment without an order has no row that could be locked.
+            let lock = "SELECT pg_advisory_xact_lock(hashtextextended($1, 0))";
+            execute(&tx, lock, &[&reading.intent]).await?;
+            let mut order = ReversedOrder::lock(&tx, reading, locking).await?;
+            if let Some(balance) = apply_to_tickets(&tx, db, reading, &mut order).await? {
+                let reconciled = store_debts(&tx, reading, &order, &balance).await?;
+                if !reconciled.failed.is_empty() {
+                    notify_failure(&tx, db, &reading.intent).await?;
+                }
+                tx.commit().await?;
+                return Ok(reconciled);
             }
-            tx.commit().await?;
-            return Ok(reconciled);
+            tx.rollback().await?;
+            locking = Some(fencing);
         }
-        tx.rollback().await?;
-        locking = Some(fencing);
-    }
+    })
 }
 
 /// Stores the reversals and changes the tickets. `None` if that needs the concert lock.
