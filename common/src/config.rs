@@ -91,7 +91,9 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
             problem,
         }
     };
-    let mut config: C = figment.extract().map_err(|error| {
+    // Not `extract`, which compiles the reader of each table five times for figment's own types.
+    let read = figment.find_value("").map_err(Box::new).and_then(|all| Ok(all.deserialize()?));
+    let mut config: C = read.map_err(|error| {
         let (mut path, problem) = (error.path.clone(), error.kind.to_string());
         let problem = match &error.kind {
             Kind::MissingField(name) => {
@@ -103,7 +105,9 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
             }
             _ => problem,
         };
-        refuse(path.join("."), error.metadata.as_ref(), problem)
+        // A missing key and an item of a list have the origin of the value around them.
+        let mut keys = (1..=error.path.len()).rev().map(|depth| error.path[..depth].join("."));
+        refuse(path.join("."), keys.find_map(|key| figment.find_metadata(&key)), problem)
     })?;
     config.check().map_err(|InvalidField { field, message }| {
         let metadata = figment.find_metadata(&field);
