@@ -28,8 +28,7 @@ pub(super) struct DrawIndex {
 pub type DefinitionChanges = BTreeMap<ConcertId, ConcertDefinition>;
 
 /// Whether a region has reported the end of a draw.
-#[doc(hidden)]
-pub type DrawEndReports<'a> = &'a dyn Fn(&RegionId, &DrawSettings) -> bool;
+pub(crate) type DrawEndReports<'a> = &'a dyn Fn(&RegionId, &DrawSettings) -> bool;
 
 /// The draw in a stored concert.
 #[doc(hidden)]
