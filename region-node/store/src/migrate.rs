@@ -8,6 +8,7 @@ pub mod legacy;
 use crate::concerts::concert_list::fill_search_texts;
 use crate::db::{Db, DbError};
 use crate::limits::{MIGRATION_LOCK_WAIT_MAX, MIGRATION_RETRY_PAUSE};
+use futures::future::BoxFuture;
 use refinery_core::{Migration, Report, Runner};
 use region_api::RegionName;
 use std::error::Error as _;
@@ -67,24 +68,27 @@ pub fn fingerprint() -> u64 {
 impl Db {
     /// Migrates the schema under an advisory lock and returns the database's copy id. A new
     /// database gets a random one, and is assigned to the region.
-    pub async fn migrate(&self, region: &RegionName) -> Result<Uuid, DbError> {
-        // A separate connection, because a session lock must not return to the pool.
-        let mut connection = self.dedicated("region-node migrate").await?;
-        let client = &mut connection.client;
-        // Migrations may read whole tables and take long.
-        let settings = "SET statement_timeout = 0; SET enable_seqscan = on; SET enable_sort = on";
-        client.batch_execute(settings).await?;
-        client.execute("SELECT pg_advisory_lock($1)", &[&MIGRATION_LOCK]).await?;
-        let version = check_history(client).await?;
-        if version > newest_version() {
-            tracing::warn!(version, "database.newer_schema_accepted");
-            return assign_region(client, region).await;
-        }
+    pub fn migrate<'a>(&'a self, region: &'a RegionName) -> BoxFuture<'a, Result<Uuid, DbError>> {
+        Box::pin(async move {
+            // A separate connection, because a session lock must not return to the pool.
+            let mut connection = self.dedicated("region-node migrate").await?;
+            let client = &mut connection.client;
+            // Migrations may read whole tables and take long.
+            let settings =
+                "SET statement_timeout = 0; SET enable_seqscan = on; SET enable_sort = on";
+            client.batch_execute(settings).await?;
+            client.execute("SELECT pg_advisory_lock($1)", &[&MIGRATION_LOCK]).await?;
+            let version = check_history(client).await?;
+            if version > newest_version() {
+                tracing::warn!(version, "database.newer_schema_accepted");
+                return assign_region(client, region).await;
+            }
 
-        apply_migrations(client).await?;
-        fill_search_texts(client).await?;
-        assign_region(client, region).await
-        // Closing the connection releases the lock.
+            apply_migrations(client).await?;
+            fill_search_texts(client).await?;
+            assign_region(client, region).await
+            // Closing the connection releases the lock.
+        })
     }
 }
 
