@@ -71,7 +71,7 @@ fn a_region_with_seats_is_written_off_and_starts_again() {
 #[test]
 fn arbiters_with_seats_are_restored() {
     let first = RegionBounds { returns: 1, holds: scale(), ..SELLER };
-    expect_no_violation(&seated(arbiters_restored(small_or_full(1, 2), 1, &[first, IDLE])));
+    expect_no_violation(&seated(arbiters_restored(2, 1, &[first, IDLE])));
 }
 
 #[test]

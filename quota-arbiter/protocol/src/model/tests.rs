@@ -210,11 +210,15 @@ pub(super) fn arbiters_restored_twice(regions: &[RegionBounds]) -> ModelBounds {
 #[test]
 fn arbiters_are_restored() {
     let more = scale();
-    let first =
-        RegionBounds { holds: 1 + more, returns: 1, failovers: 1, reports: more > 0, ..SELLER };
+    let first = RegionBounds {
+        holds: 1 + more,
+        returns: 1,
+        failovers: small_or_full(0, 1),
+        reports: more > 0,
+        ..SELLER
+    };
     let other = RegionBounds { holds: 1, returns: more, ..SELLER };
-    let regions = small_or_full(vec![first], vec![first, other]);
-    expect_no_violation(&arbiters_restored(1 + more, 1, &regions));
+    expect_no_violation(&arbiters_restored(1 + more, 1, &[first, other]));
 }
 
 #[test]
@@ -227,15 +231,14 @@ fn arbiters_are_restored_from_before_a_write_off() {
 
 #[test]
 fn arbiters_are_restored_twice() {
-    let first =
-        RegionBounds { holds: 1, returns: scale(), failovers: small_or_full(0, 1), ..SELLER };
+    let first = RegionBounds { holds: 1, returns: scale(), failovers: 1, ..SELLER };
     let others = vec![RegionBounds { holds: 1, ..SELLER }; scale() as usize];
     expect_no_violation(&arbiters_restored_twice(&[vec![first], others].concat()));
 }
 
 #[test]
 fn arbiters_are_restored_twice_around_a_write_off() {
-    let first = RegionBounds { holds: small_or_full(0, 1), returns: scale(), losses: 1, ..SELLER };
+    let first = RegionBounds { holds: 1, returns: scale(), losses: 1, ..SELLER };
     expect_no_violation(&arbiters_restored_twice(&[first]));
 }
 
