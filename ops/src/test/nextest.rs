@@ -63,9 +63,9 @@ pub(super) fn run(
     let mut command = cargo_plugin(program, ["nextest", "run"]);
     logs.collect_from(command.args(OPTIONS).args(selection));
     if std::env::var_os(THREADS).is_none() {
-        // Three for each core, because most tests wait for servers.
+        // Two for each core, because most tests wait for servers.
         let cores = std::thread::available_parallelism().context("counting the cores")?;
-        command.env(THREADS, (3 * cores.get()).to_string());
+        command.env(THREADS, (2 * cores.get()).to_string());
     }
     let mut child = command.stderr(Stdio::piped()).spawn().context("running cargo nextest")?;
 
