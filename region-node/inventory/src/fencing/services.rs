@@ -282,9 +282,10 @@ impl RegionServices {
     ) -> Result<(), DbError> {
         match error {
             DbError::DatabaseRolledBack { concert_id, found, noted_seq } => {
-                concert_lock::halt(
+                concert_lock::halt_unless_accepted(
                     &self.db,
                     *concert_id,
+                    *noted_seq,
                     &rollback_instructions(concert, *found, *noted_seq),
                 )
                 .await

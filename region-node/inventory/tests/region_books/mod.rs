@@ -324,6 +324,13 @@ async fn an_older_copy_of_the_database_halts_until_an_operator_accepts_it() {
     let concert =
         concerts::load(&region.services.db, &region.concert.concert).await.unwrap().unwrap();
     assert!(region.services.accept_database(&concert, "operator").await.unwrap() > noted_seq);
+    // Another task found the older copy before the acceptance, and reports it only now.
+    let report = async |noted_seq| {
+        let error = DbError::DatabaseRolledBack { concert_id: region.id(), found: 0, noted_seq };
+        region.services.halt_if_rolled_back(&concert.concert, &error).await.unwrap();
+        concert_lock::read(&region.services.db, region.id()).await.unwrap().1
+    };
+    assert_eq!(report(noted_seq).await, None);
     region.allocate(3).await.unwrap();
     assert_eq!(region.state(&next).await, "held");
     assert_eq!(
@@ -331,6 +338,9 @@ async fn an_older_copy_of_the_database_halts_until_an_operator_accepts_it() {
         1
     );
     region.audit(&[request, next]).await;
+
+    region.exec("UPDATE concert_lock SET commit_seq = commit_seq + 10").await;
+    assert!(report(noted_seq + 5).await.is_some(), "later commits are no acceptance");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

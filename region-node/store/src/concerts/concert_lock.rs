@@ -194,6 +194,29 @@ pub async fn halt(db: &Db, concert_id: i32, why: &str) -> Result<(), DbError> {
     Ok(())
 }
 
+/// Like [`halt`], for a database that was found below `noted_seq`. Does nothing if an operator has
+/// accepted it since. A higher sequence alone does not show that: a node that noted less raises it.
+#[doc(hidden)]
+pub async fn halt_unless_accepted(
+    db: &Db,
+    concert_id: i32,
+    noted_seq: u64,
+    why: &str,
+) -> Result<(), DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    // A statement of its own, so that the next one sees an acceptance for which it has waited.
+    let lock = "SELECT FROM concert_lock WHERE concert_id = $1 FOR NO KEY UPDATE";
+    tx.execute(lock, &[&concert_id]).await?;
+    let set = "UPDATE concert_lock SET halt_reason = $2
+               WHERE concert_id = $1 AND halt_reason IS NULL AND (commit_seq <= $3 OR NOT EXISTS (
+                   SELECT FROM operator_action a JOIN concert c ON c.concert = a.details->>'concert'
+                   WHERE c.concert_id = $1 AND a.action = 'accept database'
+                     AND (a.details->>'commit_seq_after')::bigint > $3))";
+    tx.execute(set, &[&concert_id, &why, &to_i64(noted_seq)]).await?;
+    Ok(tx.commit().await?)
+}
+
 /// Returns the commit sequence and the reason why the concert is halted, if it is.
 pub async fn read(db: &Db, concert_id: i32) -> Result<(u64, Option<String>), DbError> {
     let select = "SELECT commit_seq, halt_reason FROM concert_lock WHERE concert_id = $1";
