@@ -21,6 +21,9 @@ pub(super) const ASSIGNED_CALLS_HEARTBEATS: u32 = 3;
 /// After an early answer without changes, the region pauses for at most the heartbeat divided by
 /// this number. A changed definition waits for the end of that pause.
 pub(super) const REPORTS_PER_HEARTBEAT_MAX: u32 = 5;
+/// Heartbeats after which a report is repeated if the next one is not ready: longer than its long
+/// poll, and well below the four after which the region is silent.
+pub(super) const REPEAT_AFTER_HEARTBEATS: f64 = 1.5;
 /// Shortest time between two reports.
 pub(super) const REPORT_GAP_MIN: Duration = Duration::from_millis(10);
 /// Shortest time before a requested report, because it aborts the long poll of the previous one.

@@ -15,6 +15,7 @@
 //! - `concert_feed` takes the concerts of an answer and fetches their seat maps; `concerts` stores
 //!   each one.
 //! - `arbiter_client` finds the leader and sends requests over HTTPS.
+//! - `report_repeater` keeps an overloaded region from falling silent.
 //! - `limits` has the intervals and sizes.
 //!
 //! The invariants for tickets are enforced in `store::holder` and `concert_lock`, and defined in
@@ -30,6 +31,7 @@ mod limits;
 mod pool_exchange;
 mod pool_tables;
 mod quota_mover;
+mod report_repeater;
 mod sync;
 
 pub use arbiter_client::{ArbiterClient, ArbiterClientError};

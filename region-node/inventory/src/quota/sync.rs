@@ -13,13 +13,14 @@
 //! Invariants: only committed data is reported, and the state is read again before a reply is
 //! applied.
 
-use arbiter_api::limits::{POOLS_PER_PAGE_MAX, WAIT_MS_MAX};
+mod registration;
+
+use arbiter_api::limits::WAIT_MS_MAX;
 use arbiter_api::{ChangeSpan, PoolStock, SyncBody, SyncReply};
 use metrics::{counter, gauge};
 use quota_protocol::holder::{HaltReason, RegistrationStep};
 use quota_protocol::message::CurrentRegistration;
-use quota_protocol::registration_exchange::RegistrationExchange;
-use quota_protocol::wire::{RegisterResponse, SyncRequest, WireError};
+use quota_protocol::wire::{SyncRequest, WireError};
 use quota_protocol::{ActionEffect, GrantUpdate, PoolId, RegionReport};
 use region_api::wire::GrantSource;
 use std::collections::BTreeMap;
@@ -27,19 +28,18 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use store::db::{Db, DbError, DedicatedConnection, db_fail_point};
 use store::holder::arbiter_lease::ArbiterLinkStatus;
-use store::holder::{
-    self, ActionResult, ConcertsCursor, HolderError, RegionHolderState, WriteOffs,
-};
+use store::holder::{self, ConcertsCursor, HolderError, RegionHolderState, WriteOffs};
 use tokio_util::sync::CancellationToken;
 
 use super::arbiter_client::{ArbiterClient, ArbiterClientConfig, ArbiterClientError};
 use super::concert_feed::ConcertFeed;
 use super::limits::{
     ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN, CONTACT_STORE_INTERVAL, HEARTBEAT_MAX,
-    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REPORTS_PER_HEARTBEAT_MAX,
-    REQUESTED_REPORT_GAP, STOCK_CONFIRM_INTERVAL,
+    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPEAT_AFTER_HEARTBEATS, REPORT_GAP_MIN,
+    REPORTS_PER_HEARTBEAT_MAX, REQUESTED_REPORT_GAP, STOCK_CONFIRM_INTERVAL,
 };
 use super::pool_exchange::PoolExchange;
+use super::report_repeater::ReportRepeater;
 use crate::allocator::AllocatorState;
 use crate::catalog::ConcertCatalog;
 use crate::fencing::services::{RegionServices, RegionServicesError};
@@ -99,7 +99,9 @@ pub async fn run(context: SyncContext, shutdown: CancellationToken) {
     while !shutdown.is_cancelled() {
         let round = async {
             match &mut session {
-                Some(session) => session.exchange().await,
+                Some(session) => {
+                    session.repeater.clone().during(Box::pin(session.exchange())).await
+                }
                 None => {
                     let state = holder::read_registration(&context.services.db.reserved()).await?;
                     context.services.arbiter_lease.update(state);
@@ -176,6 +178,7 @@ struct SyncSession<'a> {
     /// The advisory lock lasts as long as this connection.
     lock: DedicatedConnection,
     client: ArbiterClient,
+    repeater: Arc<ReportRepeater>,
     /// `None` until the first report after a check of the registration.
     pools: Option<PoolExchange>,
     concerts: ConcertFeed,
@@ -213,6 +216,7 @@ impl<'a> SyncSession<'a> {
             db: context.services.db.reserved(),
             lock,
             client,
+            repeater: Arc::default(),
             pools: None,
             concerts: ConcertFeed::default(),
             lacks_seeded_concerts: false,
@@ -238,11 +242,13 @@ impl<'a> SyncSession<'a> {
         self.client.refresh();
         let state = self.load_state().await?;
         if state.holder().halted().is_some() {
+            self.repeater.forget();
             return Ok(IDLE_READ_INTERVAL);
         }
         self.sent_at = Instant::now();
         let next = if self.must_check_registration {
             self.pools = None;
+            self.repeater.forget();
             self.check_registration(state).await?
         } else {
             let mut pools = match self.pools.take() {
@@ -321,6 +327,7 @@ impl<'a> SyncSession<'a> {
             answer_cursor: pools.answer_cursor(),
             ..self.request_body(&state, Some(report), wait_ms)
         };
+        self.allow_repetitions(&body);
         let gap = REQUESTED_REPORT_GAP.saturating_sub(self.sent_at.elapsed());
         let services = self.services;
         let report_requested = async {
@@ -338,6 +345,15 @@ impl<'a> SyncSession<'a> {
         pools.acknowledge(reply.report_cursor);
         let is_reported = span.is_last && reply.report_cursor == Some(span.end());
         self.handle_reply(reply, &state, pools, is_reported).await
+    }
+
+    /// Replies to repetitions are dropped: the next report is answered with the same changes.
+    fn allow_repetitions(&self, body: &SyncBody) {
+        let (client, body) = (self.client.clone(), SyncBody { wait_ms: 0, ..body.clone() });
+        self.repeater.remember(self.heartbeat.mul_f64(REPEAT_AFTER_HEARTBEATS), move || {
+            let (mut client, body) = (client.clone(), body.clone());
+            Box::pin(async move { drop(client.sync(&body).await) })
+        });
     }
 
     /// Applies a reply: concerts, then grants, then requests for returns.
@@ -466,117 +482,6 @@ impl<'a> SyncSession<'a> {
             self.contact_at = Some(Instant::now());
         }
         Ok(())
-    }
-
-    fn note_commits(&self, result: &ActionResult) {
-        for (concert_id, commit_seq) in &result.commits {
-            self.services.note_commit_seq(*concert_id, *commit_seq);
-        }
-    }
-
-    /// Reads the registration at the arbiters. Registers this database if necessary.
-    async fn check_registration(
-        &mut self,
-        state: RegionHolderState,
-    ) -> Result<NextExchange, SyncError> {
-        let reply = self.client.sync(&self.request_body(&state, None, 0)).await?;
-        let (registration, _) = self.store_copied_data(reply, &state).await?;
-        let state = self.load_state().await?;
-        match state.holder().next_registration_step(&registration) {
-            RegistrationStep::Registered => {
-                self.must_check_registration = false;
-                self.note_contact().await?;
-                return Ok(NextExchange::AtOnce);
-            }
-            RegistrationStep::Superseded(reason) => {
-                self.halt(&reason).await?;
-                return Ok(NextExchange::AfterHeartbeat);
-            }
-            RegistrationStep::ArbitersBehind(behind) => {
-                tracing::warn!(%behind, "quota.arbiters_behind");
-                return Ok(NextExchange::AfterHeartbeat);
-            }
-            RegistrationStep::Outdated => return Ok(NextExchange::AfterHeartbeat),
-            RegistrationStep::Register => {
-                if state.stored.incarnation < registration.incarnation {
-                    holder::observe(&self.db, registration.incarnation).await?;
-                }
-            }
-        }
-        if self.lacks_seeded_concerts && self.has_more_concerts {
-            return Ok(NextExchange::AtOnce);
-        }
-        self.register(&registration).await
-    }
-
-    /// Registers this database with all its rows, which are read at once and sent in pages.
-    async fn register(
-        &mut self,
-        registration: &CurrentRegistration,
-    ) -> Result<NextExchange, SyncError> {
-        let state = holder::read(&self.db).await?;
-        // Restored arbiters must first agree on the seats, and any page may show that they do not.
-        if state.stored.registration.is_some_and(|it| it.incarnation != registration.incarnation) {
-            if self.has_more_concerts && !state.returning.is_empty() {
-                return Ok(NextExchange::AtOnce);
-            } else if self.concerts.is_contradicted() {
-                return Ok(NextExchange::AfterHeartbeat);
-            }
-        }
-        db_fail_point!("quota.before_register");
-        let request = state.holder().registration_request(registration);
-        let rows = request.database.as_ref().map_or(0, |database| database.rows.len());
-        let further_pages = (rows / POOLS_PER_PAGE_MAX) as u32;
-        let mut exchange = RegistrationExchange::new(request, rand::random(), POOLS_PER_PAGE_MAX);
-        let (began, mut sent) = (Instant::now(), 0);
-        let response = loop {
-            let reply = self.client.register(exchange.request()).await?;
-            sent += 1;
-            if let Some(response) = exchange.receive(reply.answer) {
-                break response;
-            }
-        };
-        match response {
-            RegisterResponse::Registered(registered) => {
-                let result = match holder::adopt(&self.db, &registered).await {
-                    // The same request gets the same seeds once all concerts have arrived.
-                    Err(HolderError::UnknownPool(pool)) => {
-                        tracing::info!(%pool, "quota.seeded_pool_unknown");
-                        self.lacks_seeded_concerts = true;
-                        return Ok(if self.has_more_concerts {
-                            NextExchange::AtOnce
-                        } else {
-                            NextExchange::AfterHeartbeat
-                        });
-                    }
-                    other => other?,
-                };
-                self.note_commits(&result);
-                if result.effect == ActionEffect::Changed {
-                    let (epoch, identity) = (registered.epoch, registered.identity);
-                    tracing::info!(%epoch, %identity, "quota.registered");
-                }
-                self.contact_at = None;
-                self.must_check_registration = false;
-                self.load_state().await?;
-                self.services.stock_returned.notify_one();
-                Ok(NextExchange::AtOnce)
-            }
-            RegisterResponse::ReadAgain
-            | RegisterResponse::NextPage
-            | RegisterResponse::MoreSeeds(_)
-            | RegisterResponse::MoreSeedsWithSeats { .. } => {
-                // Two databases of one region may upload at once and overwrite each other's pages.
-                // A random pause, up to four times as long as an upload, lets one of them finish.
-                let upload = began.elapsed() / sent * further_pages;
-                tokio::time::sleep(upload.mul_f64(rand::random_range(0.0..4.0))).await;
-                Ok(NextExchange::AtOnce)
-            }
-            RegisterResponse::Refused(reason) => {
-                self.halt(&reason).await?;
-                Ok(NextExchange::AfterHeartbeat)
-            }
-        }
     }
 
     async fn halt(&mut self, reason: &HaltReason) -> Result<(), SyncError> {
