@@ -53,6 +53,11 @@ pub const OTHER_SLOTS_PERCENT: usize = 10;
 /// Tasks in tokio's shared run queue above which joins and polls wait for a turn. Fewer take some
 /// tens of milliseconds, which does not justify scheduling each request twice.
 pub(crate) const RUNNABLE_TASKS_MAX: usize = 1_024;
+/// Unanswered payments per worker thread above which joins and polls wait too. A node that gets
+/// little processor time needs a second for far fewer tasks than [`RUNNABLE_TASKS_MAX`].
+pub(crate) const PAYMENTS_PER_WORKER_MAX: usize = 8;
+/// A longer round of turns halves their number. Opening a payment takes some twenty rounds.
+pub(crate) const TURN_ROUND_MAX: Duration = Duration::from_millis(20);
 /// Turns in the run queue per worker thread: a payment waits a few milliseconds behind them.
 pub(crate) const TURNS_PER_WORKER_MAX: usize = 32;
 /// The same while other tasks fill the run queue, so that they cannot stop joins and polls.

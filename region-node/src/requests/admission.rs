@@ -131,6 +131,11 @@ impl RequestSlots {
         (before < *max).then_some(slot)
     }
 
+    /// Slots that payments, cancellations and tickets use.
+    pub(super) fn used_by_payments(&self) -> usize {
+        self.0[RequestKind::Payment as usize].used.load(Ordering::Relaxed)
+    }
+
     /// Slots in use, of all kinds.
     pub(crate) fn used(&self) -> usize {
         self.0.iter().map(|slots| slots.used.load(Ordering::Relaxed)).sum()

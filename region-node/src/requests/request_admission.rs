@@ -55,7 +55,7 @@ impl RequestAdmission {
             ::metrics::counter!("boxoffice_http_bodies_refused_total").increment(1);
         })?;
 
-        let must_wait = self.turns.must_wait(kind);
+        let must_wait = self.turns.must_wait(kind, self.slots.used_by_payments());
         // A waiting crowd would fill the few slots that questions of other regions need too.
         let waits_as_join = must_wait && kind == RequestKind::BeforeJoin;
         let slot_kind = if waits_as_join { RequestKind::Join } else { kind };
@@ -124,6 +124,7 @@ mod tests {
     use super::*;
     use axum::body::Body;
     use common::http::REQUEST_ID;
+    use futures::FutureExt as _;
     use parking_lot::Mutex;
 
     /// Makes all requests runnable at once. Returns their indexes in the order of admission.
@@ -159,6 +160,22 @@ mod tests {
         assert!(last_poll < last_join, "polls do not starve");
         let joins = order.iter().filter(|&&index| matches!(kinds[index], BeforeJoin | Join));
         assert!(joins.is_sorted());
+    }
+
+    #[tokio::test]
+    async fn polls_wait_while_payments_pile_up_although_the_run_queue_is_short() {
+        let admission = RequestAdmission::new(limits::REQUESTS_MAX);
+        let at_once = |kind| admission.admit(kind, Body::empty()).now_or_never();
+        let mut payments = Vec::new();
+        for _ in 0..=limits::PAYMENTS_PER_WORKER_MAX {
+            assert!(at_once(RequestKind::Poll).is_some());
+            payments.push(at_once(RequestKind::Payment).unwrap());
+        }
+        assert!(at_once(RequestKind::Poll).is_none());
+        assert!(at_once(RequestKind::Payment).is_some());
+        // Payments that wait for the provider or a lock keep nobody out.
+        assert!(admission.admit(RequestKind::Poll, Body::empty()).await.is_ok());
+        assert_eq!(admission.inflight(), payments.len());
     }
 
     #[test]

@@ -4,8 +4,9 @@
 //! that queue is long, joins and polls wait here instead, and a task returns a few of them at a
 //! time. A turn ends when its request resumes, so a slow database never occupies one.
 //!
-//! The signal is the number of runnable tasks and not their delay. It needs no timer, and a node
-//! that has few requests on a busy machine never makes them wait.
+//! The signals are the numbers of runnable tasks and of unanswered payments. They need no timer,
+//! and a node that has few requests on a busy machine never makes them wait. The slower the node,
+//! the fewer turns it grants at once.
 //!
 //! Concurrency: one mutex, used only during overload. Both flags change only while it is locked.
 
@@ -14,7 +15,7 @@ use sale::overload::{OverloadHistory, OverloadLevel};
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tokio::runtime::{Handle, RuntimeMetrics};
 use tokio::sync::oneshot;
 
@@ -44,9 +45,11 @@ impl RequestTurns {
     }
 
     /// Whether a new request needs a turn. It does while others wait, so that it overtakes none.
-    pub(super) fn must_wait(&self, kind: RequestKind) -> bool {
+    /// `payments`: requests of that kind in progress.
+    pub(super) fn must_wait(&self, kind: RequestKind, payments: usize) -> bool {
         matches!(kind, RequestKind::BeforeJoin | RequestKind::Join | RequestKind::Poll)
             && (self.is_granting.load(Ordering::Relaxed)
+                || payments > self.runtime().num_workers() * limits::PAYMENTS_PER_WORKER_MAX
                 || self.runtime().global_queue_depth() > limits::RUNNABLE_TASKS_MAX)
     }
 
@@ -79,12 +82,15 @@ impl RequestTurns {
     /// Runs until no request waits, also during a shutdown.
     async fn grant_turns(self: Arc<Self>) {
         let (runtime, turn) = (self.runtime(), GrantedTurn::default());
+        let (workers, mut paced) = (runtime.num_workers(), runtime.num_workers());
         loop {
+            let begun = Instant::now();
             // Resumes after tokio's next check for I/O, which an idle worker makes at once.
             tokio::task::yield_now().await;
 
             let unused = Arc::strong_count(&turn) - 1;
-            let count = count_turns(runtime.num_workers(), runtime.global_queue_depth(), unused);
+            paced = pace_turns(workers, paced, begun.elapsed());
+            let count = count_turns(workers, runtime.global_queue_depth(), unused).min(paced);
             let requests = self.take_next(count);
             if requests.is_empty() {
                 return;
@@ -134,6 +140,12 @@ fn count_turns(workers: usize, runnable: usize, unused: usize) -> usize {
     most.saturating_sub(runnable).max(least).saturating_sub(unused).max(1)
 }
 
+/// Most turns of the next round, after one with at most `last` has taken this time.
+fn pace_turns(workers: usize, last: usize, round: Duration) -> usize {
+    let next = if round > limits::TURN_ROUND_MAX { last / 2 } else { last + workers };
+    next.clamp(workers, workers * limits::TURNS_PER_WORKER_MAX)
+}
+
 /// Its reference count shows how many requests have got a turn and have not resumed yet.
 type GrantedTurn = Arc<()>;
 
@@ -177,7 +189,6 @@ impl WaitingRequests {
 mod tests {
     use super::*;
     use futures::FutureExt;
-    use std::time::Duration;
 
     #[test]
     fn joins_go_first_and_leave_every_fourth_turn_to_earlier_polls() {
@@ -209,12 +220,20 @@ mod tests {
         }
     }
 
+    #[test]
+    fn slow_rounds_halve_the_turns_and_quick_ones_restore_them() {
+        let (quick, slow) = (limits::TURN_ROUND_MAX, limits::TURN_ROUND_MAX * 2);
+        for (last, round, next) in [(64, slow, 32), (2, slow, 2), (2, quick, 4), (64, quick, 64)] {
+            assert_eq!(pace_turns(2, last, round), next);
+        }
+    }
+
     #[tokio::test]
     async fn waiting_ends_and_begins_again_after_a_client_has_left() {
         let turns = Arc::new(RequestTurns::new());
         assert!(turns.wait(RequestKind::Join).now_or_never().is_none());
-        assert!(turns.must_wait(RequestKind::Poll));
-        while turns.must_wait(RequestKind::Poll) {
+        assert!(turns.must_wait(RequestKind::Poll, 0));
+        while turns.must_wait(RequestKind::Poll, 0) {
             tokio::task::yield_now().await;
         }
         turns.wait(RequestKind::Poll).await;
