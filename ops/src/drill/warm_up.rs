@@ -126,9 +126,9 @@ fn rate_for_speed(served: f64, full: f64) -> f64 {
 
 /// The rate of the next measurement; `None` if the sales match the arrivals.
 fn correct_rate(rate: f64, served: f64, full: f64) -> Option<f64> {
-    let fitting = rate_for_speed(served, full);
-    // Sales above the arrivals come from a backlog, and are no reason for fewer buyers.
-    let next = if served > rate { fitting.max(rate) } else { fitting };
+    // Sales above the arrivals come from a backlog. Most of their work was done earlier, so they
+    // say nothing about the machine's speed.
+    let next = if served > rate { rate } else { rate_for_speed(served, full) };
     ((served - rate).abs() > rate * RATE_TOLERANCE).then_some(next)
 }
 
@@ -155,8 +155,7 @@ mod tests {
             (60.0, Some(45.0)),
             (0.0, Some(40.0)),
             (96.0, Some(80.0)),
-            (120.0, Some(90.0)),
-            (400.0, Some(120.0)),
+            (400.0, Some(80.0)),
         ] {
             assert_eq!(correct_rate(80.0, served, 120.0).map(f64::round), expected, "{served}");
         }
