@@ -61,6 +61,7 @@ pub(crate) const TURN_ROUND_MAX: Duration = Duration::from_millis(20);
 /// Turns in the run queue per worker thread: a payment waits a few milliseconds behind them.
 pub(crate) const TURNS_PER_WORKER_MAX: usize = 32;
 /// The same while other tasks fill the run queue, so that they cannot stop joins and polls.
+/// Only payments that pile up lower it.
 pub(crate) const TURNS_PER_WORKER_MIN: usize = 8;
 /// Turns of joins for each turn of an earlier poll. Polls need a share, because they report holds.
 pub(crate) const JOIN_TURNS_PER_POLL: u64 = 3;

@@ -59,7 +59,12 @@ impl RequestAdmission {
         // A waiting crowd would fill the few slots that questions of other regions need too.
         let waits_as_join = must_wait && kind == RequestKind::BeforeJoin;
         let slot_kind = if waits_as_join { RequestKind::Join } else { kind };
-        let slot = self.slots.take(slot_kind).ok_or_else(|| {
+        let slot = self.slots.take(slot_kind).or_else(|| {
+            // While turns are quick, the joins wait for Redis, which pages do not need.
+            let is_quick = waits_as_join && self.turns.level() == OverloadLevel::Normal;
+            is_quick.then(|| self.slots.take(kind))?
+        });
+        let slot = slot.ok_or_else(|| {
             ::metrics::counter!("boxoffice_http_refused_total", "kind" => kind.name()).increment(1);
             Refusal::overloaded("too many requests of this kind are in progress")
         })?;
@@ -176,6 +181,10 @@ mod tests {
         // Payments that wait for the provider or a lock keep nobody out.
         assert!(admission.admit(RequestKind::Poll, Body::empty()).await.is_ok());
         assert_eq!(admission.inflight(), payments.len());
+
+        let _stalled_joins: Vec<_> =
+            std::iter::from_fn(|| admission.slots.take(RequestKind::Join)).collect();
+        assert!(admission.admit(RequestKind::BeforeJoin, Body::empty()).await.is_ok());
     }
 
     #[test]

@@ -5,10 +5,11 @@
 //! time. A turn ends when its request resumes, so a slow database never occupies one.
 //!
 //! The signals are the numbers of runnable tasks and of unanswered payments. They need no timer,
-//! and a node that has few requests on a busy machine never makes them wait. The slower the node,
-//! the fewer turns it grants at once.
+//! and a node that has few requests on a busy machine never makes them wait. Once payments have
+//! piled up, slow rounds get fewer turns.
 //!
-//! Concurrency: one mutex, used only during overload. Both flags change only while it is locked.
+//! Concurrency: one mutex, used only while requests take turns. `is_granting` and
+//! `may_be_overloaded` change only while it is locked.
 
 use parking_lot::Mutex;
 use sale::overload::{OverloadHistory, OverloadLevel};
@@ -28,6 +29,8 @@ pub(super) struct RequestTurns {
     created_at: Instant,
     /// Whether the task that grants turns runs. It does as long as a request waits.
     is_granting: AtomicBool,
+    /// Payments have piled up since granting last ended.
+    is_paced: AtomicBool,
     /// False only if the level is normal, which saves the lock and the clock.
     may_be_overloaded: AtomicBool,
     waiting: Mutex<WaitingRequests>,
@@ -39,6 +42,7 @@ impl RequestTurns {
             runtime: OnceLock::new(),
             created_at: Instant::now(),
             is_granting: AtomicBool::new(false),
+            is_paced: AtomicBool::new(false),
             may_be_overloaded: AtomicBool::new(false),
             waiting: Mutex::default(),
         }
@@ -47,10 +51,15 @@ impl RequestTurns {
     /// Whether a new request needs a turn. It does while others wait, so that it overtakes none.
     /// `payments`: requests of that kind in progress.
     pub(super) fn must_wait(&self, kind: RequestKind, payments: usize) -> bool {
-        matches!(kind, RequestKind::BeforeJoin | RequestKind::Join | RequestKind::Poll)
-            && (self.is_granting.load(Ordering::Relaxed)
-                || payments > self.runtime().num_workers() * limits::PAYMENTS_PER_WORKER_MAX
-                || self.runtime().global_queue_depth() > limits::RUNNABLE_TASKS_MAX)
+        if !matches!(kind, RequestKind::BeforeJoin | RequestKind::Join | RequestKind::Poll) {
+            return false;
+        }
+        if payments > self.runtime().num_workers() * limits::PAYMENTS_PER_WORKER_MAX {
+            self.is_paced.store(true, Ordering::Relaxed);
+            return true;
+        }
+        self.is_granting.load(Ordering::Relaxed)
+            || self.runtime().global_queue_depth() > limits::RUNNABLE_TASKS_MAX
     }
 
     /// Waits for a turn. Cancel-safe.
@@ -89,8 +98,11 @@ impl RequestTurns {
             tokio::task::yield_now().await;
 
             let unused = Arc::strong_count(&turn) - 1;
-            paced = pace_turns(workers, paced, begun.elapsed());
-            let count = count_turns(workers, runtime.global_queue_depth(), unused).min(paced);
+            let mut count = count_turns(workers, runtime.global_queue_depth(), unused);
+            if self.is_paced.load(Ordering::Relaxed) {
+                paced = pace_turns(workers, paced, begun.elapsed());
+                count = count.min(paced);
+            }
             let requests = self.take_next(count);
             if requests.is_empty() {
                 return;
@@ -117,6 +129,7 @@ impl RequestTurns {
             self.may_be_overloaded.store(true, Ordering::Relaxed);
         } else {
             self.is_granting.store(false, Ordering::Relaxed);
+            self.is_paced.store(false, Ordering::Relaxed);
         }
         requests
     }
