@@ -1,8 +1,9 @@
 //! Sends the last report again while the next one is slow, so that a busy region is not silent.
 //!
 //! Between two reports lie a dozen round trips to PostgreSQL and Redis, and on an overloaded node
-//! each waits in the run queue. There is no timer: only a finished step causes a repetition. So a
-//! region whose database hangs falls silent. Repetitions are harmless, as reports carry totals.
+//! each waits in the run queue. There is no timer: a report is repeated only when the exchange
+//! wakes. So a region whose database hangs falls silent. Repetitions are harmless, because
+//! reports carry totals.
 
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
@@ -30,7 +31,7 @@ impl ReportRepeater {
         send: impl Fn() -> BoxFuture<'static, ()> + Send + 'static,
     ) {
         let mut last = self.0.lock();
-        // A repetition that is under way arrives before the new report.
+        // A repetition that is under way goes on, since it may arrive before the new report.
         let repetitions = last.take().map(|last| last.repetitions).unwrap_or_default();
         *last =
             Some(SentReport { send: Box::new(send), sent_at: Instant::now(), gap, repetitions });

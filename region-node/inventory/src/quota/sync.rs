@@ -347,12 +347,21 @@ impl<'a> SyncSession<'a> {
         self.handle_reply(reply, &state, pools, is_reported).await
     }
 
-    /// Replies to repetitions are dropped: the next report is answered with the same changes.
+    /// A reply to a repetition renews the calls that the leader keeps for this region. The rest is
+    /// dropped: the next report is answered with the same changes.
     fn allow_repetitions(&self, body: &SyncBody) {
         let (client, body) = (self.client.clone(), SyncBody { wait_ms: 0, ..body.clone() });
-        self.repeater.remember(self.heartbeat.mul_f64(REPEAT_AFTER_HEARTBEATS), move || {
-            let (mut client, body) = (client.clone(), body.clone());
-            Box::pin(async move { drop(client.sync(&body).await) })
+        let (services, heartbeat) = (self.context.services.clone(), self.heartbeat);
+        self.repeater.remember(heartbeat.mul_f64(REPEAT_AFTER_HEARTBEATS), move || {
+            let (mut client, body, services) = (client.clone(), body.clone(), services.clone());
+            let valid_until = Instant::now() + heartbeat * ASSIGNED_CALLS_HEARTBEATS;
+            Box::pin(async move {
+                if let Ok(reply) = client.sync(&body).await
+                    && Instant::now() < valid_until
+                {
+                    services.payment_pace.assign(reply.provider_calls, valid_until);
+                }
+            })
         });
     }
 

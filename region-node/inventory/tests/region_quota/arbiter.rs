@@ -46,6 +46,8 @@ pub(crate) struct ArbiterState {
     /// handled twice, and whose reply is delayed.
     pub(crate) faults: [u32; 4],
     pub(crate) heard: u64,
+    /// Reports that waited for changes, which a repetition never does.
+    pub(crate) long_polls: u64,
     pub(crate) maps: BTreeMap<SeatMapId, SeatMap>,
     pub(crate) concerts: Vec<ConcertOrder>,
     pub(crate) concerts_version: u64,
@@ -235,6 +237,7 @@ impl TestArbiter {
 impl ArbiterState {
     fn take(&mut self, body: &SyncBody) {
         self.heard += 1;
+        self.long_polls += u64::from(body.wait_ms > 0);
         let Ok(Some(mut report)) = body.sync.clone().into_report() else { return };
         let span = body.report_span.unwrap();
         match span.order(self.report_cursor) {

@@ -78,8 +78,8 @@ impl BusyRegion {
     }
 
     async fn wait_for_heartbeats(&self) {
-        let heard = self.arbiter.state.lock().heard;
-        wait_until("heartbeats", async || self.arbiter.state.lock().heard > heard + 3).await;
+        let heard = self.arbiter.state.lock().long_polls;
+        wait_until("heartbeats", async || self.arbiter.state.lock().long_polls > heard + 3).await;
     }
 
     async fn wait_for_row(&self, rows: &str) {

@@ -174,9 +174,9 @@ async fn a_draining_region_keeps_its_tickets_while_it_cannot_read_its_queue() {
     wait_until("the region drains", || async { region.services().arbiter_lease.is_draining() })
         .await;
     region.redis.kill();
-    let heard = arbiter.state.lock().heard;
+    let heard = arbiter.state.lock().long_polls;
     let reports = async |more: u64| {
-        wait_until("further reports", || async { arbiter.state.lock().heard >= heard + more })
+        wait_until("further reports", || async { arbiter.state.lock().long_polls >= heard + more })
             .await;
     };
     // The first report may have been made before Redis was killed.
