@@ -7,6 +7,7 @@ use super::configuration;
 use super::layout::{FullLayout, NamedServer};
 use super::server_folder::ServerFolder;
 use super::server_runner::{RunMode, ServerRunner, run_captured};
+use super::session_priority::StartingSession;
 use anyhow::{Context as _, Result, anyhow, ensure};
 use cluster::ClusterFile;
 use cluster::home::ClusterHome;
@@ -156,7 +157,11 @@ impl FullCluster {
             ReadinessCheck::Postgres(postgres) => postgres.role().await.map(drop),
             ReadinessCheck::Redis(redis) => redis.role().await.map(drop),
         };
-        let check = || async { timeout(CHECK_WITHIN, check()).await.context("no answer")? };
+        let session = self.runner.starting_session(name);
+        let check = || async {
+            session.iter().for_each(StartingSession::raise);
+            timeout(CHECK_WITHIN, check()).await.context("no answer")?
+        };
         let ready = repeat_check(READY_WITHIN, Duration::from_millis(100), check, || false).await;
         ready.map_err(|error| anyhow!("{name} is not ready after {READY_WITHIN:?}: {error:#}"))
     }

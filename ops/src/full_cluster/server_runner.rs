@@ -6,7 +6,7 @@
 use super::configuration::{data_folder, server_folders};
 use super::docker_cli::{compose, docker, remove_cluster};
 use super::layout::FullLayout;
-use super::session_priority;
+use super::session_priority::{self, StartingSession};
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
 use local::servers::process::{self, LaunchSpec, StartedProcess};
@@ -130,6 +130,11 @@ impl ServerRunner {
         let pid = started.record.pid();
         self.processes.insert(server.to_owned(), started);
         Ok(Some(pid))
+    }
+
+    /// `None` for a container, and if priorities stay as they are.
+    pub(super) fn starting_session(&self, server: &str) -> Option<StartingSession> {
+        StartingSession::of(server, self.processes.get(server)?.record.pid())
     }
 
     /// The command that `docker/compose.yaml` has for a container. Runs in the server's folder.

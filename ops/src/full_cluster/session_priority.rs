@@ -1,5 +1,5 @@
 //! Gives processor time first to the parts of a drill that stand for the outside world: buyers,
-//! network, payment provider and load balancers.
+//! network, payment provider and load balancers. Other servers get it only while they start.
 //!
 //! Linux may divide processor time by session (sched(7), autogroup), and each connection to
 //! PostgreSQL has its own. The provider of all regions would get no more than one such connection,
@@ -36,11 +36,46 @@ impl Drop for SessionPriority {
     }
 }
 
+/// The session of a server that is starting. On a machine of its own, it would not share the
+/// processors with the sales of other regions. Dropping it ends the raised priority.
+pub(super) struct StartingSession {
+    file: String,
+}
+
+impl StartingSession {
+    /// `None` if the server's priority stays as it is.
+    pub(super) fn of(server: &str, pid: i32) -> Option<Self> {
+        let may_change = IS_RAISED.load(Relaxed) && !is_outside_world(server);
+        may_change.then(|| Self { file: format!("/proc/{pid}/autogroup") })
+    }
+
+    /// Has no effect until the new process has left this program's session, so repeat it.
+    pub(super) fn raise(&self) {
+        self.set_nice(RAISED_NICE);
+    }
+
+    fn set_nice(&self, nice: &str) {
+        if std::fs::read(&self.file).ok() != std::fs::read(SESSION_FILE).ok() {
+            let _ = std::fs::write(&self.file, nice);
+        }
+    }
+}
+
+impl Drop for StartingSession {
+    fn drop(&mut self) {
+        self.set_nice("0");
+    }
+}
+
+fn is_outside_world(server: &str) -> bool {
+    server == "sandbox" || server.contains("haproxy")
+}
+
 /// The words before a server's command line. They take it out of a raised session.
 pub(super) fn command_prefix(server: &str) -> String {
     if !IS_RAISED.load(Relaxed) {
         String::new()
-    } else if server == "sandbox" || server.contains("haproxy") {
+    } else if is_outside_world(server) {
         format!("setsid sh -c 'echo {RAISED_NICE} >{SESSION_FILE}; exec \"$@\"' raised")
     } else {
         "setsid".to_owned()
