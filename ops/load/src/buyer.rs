@@ -103,10 +103,12 @@ macro_rules! retry {
             match $call.await {
                 Ok(answer) => break Ok(answer),
                 Err(error) if $buyer.control.is_dismissed() => break Err(error),
-                Err(error) => match $buyer.retries.wait(&$buyer.crowd.tally, error).await {
-                    Ok(()) => $buyer.look_up_region_again().await,
-                    Err(error) => break Err(error),
-                },
+                Err(error) => {
+                    match $buyer.retries.wait($buyer.crowd, $buyer.control, error).await {
+                        Ok(()) => $buyer.look_up_region_again().await,
+                        Err(error) => break Err(error),
+                    }
+                }
             }
         }
     }};
@@ -524,14 +526,19 @@ impl RetryBackoff {
 
     /// Waits before a retry. Returns the error if a retry is not allowed or would come after the
     /// end.
-    async fn wait(&mut self, tally: &CrowdTally, error: CallError) -> Result<(), CallError> {
+    async fn wait(
+        &mut self,
+        crowd: &CrowdState,
+        control: &CrowdControl,
+        error: CallError,
+    ) -> Result<(), CallError> {
         let wait =
             error.retry_after().unwrap_or(self.backoff).mul_f64(self.rng.random_range(1.0..1.5));
         if !error.retryable() || Instant::now() + wait > self.ends_at {
             return Err(error);
         }
-        tally.repeats.fetch_add(1, Relaxed);
-        sleep(wait).await;
+        crowd.tally.repeats.fetch_add(1, Relaxed);
+        control.pause(wait).await;
         self.backoff = (self.backoff * 2).min(BACKOFF_MAX);
         Ok(())
     }

@@ -1,8 +1,9 @@
 //! A handle by which a drill steers a running crowd and reads its progress.
 
-use crate::limits::RATE_READ_INTERVAL;
+use crate::limits::{DISMISSAL_READ_INTERVAL, RATE_READ_INTERVAL};
 use parking_lot::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 /// Shared by one crowd and its owner. By default, buyers arrive as the crowd's options say.
@@ -67,6 +68,14 @@ impl CrowdControl {
         self.is_dismissed.load(Relaxed)
     }
 
+    /// Waits for this time, or until the crowd is dismissed.
+    pub(crate) async fn pause(&self, mut time: Duration) {
+        while !time.is_zero() && !self.is_dismissed() {
+            sleep(time.min(DISMISSAL_READ_INTERVAL)).await;
+            time = time.saturating_sub(DISMISSAL_READ_INTERVAL);
+        }
+    }
+
     /// Calls `arrive` at the rate until arrivals end. Catches up after a delay, so that a busy
     /// machine does not reduce the load.
     pub(crate) async fn pace_arrivals(&self, mut arrive: impl FnMut()) {
@@ -86,6 +95,15 @@ impl CrowdControl {
 mod tests {
     use super::*;
     use futures::FutureExt as _;
+
+    #[tokio::test]
+    async fn a_dismissal_ends_a_long_pause() {
+        let control = CrowdControl::default();
+        let mut pause = std::pin::pin!(control.pause(Duration::MAX));
+        assert_eq!(pause.as_mut().now_or_never(), None);
+        control.dismiss();
+        pause.await;
+    }
 
     #[tokio::test]
     async fn arrivals_begin_with_a_rate_and_last_until_they_are_ended() {

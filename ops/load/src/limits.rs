@@ -15,6 +15,8 @@ pub(crate) const BUYER_REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 pub(crate) const POOL_IDLE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Time between two groups of buyers who arrive at a rate. In a drill, a group has about two.
 pub(crate) const RATE_READ_INTERVAL: Duration = Duration::from_millis(20);
+/// How soon a dismissed buyer leaves during a pause, which lasts minutes after unpaid holds.
+pub(crate) const DISMISSAL_READ_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Connections of an opening. HAProxy needs two files for each, which usual limits allow.
 pub(crate) const OPEN_MAX: usize = 5_000;
