@@ -295,10 +295,12 @@ impl Drop for ServerRunner {
             output::note(format_args!("the containers of {PROJECT} remain: {error:#}"));
         }
         // PostgreSQL frees its shared memory after SIGQUIT, and not after SIGKILL.
-        for (server, process) in &mut self.processes {
+        for (server, process) in &mut std::mem::take(&mut self.processes) {
             let signal =
                 if server.contains("postgres") { Signal::SIGQUIT } else { Signal::SIGKILL };
-            process.stop(signal, STOP_WITHIN);
+            // Patroni ignores SIGQUIT if a shell has started the drill in the background.
+            let is_managed = self.folder(server).join(START_SCRIPT).exists();
+            process.stop(if is_managed { Signal::SIGKILL } else { signal }, STOP_WITHIN);
             // The PostgreSQL of a Patroni outlives it.
             for child in process::processes_in(&data_folder(&self.home, server).join("data")) {
                 child.stop(signal, STOP_WITHIN);
