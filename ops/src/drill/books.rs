@@ -38,8 +38,12 @@ pub(super) async fn count_sales(region: &RegionAccess) -> Result<String> {
     Ok(rows.iter().map(|row| row.get("options")).collect::<Vec<&str>>().join(" "))
 }
 
-/// Audits the books once no work is pending and no tickets move between regions.
-pub(super) async fn audit(cluster: &ClusterFile, written_off: &[&str]) -> Result<BooksResult> {
+/// Audits the books once no work is pending and no tickets move between regions. Also returns
+/// the tickets of each tier.
+pub(super) async fn audit(
+    cluster: &ClusterFile,
+    written_off: &[&str],
+) -> Result<(BooksResult, Vec<TierTickets>)> {
     let mut problems = Vec::new();
     for region in cluster.regions.iter().filter(|it| !written_off.contains(&it.region.as_str())) {
         let settled = wait_until_settled(&superuser_of(region).await?).await;
@@ -60,7 +64,7 @@ pub(super) async fn audit(cluster: &ClusterFile, written_off: &[&str]) -> Result
         |found: &AuditProblem| format!("{} in {}: {}", found.invariant, found.place, found.detail);
     problems.extend(verdict.problems.iter().map(describe));
     let scarce = || verdict.concerts.iter().filter(|tier| tier.concert == SCARCE);
-    Ok(BooksResult {
+    let result = BooksResult {
         lost: missing.count() + count_lost_by_redis(&evidence),
         oversold: verdict.concerts.iter().map(oversold).sum(),
         paid_for_nothing: count_paid_for_nothing(&evidence),
@@ -69,7 +73,8 @@ pub(super) async fn audit(cluster: &ClusterFile, written_off: &[&str]) -> Result
         problems,
         proven: if verdict.ok { verdict.proven } else { Vec::new() },
         not_proven: verdict.not_proven,
-    })
+    };
+    Ok((result, verdict.concerts))
 }
 
 /// Waits until a region has compared its inherited tickets with the provider, which can add

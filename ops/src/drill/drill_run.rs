@@ -201,11 +201,13 @@ impl<'a> DrillRun<'a> {
         self.phases.begin(DrillPhase::Audit);
         let (cluster, claims) = (&self.cluster.description, self.drill.claims.clone());
         let written_off = &self.drill.claims.written_off_regions();
-        let books = books::audit(cluster, written_off).await?;
+        let (books, tiers) = books::audit(cluster, written_off).await?;
         self.timeline.act("the books are audited".to_owned());
         self.phases.begin(DrillPhase::Metrics);
         let wrong_figures = match books.problems.is_empty() {
-            true => shown_figures::find_differences(cluster, &self.nodes, written_off).await?,
+            true => {
+                shown_figures::find_differences(cluster, &self.nodes, written_off, tiers).await?
+            }
             // Broken books are nothing to compare with, and fail the drill anyway.
             false => Vec::new(),
         };

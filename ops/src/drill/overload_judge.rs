@@ -97,11 +97,13 @@ pub(super) fn summary(record: &DrillRecord) -> Option<String> {
     };
     Some(format!(
         "Sales (orders) per second: {:.0} at {load}, {:.0} during the overload without its first \
-         {} s, and {:.0} with fewer buyers afterwards.",
+         {} s, and {:.0} with fewer buyers afterwards. From the start of the overload to the end \
+         of the repair: {:.0}.",
         overload.full_sales_per_s,
         sales_per_s(record, &measured_period(record)),
         UNMEASURED_MS / 1_000,
         sales_per_s(record, &(end_ms - WINDOW_MS..end_ms)),
+        sales_per_s(record, &(record.fault.struck_ms..record.fault.ready_ms)),
     ))
 }
 
@@ -138,6 +140,7 @@ mod tests {
         let mut run = recorded_run();
         run.claims = Drill::find("overload", 1).unwrap().claims;
         (run.fault.repair_ms, run.arrivals_end_ms) = (75_000, 140_000);
+        run.fault.ready_ms = 95_000;
         let sale = |at| RecordedSale { joined_ms: at, held_ms: at, sold_ms: at, tickets: 2 };
         for region in &mut run.regions {
             region.sales = (0..5_000).chain(35_000..140_000).step_by(100).map(sale).collect();
@@ -162,6 +165,7 @@ mod tests {
         assert!(text.starts_with("overload: passed"), "{text}");
         let sales = "32 at full load, 30 during the overload without its first 35 s, and 30 with";
         assert!(text.contains(sales), "{text}");
+        assert!(text.contains("to the end of the repair: 20."), "{text}");
         assert!(checks(&recorded_run()).is_empty());
     }
 

@@ -22,17 +22,21 @@ pub(super) async fn find_differences(
     cluster: &ClusterFile,
     nodes: &[Vec<NodeAccess>],
     written_off: &[&str],
+    audited: Vec<TierTickets>,
 ) -> Result<Vec<String>> {
     // The payments were audited before, and take long to read.
     let sources = AuditSources { provider: None, ..AuditSources::of(cluster, None, Vec::new())? };
     let http = cluster.http()?;
     let arbiters = ArbiterClient::of(cluster)?;
-    let mut differences = Vec::new();
-    // The books are read again each time, because late refunds and moves still change them.
+    let (mut differences, mut audited) = (Vec::new(), Some(audited));
+    // Later attempts read the books again, because late refunds and moves still change them.
     let waited = wait_for("metrics and overview agree with the books", async || {
         differences.clear();
-        let (verdict, _) = verify::audit_until_settled(&http, &sources).await?;
-        let books = add_tiers(&verdict.concerts, written_off);
+        let tiers = match audited.take() {
+            Some(tiers) => tiers,
+            None => verify::audit_until_settled(&http, &sources).await?.0.concerts,
+        };
+        let books = add_tiers(&tiers, written_off);
         ensure!(!books.is_empty(), "the books have no concert");
         for (region, nodes) in cluster.regions.iter().zip(nodes) {
             let region = region.region.as_str();

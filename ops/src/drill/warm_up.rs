@@ -18,8 +18,9 @@ const USED_SHARE: f64 = 0.75;
 const RATE_MIN_SHARE: f64 = 1.0 / 3.0;
 /// Sales match the arrivals if they differ by no more than this share.
 const RATE_TOLERANCE: f64 = 0.15;
-/// The fault strikes after so many corrections of the rate, even if the sales still vary.
-const CORRECTIONS_MAX: usize = 4;
+/// The fault strikes after so many further measurements, even if the sales still vary. Enough to
+/// sell a backlog, which would otherwise count as the speed before the fault.
+const MEASUREMENTS_MAX: usize = 10;
 
 impl DrillRun<'_> {
     /// Returns the number of buyers who wait for the scarce concert at the end.
@@ -59,25 +60,21 @@ impl DrillRun<'_> {
 
     /// Ends with a measurement at the final rate, which is the judge's speed before the fault.
     async fn fit_rate(&mut self) -> Result<()> {
-        let (full, since_ms) = (self.full_rate(), self.timeline.start_ms + self.timeline.now_ms());
-        self.steady.set_rate(full);
-        let ledgers = self.connect_to_ledgers().await?;
-        wait_for("the first second's buyers have tickets", async || {
-            Ok((count_orders(&ledgers, since_ms).await? >= full).then_some(()))
-        })
-        .await?;
-
-        let meter = ProcessorMeter::start();
-        let mut served = self.measure_served(&ledgers).await?;
-        if served >= full * (1.0 - RATE_TOLERANCE) && !meter.read().is_full() {
-            return Ok(());
+        let (full, ledgers) = (self.full_rate(), self.connect_to_ledgers().await?);
+        let (mut served, has_time) = self.try_rate(full / 2.0, &ledgers).await?;
+        let mut next = correct_rate(full / 2.0, served, full);
+        // Without time to spare, the full rate would only leave a backlog.
+        if has_time {
+            let (served_at_full, has_time) = self.try_rate(full, &ledgers).await?;
+            served = served_at_full;
+            next = (!has_time).then(|| rate_for_speed(served, full));
         }
-        let mut rate = rate_for_speed(served, full);
-        for _ in 0..CORRECTIONS_MAX {
+
+        for _ in 0..MEASUREMENTS_MAX {
+            let Some(rate) = next else { break };
             self.steady.set_rate(rate);
             served = self.measure_served(&ledgers).await?;
-            let Some(corrected) = correct_rate(rate, served, full) else { break };
-            rate = corrected;
+            next = correct_rate(rate, served, full);
         }
 
         if is_too_slow(self.steady.rate(), served, full) {
@@ -85,6 +82,20 @@ impl DrillRun<'_> {
             self.timeline.act("the machine has no time to spare even before the fault".to_owned());
         }
         Ok(())
+    }
+
+    /// Returns the buyers served per second, and whether the machine kept up with time to spare.
+    async fn try_rate(&self, rate: f64, ledgers: &[Client]) -> Result<(f64, bool)> {
+        let since_ms = self.timeline.start_ms + self.timeline.now_ms();
+        self.steady.set_rate(rate);
+        wait_for("the first second's buyers have tickets", async || {
+            Ok((count_orders(ledgers, since_ms).await? >= rate).then_some(()))
+        })
+        .await?;
+
+        let meter = ProcessorMeter::start();
+        let served = self.measure_served(ledgers).await?;
+        Ok((served, served >= rate * (1.0 - RATE_TOLERANCE) && !meter.read().is_full()))
     }
 
     pub(super) async fn connect_to_ledgers(&self) -> Result<Vec<Client>> {
