@@ -162,19 +162,20 @@ pub struct JoinParameters<'a> {
     pub any_quantity: bool,
 }
 
-/// Limits the concurrent requests of all buyers. Arrivals have places of their own: otherwise a
-/// buyer with a hold would wait in this process until the crowd that came later has joined.
+/// Limits the concurrent requests of all buyers. Arrivals and polls have places of their own: an
+/// overloaded node makes them wait, and a payment would wait behind them in this process.
 #[derive(Clone)]
 pub struct RequestPlaces {
     arrivals: Arc<Semaphore>,
+    polls: Arc<Semaphore>,
     admitted: Arc<Semaphore>,
 }
 
 impl RequestPlaces {
-    /// Divides `requests_max` places.
+    /// Each kind of request gets half of `requests_max` places.
     pub fn new(requests_max: usize) -> Self {
         let half = || Arc::new(Semaphore::new((requests_max / 2).max(1)));
-        Self { arrivals: half(), admitted: half() }
+        Self { arrivals: half(), polls: half(), admitted: half() }
     }
 }
 
@@ -268,9 +269,9 @@ impl BuyerClient {
         reservation: &str,
     ) -> Result<PolledReservation, CallError> {
         let url = format!("{}/v1/reservations/{reservation}", self.region_url);
-        let (status, body) = self
-            .call(&self.places.admitted, &BuyerRequest::new(method, url).bearer_auth(session))
-            .await?;
+        let places = if method == Method::GET { &self.places.polls } else { &self.places.admitted };
+        let (status, body) =
+            self.call(places, &BuyerRequest::new(method, url).bearer_auth(session)).await?;
         parse_expected(status, &[StatusCode::OK], &body)
     }
 
@@ -472,4 +473,23 @@ fn parse_expected<T: for<'a> Deserialize<'a>>(
             String::from_utf8_lossy(body)
         ))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::net::TcpListener;
+
+    #[tokio::test]
+    async fn an_unanswered_poll_leaves_the_places_of_payments_free() {
+        common::server::install_crypto_provider();
+        let node = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", node.local_addr().unwrap());
+        let (http, places) = (Client::builder().no_proxy().build().unwrap(), RequestPlaces::new(2));
+        let client = BuyerClient::new(http, places.clone(), url, None);
+        let _poll = tokio::spawn(async move { client.poll("session", "reservation").await });
+
+        let _unanswered = node.accept().await.unwrap();
+        assert_eq!((places.polls.available_permits(), places.admitted.available_permits()), (0, 1));
+    }
 }
