@@ -1,4 +1,4 @@
-//! How overloaded a node is, and how much longer queued buyers then pause between polls.
+//! How overloaded a node is, and how much longer buyers then pause between polls.
 
 use crate::{limits, waiting};
 
@@ -29,6 +29,14 @@ impl OverloadLevel {
         let normal_ms = waiting::poll_after_ms(position, hold_ms);
         let longest_ms = (hold_ms / 3).min(limits::OVERLOAD_POLL_PAUSE_MAX_MS).max(normal_ms);
         (normal_ms * u64::from(self.pause_factor())).min(longest_ms)
+    }
+
+    /// The pause of a buyer with a hold. Once a payment is begun, a late answer cannot cost the
+    /// tickets, so overload doubles the pause in favour of buyers who do not know of their holds.
+    #[doc(hidden)]
+    pub fn hold_poll_after_ms(self, has_payment: bool, hold_ms: u64) -> u64 {
+        let level = if has_payment && self != Self::Normal { Self::High } else { Self::Normal };
+        level.poll_after_ms(Some(0), hold_ms)
     }
 }
 

@@ -360,7 +360,8 @@ fn join_response(
     lookup: &ReservationLookup,
     status: StatusCode,
 ) -> (StatusCode, JoinAnswer) {
-    let place = lookup.place(view, id, app.admission.overload_level());
+    let overload = app.admission.overload_level();
+    let place = lookup.place(view, id, overload);
     let mut url = String::with_capacity(app.public_url.len() + reservation.len() + 17);
     url.push_str(&app.public_url);
     url.push_str("/v1/reservations/");
@@ -371,7 +372,7 @@ fn join_response(
         status: now,
         position: place.and_then(QueuePlace::position),
         estimated_wait_ms: place.and_then(|place| place.wait_ms(view)),
-        poll_after_ms: reservation_lookup::poll_after_ms(view, now, place),
+        poll_after_ms: reservation_lookup::poll_after_ms(view, lookup, place, overload),
         region: app.config.region.clone(),
         url,
     };

@@ -10,7 +10,6 @@ use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationS
 use region_api::{Entry, Money, ReservationId, SeatRun, Timestamp};
 use sale::overload::OverloadLevel;
 use sale::reservation_state::ReservationState;
-use sale::waiting;
 use std::sync::Arc;
 
 use super::queue_place::QueuePlace;
@@ -109,6 +108,11 @@ impl ReservationLookup {
     pub(crate) fn had_hold(&self) -> bool {
         matches!(self, Self::Row(found)
             if matches!(&**found, StoredReservation::Decided(row) if row.tier.is_some()))
+    }
+
+    fn has_payment(&self) -> bool {
+        matches!(self, Self::Row(found)
+            if matches!(&**found, StoredReservation::Decided(row) if row.prices.has_payment))
     }
 
     /// Time of the last change, if the reservation has a row.
@@ -215,11 +219,14 @@ fn lookup_from_row(
 /// When the client should poll again. `None` in a final state.
 pub(crate) fn poll_after_ms(
     view: &ConcertView,
-    status: ReservationStatus,
+    lookup: &ReservationLookup,
     place: Option<QueuePlace>,
+    overload: OverloadLevel,
 ) -> Option<u64> {
-    match status {
-        ReservationStatus::Held => Some(waiting::poll_after_ms(Some(0), view.hold_ms())),
+    match lookup.status() {
+        ReservationStatus::Held => {
+            Some(overload.hold_poll_after_ms(lookup.has_payment(), view.hold_ms()))
+        }
         _ => place.map(|place| place.poll_after_ms),
     }
 }
@@ -235,7 +242,7 @@ pub(crate) fn show(
     show_at_level(app, view, id, text, lookup, OverloadLevel::Normal)
 }
 
-/// Like [`show`], for the answer to a poll: overload extends the pause of a queued buyer.
+/// Like [`show`], for the answer to a poll: overload extends the pause until the next.
 pub(crate) fn show_at_level(
     app: &AppState,
     view: &ConcertView,
@@ -253,7 +260,7 @@ pub(crate) fn show_at_level(
         position: place.and_then(QueuePlace::position),
         estimated_wait_ms: place.and_then(|place| place.wait_ms(view)),
         chance: place.and_then(|place| place.chance(view, id)),
-        poll_after_ms: poll_after_ms(view, now, place),
+        poll_after_ms: poll_after_ms(view, lookup, place, overload),
         tier: None,
         quantity: u16::from(id.quantity),
         amount: None,
