@@ -15,6 +15,8 @@ const QUICK_ROUNDS_MIN: usize = 3;
 const QUICK_AFTER_MAX_MS: i64 = 30_000;
 /// Least sales during the overload as a share of those at full load.
 const SALES_RATIO_MIN: f64 = 0.9;
+/// The same from its end to the last arrival. New buyers alone bring 0.7.
+const SALES_AFTER_RATIO_MIN: f64 = 0.5;
 /// Start of the overload that does not count. Without a webhook, a region finds a payment a few
 /// seconds after the end of its hold.
 const UNMEASURED_MS: i64 = HOLD.as_millis() as i64 + 5_000;
@@ -65,17 +67,17 @@ pub(super) fn checks(record: &DrillRecord) -> Vec<DrillCheck> {
         let ending = format!(": {} is {state}", region.region);
         record.timeline.iter().any(|event| event.is_report && event.text.ends_with(&ending))
     };
+    let keeps_speed = |what, period: &Range<i64>, least: f64| {
+        let ratio = sales_per_s(record, period) / overload.full_sales_per_s;
+        let is_fast = ratio.is_finite() && ratio >= least;
+        check(what, format!("{ratio:.2}"), format!("at least {least}"), is_fast)
+    };
 
-    let period = measured_period(record);
-    let ratio = sales_per_s(record, &period) / overload.full_sales_per_s;
+    let (period, after) = (measured_period(record), record.fault.repair_ms..record.arrivals_end_ms);
     let quick_ms = overload.quick_since_ms().map(|since| since - record.fault.repair_ms);
     vec![
-        check(
-            "sales in overload ÷ at full load",
-            format!("{ratio:.2}"),
-            format!("at least {SALES_RATIO_MIN}"),
-            ratio.is_finite() && ratio >= SALES_RATIO_MIN,
-        ),
+        keeps_speed("sales in overload ÷ at full load", &period, SALES_RATIO_MIN),
+        keeps_speed("sales after it ÷ at full load", &after, SALES_AFTER_RATIO_MIN),
         no_region("regions without sales in overload", &|it| count_sales(it, &period) == 0),
         no_region("regions called silent", &|it| was_called(it, "silent")),
         no_region("regions taken out of DNS", &|it| was_called(it, "down")),
@@ -175,13 +177,24 @@ mod tests {
         assert!(failed[0].starts_with("sales in overload ÷ at full load: 0.6"), "{failed:?}");
         assert_eq!(failed[1..], ["regions without sales in overload: 1 (west)"]);
         let failed = failed_checks(|run| run.overload.as_mut().unwrap().full_sales_per_s = 0.0);
-        assert_eq!(failed, ["sales in overload ÷ at full load: inf"]);
+        let both = ["sales in overload ÷ at full load: inf", "sales after it ÷ at full load: inf"];
+        assert_eq!(failed, both);
 
         let after = |line: &str| failed_checks(|run| run.timeline[0].text = line.to_owned());
         assert_eq!(after("arbiters: west is silent"), ["regions called silent: 1 (west)"]);
         let failed = after("name server edge-2: east is down");
         assert_eq!(failed, ["regions taken out of DNS: 1 (east)"]);
         assert!(after("name server edge-2: east is up").is_empty());
+    }
+
+    #[test]
+    fn a_standstill_after_the_overload_fails_it() {
+        let failed = failed_checks(|run| {
+            for region in &mut run.regions {
+                region.sales.retain(|sale| !(75_000..115_000).contains(&sale.sold_ms));
+            }
+        });
+        assert_eq!(failed, ["sales after it ÷ at full load: 0.36"]);
     }
 
     #[test]
