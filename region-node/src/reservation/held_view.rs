@@ -10,6 +10,7 @@ use inventory::catalog::status::CardChargeState;
 use inventory::more_time::offer::{MORE_TIME_FROM_S, MoreTimeOffer};
 use region_api::wire::{LastPayment, Reservation};
 use region_api::{Money, Timestamp};
+use sale::limits::POLL_PAUSE_MIN_MS;
 
 use super::price_choice_view::PriceChoiceView;
 use super::price_rows::{PriceRow, price_rows};
@@ -83,13 +84,15 @@ impl HoldStage {
         }
     }
 
-    /// Interval at which the page refreshes itself.
-    fn poll_ms(self, reservation: &Reservation) -> u64 {
+    /// Interval at which the page refreshes itself. `asked_ms` is the pause for clients of the API.
+    fn poll_ms(self, asked_ms: u64) -> u64 {
         match self {
             Self::Opening { wait_ms } | Self::ChargingCard { wait_ms } => {
                 wait_ms.clamp(URGENT_POLL_MS, OPENING_POLL_MAX_MS)
             }
-            Self::Payable | Self::Refused | Self::CardRefused => poll_ms(reservation),
+            Self::Payable | Self::Refused | Self::CardRefused => asked_ms,
+            // Only overload extends the pause of a hold.
+            _ if asked_ms > POLL_PAUSE_MIN_MS => asked_ms,
             Self::BankSlow | Self::Confirming | Self::Ended => URGENT_POLL_MS,
         }
     }
@@ -189,7 +192,7 @@ pub(super) fn render_held(
     // mails.
     let mut page =
         PageFrame::new(request, heading, &facts.concert.title, stage.page_state(), facts.now)
-            .refreshing(stage.poll_ms(reservation), stage.is_urgent());
+            .refreshing(stage.poll_ms(poll_ms(reservation)), stage.is_urgent());
     if stage.is_refused() || price_notice.has_problem() {
         page.title = language.fill("error-title", [("title", page.title.into())]);
     }
@@ -313,5 +316,19 @@ fn give_back(
         unpaid: stage.is_payable().then(|| language.fill("unpaid-why", [("time", time.into())])),
         button: language.fill("give-back-button", [("quantity", quantity.into())]),
         warnings: WARNINGS_S.into_iter().map(warning).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sale::overload::OverloadLevel::{High, Normal};
+
+    #[test]
+    fn a_page_that_waits_for_a_payment_slows_down_only_during_overload() {
+        let asked_ms = [Normal, High].map(|level| level.hold_poll_after_ms(true, 600_000));
+        for stage in [HoldStage::BankSlow, HoldStage::Confirming, HoldStage::Ended] {
+            assert_eq!(asked_ms.map(|ms| stage.poll_ms(ms)), [1_500, 10_000], "{stage:?}");
+        }
     }
 }
