@@ -172,7 +172,7 @@ pub struct RequestPlaces {
 }
 
 impl RequestPlaces {
-    /// Each kind of request gets half of `requests_max` places.
+    /// Divides `requests_max` places among arrivals and polls. Other requests get another half.
     pub fn new(requests_max: usize) -> Self {
         let half = || Arc::new(Semaphore::new((requests_max / 2).max(1)));
         Self { arrivals: half(), polls: half(), admitted: half() }

@@ -31,11 +31,11 @@ impl OverloadLevel {
         (normal_ms * u64::from(self.pause_factor())).min(longest_ms)
     }
 
-    /// The pause of a buyer with a hold. Once a payment is begun, a late answer cannot cost the
-    /// tickets, so overload doubles the pause in favour of buyers who do not know of their holds.
+    /// The pause of a buyer with a hold. Overload doubles it for one who is paying, in favour of
+    /// buyers who do not know of their holds yet.
     #[doc(hidden)]
-    pub fn hold_poll_after_ms(self, has_payment: bool, hold_ms: u64) -> u64 {
-        let level = if has_payment && self != Self::Normal { Self::High } else { Self::Normal };
+    pub fn hold_poll_after_ms(self, is_paying: bool, hold_ms: u64) -> u64 {
+        let level = if is_paying && self != Self::Normal { Self::High } else { Self::Normal };
         level.poll_after_ms(Some(0), hold_ms)
     }
 }

@@ -40,12 +40,12 @@ fn overload_extends_the_pause_up_to_a_minute_or_a_third_of_the_hold() {
 
 #[test]
 fn overload_doubles_the_pause_of_a_hold_only_once_its_payment_is_begun() {
-    for (has_payment, hold_ms, expected_ms) in [
+    for (is_paying, hold_ms, expected_ms) in [
         (false, 600_000, [5_000, 5_000, 5_000]),
         (true, 600_000, [5_000, 10_000, 10_000]),
         (true, 18_000, [5_000, 6_000, 6_000]),
     ] {
-        let pauses = [Normal, High, Severe].map(|it| it.hold_poll_after_ms(has_payment, hold_ms));
-        assert_eq!(pauses, expected_ms, "{has_payment}, hold of {hold_ms}");
+        let pauses = [Normal, High, Severe].map(|it| it.hold_poll_after_ms(is_paying, hold_ms));
+        assert_eq!(pauses, expected_ms, "{is_paying}, hold of {hold_ms}");
     }
 }

@@ -91,8 +91,8 @@ impl HoldStage {
                 wait_ms.clamp(URGENT_POLL_MS, OPENING_POLL_MAX_MS)
             }
             Self::Payable | Self::Refused | Self::CardRefused => asked_ms,
-            // Only overload extends the pause of a hold.
-            _ if asked_ms > POLL_PAUSE_MIN_MS => asked_ms,
+            // Only overload extends the pause of a hold. The page promises "a few seconds".
+            _ if asked_ms > POLL_PAUSE_MIN_MS => POLL_PAUSE_MIN_MS,
             Self::BankSlow | Self::Confirming | Self::Ended => URGENT_POLL_MS,
         }
     }
@@ -327,8 +327,8 @@ mod tests {
     #[test]
     fn a_page_that_waits_for_a_payment_slows_down_only_during_overload() {
         let asked_ms = [Normal, High].map(|level| level.hold_poll_after_ms(true, 600_000));
-        for stage in [HoldStage::BankSlow, HoldStage::Confirming, HoldStage::Ended] {
-            assert_eq!(asked_ms.map(|ms| stage.poll_ms(ms)), [1_500, 10_000], "{stage:?}");
+        for stage in [HoldStage::Confirming, HoldStage::Ended] {
+            assert_eq!(asked_ms.map(|ms| stage.poll_ms(ms)), [1_500, 5_000], "{stage:?}");
         }
     }
 }

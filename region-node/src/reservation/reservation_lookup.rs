@@ -110,9 +110,12 @@ impl ReservationLookup {
             if matches!(&**found, StoredReservation::Decided(row) if row.tier.is_some()))
     }
 
-    fn has_payment(&self) -> bool {
-        matches!(self, Self::Row(found)
-            if matches!(&**found, StoredReservation::Decided(row) if row.prices.has_payment))
+    /// Whether a payment is begun, and the bank has said nothing. After a refusal or a slow
+    /// answer, the buyer may need the rest of the hold for another card.
+    fn is_paying(&self) -> bool {
+        let Self::Row(found) = self else { return false };
+        let StoredReservation::Decided(row) = &**found else { return false };
+        row.prices.has_payment && row.last_payment.is_none()
     }
 
     /// Time of the last change, if the reservation has a row.
@@ -225,7 +228,7 @@ pub(crate) fn poll_after_ms(
 ) -> Option<u64> {
     match lookup.status() {
         ReservationStatus::Held => {
-            Some(overload.hold_poll_after_ms(lookup.has_payment(), view.hold_ms()))
+            Some(overload.hold_poll_after_ms(lookup.is_paying(), view.hold_ms()))
         }
         _ => place.map(|place| place.poll_after_ms),
     }
