@@ -64,6 +64,9 @@ pub(crate) const REFUND_LOCK_WAIT_MAX: Duration = Duration::from_secs(3);
 /// Payments whose refunds a node stores at the same time: a quarter of the default pool. The tasks
 /// have 32 in progress, because calls to the provider take much longer.
 pub(crate) const RECONCILING_MAX: usize = 4;
+/// A longer round of webhooks makes refunds give way. A full round normally takes some tens of
+/// milliseconds, and a buyer waits for up to two.
+pub(crate) const SALES_ROUND_SLOW_AFTER: Duration = Duration::from_millis(250);
 /// Calls of webhooks that one statement counts. Its cost does not depend on their number.
 pub(crate) const WEBHOOK_CALLS_COUNTED_MAX: usize = 1_000;
 /// Sales and refunds in one transaction of the numbering: some tens of milliseconds of work.

@@ -20,6 +20,7 @@ mod expiry;
 mod follow_ups;
 pub mod refunds;
 mod restore_search;
+mod sales_speed;
 mod service;
 pub mod sql;
 mod start;

@@ -4,6 +4,7 @@
 use super::backlog::{self, PaymentBacklog};
 use super::context::PaymentContext;
 use super::refunds::{cancellation, reconcile, sender};
+use super::sales_speed::SalesSpeed;
 use super::sql::{AttachOutcome, PayableLookup, PaymentToAttach, RecheckSchedule};
 use super::{batch_sale, cards, expiry, restore_search, start, webhook};
 use crate::provider::ProviderPayment;
@@ -105,6 +106,7 @@ pub(super) struct ServiceState {
     pub(super) opening: Semaphore,
     /// Limits the connections that store refunds and disputes.
     pub(super) reconciling: Semaphore,
+    pub(super) sales_speed: SalesSpeed,
     /// Reads the reservations that buyers want to pay, by concert and entry.
     pub(super) payables: DbBatcher<(i32, i64), PayableLookup>,
     /// Stores opened payments.
@@ -138,6 +140,7 @@ impl PaymentService {
         Self(Arc::new(ServiceState {
             opening: Semaphore::new(OPENING_MAX),
             reconciling: Semaphore::new(crate::limits::RECONCILING_MAX),
+            sales_speed: SalesSpeed::default(),
             payables: start::reading_task(db.clone(), context.clone()),
             arrived: Notify::new(),
             reversed: Notify::new(),

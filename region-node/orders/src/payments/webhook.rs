@@ -17,7 +17,7 @@ use crate::provider::provider_event::{self, ProviderEvent, ProviderEventKind, So
 use crate::provider::stripe::{events, saved_cards, signature};
 use crate::settlement::archive::{self, LateEventRecord};
 use region_api::RegionName;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use store::db::batcher::DbBatcher;
 use store::db::{Db, DbError};
 use tokio_util::sync::CancellationToken;
@@ -247,6 +247,7 @@ pub(super) async fn run(
 ) {
     let inner = &*payments.0;
     loop {
+        let begun = Instant::now();
         // An unregistered database would refund payments whose tickets another one has sold.
         let claimed = if inner.context.is_registered() {
             sql::claim_events(&inner.db, CLAIM as i64, inner.config.retry).await
@@ -262,6 +263,7 @@ pub(super) async fn run(
         if let Err(error) = payments.apply_events(backlog, claimed).await {
             tracing::warn!(%error, "payments.webhooks_postponed");
         }
+        inner.sales_speed.note_round(claimed_count, begun.elapsed());
         let continues = match claimed_count {
             0 => pause(shutdown, Some(&inner.arrived), inner.config.poll).await,
             CLAIM => !shutdown.is_cancelled(),

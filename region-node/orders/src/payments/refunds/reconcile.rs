@@ -202,8 +202,9 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
     let inner = &*payments.0;
     let (mut pace, retry) = (FollowUpPace::new(CLAIM), inner.config.retry);
     loop {
+        let batch_max = inner.sales_speed.limit_refunds(pace.batch_max);
         let claimed = match inner.context.is_registered() {
-            true => webhooks::claim_reversal_events(&inner.db, pace.batch_max, retry).await,
+            true => webhooks::claim_reversal_events(&inner.db, batch_max, retry).await,
             false => Ok(Vec::new()),
         };
         let claimed = claimed.unwrap_or_else(|error| {

@@ -34,7 +34,8 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
     loop {
         // The lease must be longer than a call to the provider may take.
         let lease = inner.config.retry;
-        let claimed = refunds::claim_refunds(&inner.db, pace.batch_max, lease).await;
+        let batch_max = inner.sales_speed.limit_refunds(pace.batch_max);
+        let claimed = refunds::claim_refunds(&inner.db, batch_max, lease).await;
         let claimed = claimed.unwrap_or_else(|error| {
             tracing::warn!(%error, "payments.refunds_unreadable");
             Vec::new()
