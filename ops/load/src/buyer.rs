@@ -379,13 +379,14 @@ impl Buyer<'_> {
 
     async fn join_once(&self, parameters: &JoinParameters<'_>) -> Result<JoinResponse, CallError> {
         let sent = Instant::now();
+        let timer = Some(&self.crowd.tally.join_timer);
         // Only a first join has one right answer. Of two copies of a later one, the first may get
         // an earlier place, and the second a new one because that place has ended meanwhile.
         let joined = if self.user.doubles && self.earlier_request_ids.is_empty() {
-            let join = || Box::pin(self.client.join(&self.session, parameters));
+            let join = || Box::pin(self.client.join_timed(&self.session, parameters, timer));
             require_same_place(tokio::join!(join(), join()))?
         } else {
-            self.client.join(&self.session, parameters).await?.0
+            self.client.join_timed(&self.session, parameters, timer).await?.0
         };
         self.crowd.tally.record_latency(sent.elapsed());
         Ok(joined)

@@ -5,6 +5,7 @@
 
 use crate::buyer_request::BuyerRequest;
 use crate::connection_pool::ConnectionPool;
+use crate::join_timer::JoinTimer;
 use crate::limits::BUYER_REQUEST_TIMEOUT;
 use common::errors::root_cause;
 use region_api::wire::CardAnswer;
@@ -12,7 +13,7 @@ use reqwest::{Client, Method, StatusCode};
 use serde::Deserialize;
 use serde_json::json;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 use uuid::Uuid;
 
@@ -232,6 +233,16 @@ impl BuyerClient {
         session: &str,
         parameters: &JoinParameters<'_>,
     ) -> Result<(JoinResponse, bool), CallError> {
+        self.join_timed(session, parameters, None).await
+    }
+
+    /// Like [`Self::join`], and records the times of an accepted join.
+    pub(crate) async fn join_timed(
+        &self,
+        session: &str,
+        parameters: &JoinParameters<'_>,
+        timer: Option<&JoinTimer>,
+    ) -> Result<(JoinResponse, bool), CallError> {
         let url = format!("{}/v1/concerts/{}/reservations", self.region_url, parameters.concert);
         let body = json!({
             "request_id": parameters.request_id, "quantity": parameters.quantity,
@@ -239,8 +250,15 @@ impl BuyerClient {
             "any_quantity": parameters.any_quantity,
         });
         let request = BuyerRequest::post(url).bearer_auth(session).json(body);
-        let (status, body) = self.call(&self.places.arrivals, &request).await?;
+
+        let ready_at = Instant::now();
+        let _place = self.places.arrivals.acquire().await;
+        let sent_at = Instant::now();
+        let (status, body) = Self::require_success(Box::pin(self.exchange(&request)).await?)?;
         let joined = parse_expected(status, &[StatusCode::ACCEPTED, StatusCode::OK], &body)?;
+        if let Some(timer) = timer {
+            timer.record(sent_at - ready_at, sent_at.elapsed());
+        }
         Ok((joined, status == StatusCode::ACCEPTED))
     }
 
@@ -426,7 +444,12 @@ impl BuyerClient {
         places: &Semaphore,
         request: &BuyerRequest<'_>,
     ) -> Result<(StatusCode, Vec<u8>), CallError> {
-        let (status, body) = self.send(places, request).await?;
+        Self::require_success(self.send(places, request).await?)
+    }
+
+    fn require_success(
+        (status, body): (StatusCode, Vec<u8>),
+    ) -> Result<(StatusCode, Vec<u8>), CallError> {
         if status.is_success() {
             return Ok((status, body));
         }
@@ -478,7 +501,48 @@ fn parse_expected<T: for<'a> Deserialize<'a>>(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::crowd_tally::CrowdTally;
+    use futures::FutureExt as _;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
+
+    #[tokio::test]
+    async fn the_wait_for_a_place_is_not_counted_as_the_servers_time() {
+        const ACCEPTED: &str = "HTTP/1.1 202 Accepted\r\n\r\n\
+            {\"reservation\":\"r\",\"status\":\"queued\",\"region\":\"east\"}";
+        common::server::install_crypto_provider();
+        let node = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", node.local_addr().unwrap());
+        let (http, places) = (Client::builder().no_proxy().build().unwrap(), RequestPlaces::new(2));
+        let client = BuyerClient::new(http, places.clone(), url, None);
+        let tally = CrowdTally::default();
+        let parameters = JoinParameters {
+            concert: "demo",
+            request_id: Uuid::nil(),
+            quantity: 1,
+            tiers: vec!["A"],
+            any_quantity: false,
+        };
+
+        let taken = places.arrivals.acquire().await.unwrap();
+        let mut join = Box::pin(client.join_timed("s", &parameters, Some(&tally.join_timer)));
+        assert!(join.as_mut().now_or_never().is_none());
+        tokio::time::sleep(Duration::from_millis(50)).await;
+        let freed_at = Instant::now();
+        drop(taken);
+        let serve = async {
+            let (mut stream, _) = node.accept().await.unwrap();
+            while stream.read_u8().await.unwrap() != b'}' {}
+            stream.write_all(ACCEPTED.as_bytes()).await.unwrap();
+        };
+        let (joined, ()) = tokio::join!(join, serve);
+        joined.unwrap();
+
+        // The histograms round up to three digits.
+        let (times, since_ms) = (tally.join_times(), freed_at.elapsed().as_secs_f64() * 1_010.0);
+        assert!(times.connection_wait_ms.max >= 50.0, "{times:?}");
+        assert!(times.answer_ms.max > 0.0 && times.answer_ms.max <= since_ms, "{times:?}");
+    }
 
     #[tokio::test]
     async fn an_unanswered_poll_leaves_the_places_of_payments_free() {

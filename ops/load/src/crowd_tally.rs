@@ -2,6 +2,7 @@
 
 use crate::buyer_client::{CallError, PolledReservation};
 use crate::dns_routing::RoutingReport;
+use crate::join_timer::JoinTimer;
 use hdrhistogram::Histogram;
 use parking_lot::Mutex;
 use serde::Serialize;
@@ -63,6 +64,7 @@ pub struct CrowdTally {
     ended: Mutex<BTreeMap<BuyerOutcome, u64>>,
     problems: Mutex<BTreeMap<String, (u64, String)>>,
     latency_us: Mutex<Histogram<u64>>,
+    pub(crate) join_timer: JoinTimer,
     join_to_payment_us: Mutex<Histogram<u64>>,
 }
 
@@ -80,6 +82,7 @@ impl Default for CrowdTally {
             ended: Mutex::default(),
             problems: Mutex::default(),
             latency_us: histogram(),
+            join_timer: JoinTimer { connection_wait_us: histogram(), answer_us: histogram() },
             join_to_payment_us: histogram(),
         }
     }
@@ -118,6 +121,14 @@ impl CrowdTally {
             .iter()
             .map(|(code, (count, text))| (code.clone(), *count, text.clone()))
             .collect()
+    }
+    /// The two parts of the latency of joins.
+    #[doc(hidden)]
+    pub fn join_times(&self) -> JoinTimes {
+        JoinTimes {
+            connection_wait_ms: LatencyQuantiles::of(&self.join_timer.connection_wait_us.lock()),
+            answer_ms: LatencyQuantiles::of(&self.join_timer.answer_us.lock()),
+        }
     }
     /// Creates the report.
     pub fn report(&self, users: u64, elapsed: Duration, books: &'static str) -> CrowdReport {
@@ -173,7 +184,7 @@ pub struct CrowdReport {
     pub repeats: u64,
     /// Polls sent.
     pub polls: u64,
-    /// Latency of joins.
+    /// Latency of joins, including the wait for a free connection of the generator.
     pub latency_ms: LatencyQuantiles,
     /// Time from an accepted join to its payment at the provider.
     pub join_to_payment_ms: LatencyQuantiles,
@@ -184,6 +195,16 @@ pub struct CrowdReport {
     /// Regions chosen by DNS; only with `--via dns`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub via_dns: Option<RoutingReport>,
+}
+
+/// The two parts of the latency of joins.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct JoinTimes {
+    /// Wait for a free connection, inside the generator.
+    pub connection_wait_ms: LatencyQuantiles,
+    /// From then until the server's answer.
+    pub answer_ms: LatencyQuantiles,
 }
 
 /// Latencies in milliseconds.

@@ -27,6 +27,7 @@ mod deprecated;
 pub mod dns_routing;
 pub mod generator;
 pub mod http_connection;
+mod join_timer;
 mod limits;
 pub mod opening;
 mod opening_client;

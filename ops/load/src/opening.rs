@@ -65,18 +65,23 @@ impl Opening {
         }
     }
 
-    /// Index of a guest's server. Multiples of the golden ratio spread any run of guests evenly.
+    /// Index of a guest's server. A guest of the pages and one of the API go to the same.
     fn choose_target(&self, number: u64) -> usize {
-        let mut weights = self.targets.iter().map(|(_, weight)| u64::from(*weight));
-        let fraction = (number / 2).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 48;
-        let point = (fraction * weights.clone().sum::<u64>()) >> 16;
-        let mut end = 0;
-        let found = weights.position(|weight| {
-            end += weight;
-            point < end
-        });
-        found.unwrap_or(0)
+        choose_by_weight(&self.targets, number / 2)
     }
+}
+
+/// Index of a server. Multiples of the golden ratio spread any run of numbers evenly.
+pub(crate) fn choose_by_weight(targets: &[(SocketAddr, u32)], number: u64) -> usize {
+    let mut weights = targets.iter().map(|(_, weight)| u64::from(*weight));
+    let fraction = number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 48;
+    let point = (fraction * weights.clone().sum::<u64>()) >> 16;
+    let mut end = 0;
+    let found = weights.position(|weight| {
+        end += weight;
+        point < end
+    });
+    found.unwrap_or(0)
 }
 
 /// Measurements of an opening.
@@ -116,6 +121,21 @@ pub struct JoinedGuest {
 
 /// Sends the guests. Fails as soon as one of them cannot join.
 pub fn run_opening(opening: Opening) -> BoxFuture<'static, Result<OpeningResult>> {
+    Box::pin(async move { Ok(run_timed_opening(opening).await?.crowd) })
+}
+
+/// Measurements of an opening and of the generator's own queue.
+#[doc(hidden)]
+pub struct TimedOpening {
+    /// The result of [`run_opening`].
+    pub crowd: OpeningResult,
+    /// Each guest's wait for a free connection. Without `over`, all guests wait from the start.
+    pub connection_wait_us: Histogram<u64>,
+}
+
+/// Like [`run_opening`].
+#[doc(hidden)]
+pub fn run_timed_opening(opening: Opening) -> BoxFuture<'static, Result<TimedOpening>> {
     Box::pin(async move {
         ensure!(!opening.targets.is_empty(), "an opening needs a server");
         let open_max = fit_to_open_files(opening.open_max)?;
@@ -131,7 +151,8 @@ pub fn run_opening(opening: Opening) -> BoxFuture<'static, Result<OpeningResult>
 
         let elapsed = running.began.elapsed();
         let result = running.result.lock().clone();
-        Ok(OpeningResult { elapsed, ..result })
+        let connection_wait_us = running.connection_wait_us.lock().clone();
+        Ok(TimedOpening { crowd: OpeningResult { elapsed, ..result }, connection_wait_us })
     })
 }
 
@@ -147,6 +168,7 @@ struct RunningOpening {
     began: Instant,
     next_number: AtomicU64,
     result: Mutex<OpeningResult>,
+    connection_wait_us: Mutex<Histogram<u64>>,
 }
 
 #[derive(Deserialize)]
@@ -183,7 +205,14 @@ impl RunningOpening {
             first_guests: Vec::new(),
             last_guests: Vec::new(),
         });
-        Ok(Self { opening, targets, began: Instant::now(), next_number: AtomicU64::new(0), result })
+        Ok(Self {
+            opening,
+            targets,
+            began: Instant::now(),
+            next_number: AtomicU64::new(0),
+            result,
+            connection_wait_us: Mutex::new(Histogram::new(3)?),
+        })
     }
 
     /// Sends one guest after another.
@@ -192,14 +221,14 @@ impl RunningOpening {
         loop {
             let number = self.next_number.fetch_add(1, Relaxed);
             let elapsed = self.began.elapsed();
-            let due = match over.is_zero() {
-                true => elapsed,
-                false => over.mul_f64(number as f64 / buyers as f64),
-            };
+            let planned = over.mul_f64(number as f64 / buyers as f64);
+            let due = if over.is_zero() { elapsed } else { planned };
             if number >= buyers || due.max(elapsed) > time_max {
                 return Ok(());
             }
 
+            let waited = elapsed.saturating_sub(planned);
+            self.connection_wait_us.lock().record(waited.as_micros() as u64)?;
             if due > elapsed {
                 sleep_until(self.began + due).await;
             }

@@ -5,10 +5,20 @@ use crate::{CommandContext, CommandFailure, output, verify_command};
 use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
 use cluster::ClusterFile;
-use load::crowd_tally::CrowdReport;
+use load::crowd_tally::{CrowdReport, JoinTimes};
 use load::dns_routing::RoutingReport;
 use load::{LoadOptions, LoadTarget};
 use region_api::ConcertName;
+use serde::Serialize;
+
+/// The output with `--json`.
+#[derive(Serialize)]
+struct LoadOutput<'a> {
+    #[serde(flatten)]
+    report: &'a CrowdReport,
+    #[serde(flatten)]
+    join_times: JoinTimes,
+}
 
 /// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
 pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
@@ -28,10 +38,11 @@ pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     let summary =
         format!("{} buyers, {} errors, books {}", report.users, report.errors, report.books);
     crate::readiness::report(&cluster, OperatorCheck::LoadTest, passed, summary).await;
+    let join_times = done.crowd.tally.join_times();
     if context.json {
-        output::json(&report)?;
+        output::json(&LoadOutput { report: &report, join_times })?;
     } else {
-        print_report(&report);
+        print_report(&report, join_times);
     }
     for (code, count, first) in done.crowd.tally.problems() {
         output::note(format_args!("{count} × {code}, such as: {first}"));
@@ -103,7 +114,7 @@ fn print_routing(routing: &RoutingReport) {
     }
 }
 
-fn print_report(report: &CrowdReport) {
+fn print_report(report: &CrowdReport, join_times: JoinTimes) {
     if let Some(routing) = &report.via_dns {
         print_routing(routing);
     }
@@ -136,6 +147,15 @@ fn print_report(report: &CrowdReport) {
         report.repeats,
         report.elapsed_ms as f64 / 1e3
     ));
+    for (part, time) in [
+        ("waiting for a free connection of this program", join_times.connection_wait_ms),
+        ("waiting for the server's answer", join_times.answer_ms),
+    ] {
+        output::line(format_args!(
+            "  {part}: {:.1} ms (median), {:.1} ms (p99), {:.1} ms at most",
+            time.p50, time.p99, time.max
+        ));
+    }
     let payment = &report.join_to_payment_ms;
     if payment.max > 0.0 {
         output::line(format_args!(

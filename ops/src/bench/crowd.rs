@@ -15,7 +15,9 @@ use super::crowd_servers::{CrowdCluster, CrowdServers};
 use super::processor_time::{ProgramUsage, own_processor_time};
 use super::report::{BenchResult, median};
 use anyhow::{Context as _, Result, ensure};
-use load::opening::{Opening, OpeningResult, TICKETS_PER_GUEST, run_opening};
+use load::opening::{
+    Opening, OpeningResult, TICKETS_PER_GUEST, TimedOpening, run_opening, run_timed_opening,
+};
 use load::opening_visits::{find_holders, run_polls, run_purchases};
 use operator::output::note;
 use std::path::{Path, PathBuf};
@@ -182,7 +184,7 @@ impl CrowdRound {
         let (over, sample) = (options.over.unwrap_or_default(), POLLS_MAX.min(options.buyers / 2));
         let opening = Opening { over, sample, ..servers.opening(CONCERT, options.buyers) };
         let used = own_processor_time()?;
-        let crowd = run_opening(opening).await?;
+        let TimedOpening { crowd, connection_wait_us } = run_timed_opening(opening).await?;
         let used = own_processor_time()?.saturating_sub(used);
 
         let buyers = crowd.joined as f64;
@@ -191,6 +193,7 @@ impl CrowdRound {
             ("join, median", &crowd.join_latency_us, 0.5),
             ("join, p99", &crowd.join_latency_us, 0.99),
             ("from arrival to join, median", &crowd.arrival_latency_us, 0.5),
+            ("wait for a connection of the generator, median", &connection_wait_us, 0.5),
         ] {
             self.add(name, latency_us.value_at_quantile(quantile) as f64 / 1e3, "ms");
         }
