@@ -180,6 +180,10 @@ impl<'a> TaxedSale<'a> {
         let mut credited: Vec<u16> =
             notes.flat_map(|row| &row.lines).filter_map(|line| line.ticket).collect();
         let mut refunded = records.refunded_tickets.clone();
+        // A free ticket needs no credit note.
+        for (free, _) in (1_u16..).zip(self.lines).filter(|(_, line)| line.amount == 0) {
+            refunded.retain(|ticket| *ticket != free || credited.contains(ticket));
+        }
         credited.sort_unstable();
         refunded.sort_unstable();
         if credited != refunded {
@@ -262,5 +266,37 @@ mod tests {
             let expected = mistake.map(|(at, text)| format!("s-{at:06} {text}"));
             assert_eq!(sale.check_documents(&Vec::from_iter(&rows)), expected, "{figures:?}");
         }
+    }
+
+    #[test]
+    fn only_a_free_ticket_may_go_back_without_a_credit_note() {
+        let lines = [1000, 0].map(|amount| OrderLine { amount, ..OrderLine::default() });
+        let invoice = document(1, (1000, 160, 19, false));
+        let rate = invoice.vat_rate;
+        let sale = TaxedSale { entry: 1, intent: None, lines: &lines, rate, amount: 1000 };
+        for (ticket, mistake) in [(1, Some("tickets [1] are refunded, but [] credited")), (2, None)]
+        {
+            let (documents, refunded_tickets) = (vec![&invoice], vec![ticket]);
+            let records = OrderRecords { documents, refunded_tickets, is_due: false };
+            assert_eq!(sale.check_money(&records, 0).as_deref(), mistake);
+        }
+    }
+
+    #[test]
+    fn the_credit_note_of_an_earlier_release_for_a_returned_free_ticket_is_accepted() {
+        let lines = [1000, 0].map(|amount| OrderLine { amount, ..OrderLine::default() });
+        let mut invoice = document(1, (1000, 160, 19, false));
+        let mut note = document(2, (0, 0, 19, false));
+        note.lines[0].ticket = Some(2);
+        invoice.lines.push(note.lines[0].clone());
+        let rate = invoice.vat_rate;
+        let sale = TaxedSale { entry: 1, intent: None, lines: &lines, rate, amount: 1000 };
+
+        let documents = vec![&invoice, &note];
+        assert_eq!(sale.check_documents(&documents), None);
+        let mut records = OrderRecords { documents, refunded_tickets: vec![2], is_due: false };
+        assert_eq!(sale.check_money(&records, 0), None);
+        records.refunded_tickets.clear();
+        assert!(sale.check_money(&records, 0).is_some());
     }
 }

@@ -90,8 +90,9 @@ fn line_without_ticket(amount: i64) -> LineAmounts {
 
 /// The documents to issue after `issued`, in their order.
 ///
-/// Each refund of tickets gets a credit note. Money that went back without a ticket gets one too,
-/// and counts for the tickets that are refunded later, as it does at the provider.
+/// Each refund of tickets gets a credit note, unless all of them were free. Money that went back
+/// without a ticket gets one too, and counts for the tickets that are refunded later, as it does at
+/// the provider.
 pub fn missing_documents(order: &TaxedOrder, issued: &[DocumentAmounts]) -> Vec<DocumentAmounts> {
     let total: i64 = order.prices.iter().sum();
     let mut kept: i64 = issued.iter().map(DocumentAmounts::signed_amount).sum();
@@ -108,10 +109,10 @@ pub fn missing_documents(order: &TaxedOrder, issued: &[DocumentAmounts]) -> Vec<
     for refund in &order.refunds {
         let tickets = refund.iter().filter(|ticket| !is_credited(ticket));
         let mut lines: Vec<_> = tickets.map(|ticket| order.ticket_line(*ticket)).collect();
-        if lines.is_empty() {
+        let price: i64 = lines.iter().map(|line| line.amount).sum();
+        if price == 0 {
             continue;
         }
-        let price: i64 = lines.iter().map(|line| line.amount).sum();
         unrefunded -= price;
         let amount = (kept - unrefunded).max(0);
         lines.extend((amount != price).then(|| line_without_ticket(amount - price)));

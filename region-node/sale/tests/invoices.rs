@@ -47,6 +47,17 @@ fn the_tax_is_rounded_once_and_each_refund_has_its_credit_note() {
 }
 
 #[test]
+fn free_tickets_are_credited_only_together_with_paid_ones() {
+    let (prices, refunds) = (vec![1_000, 0, 0], vec![vec![2], vec![1, 3]]);
+    let mut issued = Vec::new();
+    issue(&TaxedOrder { rate: 19_000, prices, refunds, paid_back: 0 }, &mut issued);
+    assert_eq!(
+        Vec::from_iter(issued[1..].iter().map(figures)),
+        [(CreditNote, vec![(Some(1), 1_000), (Some(3), 0)], 160)]
+    );
+}
+
+#[test]
 fn money_without_a_ticket_is_credited_once_and_invoiced_again_if_it_stays() {
     let mut order = TaxedOrder { rate: 25_000, prices: vec![5_000; 2], ..TaxedOrder::default() };
     let mut issued = Vec::new();
@@ -118,7 +129,9 @@ fn assert_adds_up(order: &TaxedOrder, issued: &[DocumentAmounts], kept: i64) {
         assert!(2 * error(amount, tax) <= gross_rate, "{order:?} {issued:?}");
     }
     assert_eq!(amount, kept, "{order:?} {issued:?}");
-    assert_eq!(credited, order.refunds.iter().map(Vec::len).sum::<usize>(), "{order:?}");
+    let has_price = |ticket: &u16| order.prices[usize::from(*ticket) - 1] > 0;
+    let with_money = order.refunds.iter().filter(|tickets| tickets.iter().any(has_price));
+    assert_eq!(credited, with_money.map(Vec::len).sum::<usize>(), "{order:?}");
 }
 
 #[test]

@@ -104,9 +104,13 @@ pub(crate) fn write_invoice_link(
     order: &ReservedOrder,
     link: impl FnOnce() -> String,
 ) -> Option<String> {
+    let lines = (1_i16..).zip(&order.lines);
+    let refunded = lines.filter(|(number, _)| order.refunded_numbers.contains(number));
+    let were_free = refunded.map(|(_, line)| line.amount).max() == Some(0);
     let id = match event {
         _ if !order.has_invoice => return None,
         NotificationEvent::OrderPaid | NotificationEvent::LinkRequested => "mail-invoice",
+        _ if were_free => return None,
         NotificationEvent::OrderRefunded | NotificationEvent::TicketsRefunded => "mail-credit-note",
         _ => return None,
     };
@@ -388,6 +392,18 @@ mod tests {
         let free = ReservedOrder { amount: euros(0), ..order(ReservationState::Held, "en") };
         let text = write(NotificationEvent::TicketsHeld, &free).unwrap().text;
         assert!(text.contains("Confirm them by 10:10") && !text.contains("pay"), "{text}");
+    }
+
+    #[test]
+    fn the_return_of_a_free_ticket_names_no_credit_note() {
+        let lines = [24_000, 0].map(|amount| OrderLine { amount, ..OrderLine::default() }).to_vec();
+        let sold =
+            ReservedOrder { lines, has_invoice: true, ..order(ReservationState::Sold, "en") };
+        for (refunded_numbers, has_note) in [(vec![2], false), (vec![1, 2], true)] {
+            let order = ReservedOrder { refunded_numbers, ..sold.clone() };
+            let link = write_invoice_link(NotificationEvent::TicketsRefunded, &order, String::new);
+            assert_eq!(link.is_some(), has_note);
+        }
     }
 
     #[test]
