@@ -54,6 +54,16 @@ impl ConcertDefinition {
             .collect()
     }
 
+    /// The end of returns, if a postponement by more than half a day leaves it behind.
+    pub(super) fn unmoved_returns(&self, before: &Self) -> Option<InvalidField> {
+        let until = self.refundable_until.filter(|at| Some(*at) == before.refundable_until)?;
+        (self.starts_at? > before.starts_at?.plus_ms(DAY_MS / 2)).then(|| {
+            let until = self.time_text(until);
+            let message = format!("stays at {until}, although the concert is postponed");
+            InvalidField::new("refundable_until", message)
+        })
+    }
+
     fn expected_orders(&self) -> Vec<ExpectedOrder> {
         let (starts, ends, opens) = (self.starts_at, self.ends_at, self.sale_opens_at);
         let next_day = |at: Timestamp| at.plus_ms(DAY_MS);

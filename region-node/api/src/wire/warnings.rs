@@ -25,6 +25,7 @@ impl ConcertDefinition {
     #[doc(hidden)]
     pub fn likely_mistakes(&self, before: Option<&Self>) -> Vec<InvalidField> {
         let mut mistakes = self.doubtful_dates(before);
+        mistakes.extend(before.and_then(|before| self.unmoved_returns(before)));
         if let Some(rate) = self.vat_rate.filter(|rate| rate.may_be_fraction())
             && before.is_none_or(|before| before.vat_rate != self.vat_rate)
         {
@@ -99,6 +100,21 @@ mod tests {
         ] {
             let found = concert(fields).likely_mistakes(None);
             assert_eq!(json!(WarnedAnswer::new(json!({}), &found)), json!({}));
+        }
+    }
+
+    #[test]
+    fn a_postponement_names_an_end_of_returns_that_stays() {
+        let before = concert(json!({"refundable_until": day(15)}));
+        for (later_hours, until, is_named) in [(24, 15, true), (24, 16, false), (2, 15, false)] {
+            let mut moved = concert(json!({"refundable_until": day(until)}));
+            moved.starts_at = before.starts_at.map(|at| at.plus_ms(later_hours * 3_600_000));
+            let found = moved.import_warnings(Some(&before)).concat();
+            assert_eq!(
+                found.contains("refundable_until: stays at 2031-06-15"),
+                is_named,
+                "{found}"
+            );
         }
     }
 }
