@@ -87,19 +87,31 @@ pub async fn choose(
     definition: &ConcertDefinition,
     choice: PriceChoice<'_>,
 ) -> Result<(), PriceChoiceError> {
+    change_prices(db, concert_id, entry, definition, PriceChange::Choice(choice)).await
+}
+
+/// A change of a hold's prices.
+pub(super) enum PriceChange<'a> {
+    Choice(PriceChoice<'a>),
+    /// The discount of the categories that a code opens.
+    Discount(&'a [CategoryName]),
+}
+
+pub(super) async fn change_prices(
+    db: &Db,
+    concert_id: i32,
+    entry: Entry,
+    definition: &ConcertDefinition,
+    change: PriceChange<'_>,
+) -> Result<(), PriceChoiceError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await.map_err(DbError::from)?;
     let hold = LockedHold::lock(&tx, concert_id, entry, definition).await?;
     let mut hold = hold.ok_or(PriceChoiceError::NotHeld)?;
 
-    if let Some(opened) = choice.opened {
-        hold.open(&tx, opened).await?;
-    }
-    match choice.names {
-        Some(names) if !hold.chosen.has_payment => hold.store(&tx, names).await?,
-        Some(names) if hold.prices().has_choice(names) => {}
-        None if !hold.chosen.has_payment => {}
-        Some(_) | None => return Err(PriceChoiceError::PaymentBegun),
+    match change {
+        PriceChange::Choice(choice) => hold.choose(&tx, choice).await?,
+        PriceChange::Discount(opened) => hold.lower_prices(&tx, opened).await?,
     }
     Ok(tx.commit().await.map_err(DbError::from)?)
 }
@@ -134,13 +146,47 @@ impl<'a> LockedHold<'a> {
         Ok(Some(Self { concert_id, entry, definition, tier, amount, quantity, user, chosen }))
     }
 
-    pub(super) fn prices(&self) -> HoldPrices<'_> {
+    async fn choose(
+        &mut self,
+        tx: &Transaction<'_>,
+        choice: PriceChoice<'_>,
+    ) -> Result<(), PriceChoiceError> {
+        if let Some(opened) = choice.opened {
+            self.open(tx, opened).await?;
+        }
+        match choice.names {
+            Some(names) if !self.chosen.has_payment => self.store(tx, names).await,
+            Some(names) if self.prices().has_choice(names) => Ok(()),
+            None if !self.chosen.has_payment => Ok(()),
+            Some(_) | None => Err(PriceChoiceError::PaymentBegun),
+        }
+    }
+
+    /// Opens the categories of a code, and gives the tickets their discount.
+    pub(super) async fn lower_prices(
+        &mut self,
+        tx: &Transaction<'_>,
+        opened: &[CategoryName],
+    ) -> Result<(), PriceChoiceError> {
+        if self.chosen.has_payment {
+            return Err(PriceChoiceError::PaymentBegun);
+        }
+        self.open(tx, opened).await?;
+        let Some(names) = self.prices().discounted(opened) else { return Ok(()) };
+        match self.store(tx, &names).await {
+            // The categories stay open, for another choice.
+            Err(PriceChoiceError::Unchargeable(_)) => Ok(()),
+            stored => stored,
+        }
+    }
+
+    fn prices(&self) -> HoldPrices<'_> {
         let Self { tier, amount, quantity, .. } = *self;
         HoldPrices { tier, chosen: &self.chosen, amount, quantity }
     }
 
     /// Adds the categories of a code to those that the buyer can choose.
-    pub(super) async fn open(
+    async fn open(
         &mut self,
         tx: &Transaction<'_>,
         opened: &[CategoryName],
@@ -157,7 +203,7 @@ impl<'a> LockedHold<'a> {
     }
 
     /// Stores a category for each ticket.
-    pub(super) async fn store(
+    async fn store(
         &self,
         tx: &Transaction<'_>,
         names: &[CategoryName],

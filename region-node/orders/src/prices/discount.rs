@@ -4,11 +4,10 @@
 //! `join_discount` until a hold of its buyer is first shown, mailed or paid. The rows name the
 //! buyer and not the entry, so they outlast a draw, a lost queue and a change to other tickets.
 
-use super::choice::{LockedHold, PriceChoiceError};
+use super::choice::{LockedHold, PriceChange, PriceChoiceError, change_prices};
 use crate::limits::{
     DISCOUNT_BATCH_MAX, DISCOUNT_PAUSE, DISCOUNT_WAIT, DISCOUNT_WAITERS_MAX, DISCOUNTS_WAITING_MAX,
 };
-use deadpool_postgres::Transaction;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use region_api::wire::{CategoryName, ConcertDefinition};
@@ -116,7 +115,7 @@ pub fn apply_join_discounts<'a>(
         }
 
         // Any other error says that the code has no price for this tier.
-        if let Err(PriceChoiceError::Db(error)) = lower_prices(&tx, &mut hold, &opened).await {
+        if let Err(PriceChoiceError::Db(error)) = hold.lower_prices(&tx, &opened).await {
             return Err(error);
         }
         tx.commit().await.map_err(DbError::from)
@@ -131,27 +130,5 @@ pub async fn apply_code(
     definition: &ConcertDefinition,
     opened: &[CategoryName],
 ) -> Result<(), PriceChoiceError> {
-    let mut client = db.client().await?;
-    let tx = client.transaction().await.map_err(DbError::from)?;
-    let hold = LockedHold::lock(&tx, concert_id, entry, definition).await?;
-    let mut hold = hold.ok_or(PriceChoiceError::NotHeld)?;
-    if hold.chosen.has_payment {
-        return Err(PriceChoiceError::PaymentBegun);
-    }
-    lower_prices(&tx, &mut hold, opened).await?;
-    Ok(tx.commit().await.map_err(DbError::from)?)
-}
-
-async fn lower_prices(
-    tx: &Transaction<'_>,
-    hold: &mut LockedHold<'_>,
-    opened: &[CategoryName],
-) -> Result<(), PriceChoiceError> {
-    hold.open(tx, opened).await?;
-    let Some(names) = hold.prices().discounted(opened) else { return Ok(()) };
-    match hold.store(tx, &names).await {
-        // The categories stay open, for another choice.
-        Err(PriceChoiceError::Unchargeable(_)) => Ok(()),
-        stored => stored,
-    }
+    change_prices(db, concert_id, entry, definition, PriceChange::Discount(opened)).await
 }
