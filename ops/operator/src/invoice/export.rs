@@ -11,7 +11,7 @@ use cluster::{ClusterFile, RegionAccess};
 use futures::{StreamExt as _, stream};
 use region_api::RegionName;
 use region_api::export::{CsvDialect, ExportFile, ExportKind, ExportPage, InvoicePeriod};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// Files that a node makes at once: enough to hide the network, and little beside a sale.
@@ -40,7 +40,7 @@ pub(super) struct InvoiceExportArgs {
     region: Option<RegionName>,
 }
 
-/// All documents of one region, by their numbers.
+/// The documents of one region and its copies from written-off ones, by their numbers.
 struct RegionDocuments<'a> {
     region: &'a RegionAccess,
     list: ExportPage,
@@ -59,18 +59,23 @@ pub(super) async fn run(context: &CommandContext, args: InvoiceExportArgs) -> Re
     }
     let cluster = ClusterFile::read(&context.home)?;
     let ExportSources { mut regions, mut write_offs } =
-        choose_regions(&cluster, args.region).await?;
+        choose_regions(&cluster, args.region.clone()).await?;
     regions.sort();
 
     let dialect = if args.semicolon { CsvDialect::Semicolon } else { CsvDialect::Comma };
-    // No region inherits documents, so none has to know of a write-off.
-    let mut file = ExportFile::new(ExportKind::Invoices, dialect, BTreeMap::new());
-    let mut all = Vec::new();
+    // A region lists its copies only when it knows of the write-off.
+    let mut file = ExportFile::new(ExportKind::Invoices, dialect, write_offs.clone());
+    let (mut all, mut copies) = (Vec::new(), BTreeSet::new());
     for name in &regions {
         let region = cluster.region(Some(name))?;
         let list = read_region(region, period.clone()).await;
-        let list = list.with_context(|| format!("nothing was exported: region {name}"))?;
-        file.add_page(&list)?;
+        let failure = || format!("nothing was exported: region {name}");
+        let mut list = list.with_context(failure)?;
+        // A former backup region may have the same copies.
+        list.invoices.retain(|line| {
+            line.region == *name || (args.region.is_none() && copies.insert(line.number.clone()))
+        });
+        file.add_page(&list).with_context(failure)?;
         write_offs.extend(list.write_offs.get(name.as_str()).map(|at| (name.to_string(), *at)));
         all.push(RegionDocuments { region, list });
     }
@@ -85,10 +90,14 @@ pub(super) async fn run(context: &CommandContext, args: InvoiceExportArgs) -> Re
         describe_series(&numbers.collect::<Vec<_>>()).into_iter().for_each(output::note);
         note_due_invoices(&region.region, list);
     }
+    let lack = match args.region {
+        Some(_) => "are missing",
+        None => "are listed as far as they were copied, without billing addresses and PDF files",
+    };
     for (region, at) in write_offs.iter().filter(|(_, at)| **at >= instants.start) {
         output::note(format_args!(
             "warning: {region} was written off at {at}. The documents that it issued until then \
-             are missing: take them from an earlier export or from its backups"
+             {lack}. Its backups have the originals"
         ));
     }
     Ok(())
@@ -130,9 +139,11 @@ async fn write_folder(all: &[RegionDocuments<'_>], folder: &Path, language: &str
     let draft = tempfile::tempdir_in(folder_of(folder)).with_context(writing)?;
     for RegionDocuments { region, list } in all {
         let client = DocumentClient::of(region)?;
-        let requests = list.invoices.iter().map(|line| client.fetch(&line.number, language));
+        // Without its billing address, a copy is not the document that the buyer has.
+        let own = Vec::from_iter(list.invoices.iter().filter(|line| line.region == region.region));
+        let requests = own.iter().map(|line| client.fetch(&line.number, language));
         let answers = stream::iter(requests).buffered(PDF_REQUESTS_MAX);
-        let mut answers = answers.zip(stream::iter(&list.invoices));
+        let mut answers = answers.zip(stream::iter(&own));
         while let Some((pdf, line)) = answers.next().await {
             let file = draft.path().join(format!("{}.pdf", line.number));
             write_new(&file, &pdf?).with_context(writing)?;

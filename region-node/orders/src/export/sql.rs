@@ -85,6 +85,12 @@ SELECT document, coalesce(paid_by, order_paid_by(concert_id, entry)) AS paid_by 
 WHERE (document ->> 'issued_at') COLLATE "C" > $1 AND (document ->> 'issued_at') COLLATE "C" < $2
 ORDER BY (document ->> 'issued_at') COLLATE "C" FETCH FIRST ($3) ROWS WITH TIES"#;
 
+    /// Has the columns of [`INVOICES_OF_PERIOD`]. No index has the times of copies.
+    COPIED_INVOICES finds ["invoice_copy_pkey(region, ROW(series,)"] = "
+SELECT series, position, content -> 'document' AS document, NULL::text AS paid_by
+FROM invoice_copy WHERE region = $1 AND (series, position) > ($2, $3)
+ORDER BY series, position LIMIT $4";
+
     PERIOD_STATE finds ["invoice_due_pkey()"] = "
 SELECT (SELECT min(halt_reason) FROM concert_lock JOIN concert c USING (concert_id)
         WHERE c.archived_at IS NULL) AS halt_reason,

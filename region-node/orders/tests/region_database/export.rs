@@ -158,3 +158,20 @@ async fn a_period_has_the_documents_that_show_one_of_its_days() {
     db.execute("UPDATE concert_lock SET halt_reason = 'an older copy'", &[]).await.unwrap();
     assert_eq!(numbers_of_day(&db, "2020-01-01").await, None);
 }
+
+#[tokio::test]
+async fn a_period_has_the_copies_of_a_region_until_its_write_off() {
+    let (_database, db) = region_with_sales().await;
+    let copies = "
+        INSERT INTO invoice_copy (region, series, position, content)
+        SELECT region, region, n, jsonb_build_object('document', (document - 'buyer')
+            || jsonb_build_object('number', region || '-' || n, 'issued_at', at || ':00:00.000Z'))
+        FROM invoice, (VALUES ('west', 1, '2019-12-30T12'), ('west', 2, '2019-12-31T12'),
+            ('west', 3, '2019-12-31T13'), ('west', 4, '2020-01-01T01'),
+            ('south', 1, '2019-12-31T12')) copied (region, n, at)
+        WHERE ordinal = 1";
+    db.execute(copies, &[]).await.unwrap();
+
+    let numbers = numbers_of_day(&db, "2019-12-31").await.unwrap();
+    assert_eq!(numbers, ["s-1", "s-2", "s-3", "s-4", "west-2", "west-3"]);
+}
