@@ -15,6 +15,7 @@ const COUNTERS: &[(&str, &str)] = &[
     ("boxoffice_http_bodies_refused_total", "Requests refused while their body was read."),
     ("boxoffice_http_connections_refused_total", "Connections refused at a limit."),
     ("boxoffice_http_connections_evicted_total", "Connections closed in favour of new ones."),
+    ("boxoffice_http_clients_refused_total", "Refusals at a limit per client of the TLS port."),
     ("boxoffice_http_forwarded_total", "Requests forwarded to the region that they belong to."),
     ("boxoffice_joins_taken_over_total", "Joins taken while the buyer's home region was away."),
     ("boxoffice_reservations_voided_total", "Reservations ended because of too many polls."),
