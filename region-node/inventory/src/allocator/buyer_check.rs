@@ -248,7 +248,7 @@ mod tests {
         for from_waitlist in [0, 2] {
             let places = &mut WaitlistPlaces::new(&definition, &snapshot.stock, 9);
             let batch =
-                decide(&definition, &snapshot, &check, &requests, from_waitlist, places, || 0.0);
+                decide(&definition, &snapshot, &check, &requests, from_waitlist, places, 0.0);
             let held = batch.decided.holds.iter().map(|hold| hold.request_index);
             assert_eq!(held.collect::<Vec<_>>(), [1], "{from_waitlist} from the waitlist");
         }

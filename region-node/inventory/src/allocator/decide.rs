@@ -32,8 +32,8 @@ pub(crate) struct DecidedBatch {
     pub(crate) no_stock: bool,
 }
 
-/// Decides `requests`. The first `from_waitlist` of them come from the waitlist. `jitter` returns a
-/// number between 0 and 1 for each hold, which spreads the expiry times.
+/// Decides `requests`. The first `from_waitlist` of them come from the waitlist. `jitter` is a
+/// random number between 0 and 1, which spreads the expiry times.
 pub(crate) fn decide(
     definition: &ConcertDefinition,
     snapshot: &BatchSnapshot,
@@ -41,7 +41,7 @@ pub(crate) fn decide(
     requests: &[QueuedRequest],
     from_waitlist: usize,
     places: &mut WaitlistPlaces,
-    mut jitter: impl FnMut() -> f64,
+    jitter: f64,
 ) -> DecidedBatch {
     let reservations_by_user = ReservationsByUser::of(&snapshot.reservations);
     let mut first_of_user: HashMap<UserHash, usize> = HashMap::new();
@@ -137,7 +137,8 @@ pub(crate) fn decide(
                     }
                     (AllocationDecision::Hold { tier, quantity }, None) => {
                         held[n] = true;
-                        let hold = hold(definition, n, tier, quantity, jitter());
+                        let jitter = jitter_of(requests[n].user, jitter);
+                        let hold = hold(definition, n, tier, quantity, jitter);
                         decided.holds.push(Hold { first_seat, ..hold });
                     }
                     (AllocationDecision::Wait, None) if n < from_waitlist => {
@@ -269,6 +270,12 @@ fn hold(
     }
 }
 
+/// Between 0 and 1, and as random as `of_batch`. Holds are written in the order of their users, so
+/// their ends then enter their index in order too, which is cheaper.
+fn jitter_of(UserHash([first, second, ..]): UserHash, of_batch: f64) -> f64 {
+    (f64::from(u16::from_be_bytes([first, second])) / 65_536.0 + of_batch).fract()
+}
+
 /// Returns how far each shard's cursor moves. A move begins before the first entry that was read,
 /// so its compare-and-set fails if another allocator has decided that entry meanwhile.
 fn cursors(taken: &[QueuedRequest], stored: &[QueueGeneration]) -> Vec<CursorMove> {
@@ -318,6 +325,14 @@ mod tests {
                 (1, 4, 7),
                 "{cursor_seq}"
             );
+        }
+    }
+
+    #[test]
+    fn the_ends_of_holds_follow_their_users_and_no_user_always_has_the_shortest() {
+        let users = [0, 64, 128, 192].map(|byte| UserHash([byte; 16]));
+        for (of_batch, quarters) in [(0.0, [0, 1, 2, 3]), (0.5, [2, 3, 0, 1])] {
+            assert_eq!(users.map(|user| (jitter_of(user, of_batch) * 4.0) as u8), quarters);
         }
     }
 }

@@ -194,7 +194,7 @@ impl BatchInput {
             &requests,
             from_waitlist,
             &mut places,
-            rand::random::<f64>,
+            rand::random(),
         );
         let result = BatchResult {
             decided: decided.holds.len()
