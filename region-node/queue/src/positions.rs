@@ -30,10 +30,9 @@ impl ArrivalCurve {
         let after = self.0.partition_point(|point| point.time_ms <= time_ms);
         let Some(from) = after.checked_sub(1).and_then(|index| self.0.get(index)) else { return 0 };
         let Some(to) = self.0.get(after) else { return from.entries };
-        let new_entries = u128::from(to.entries - from.entries);
-        let elapsed_ms = u128::from(time_ms - from.time_ms);
-        let interval_ms = u128::from(to.time_ms - from.time_ms);
-        from.entries + (new_entries * elapsed_ms / interval_ms) as u64
+        let (elapsed_ms, interval_ms) = (time_ms - from.time_ms, to.time_ms - from.time_ms);
+        // 64 bits are enough for 500 million entries between two points that are a year apart.
+        from.entries + (to.entries - from.entries).saturating_mul(elapsed_ms) / interval_ms
     }
 
     fn add(&mut self, point: CurvePoint) {
