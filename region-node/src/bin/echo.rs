@@ -1,20 +1,27 @@
 //! Baseline for `cargo ops bench`: a plain axum server that parses a join and returns it, or sends
-//! a number of bytes. The guests of `bench crowd` get fixed answers.
+//! a number of bytes. The guests of `bench crowd` get fixed answers. With a certificate, it speaks
+//! TLS and HTTP/2 and repeats the answers of a node, for `bench crowd --visit`.
 //!
 //! Uses the node's memory allocator and runtime, but stores and checks nothing. The difference
 //! to a node is what these steps cost.
 
-use axum::extract::Path;
+use axum::extract::{Path, State};
 use axum::http::header::{CONTENT_TYPE, COOKIE, SET_COOKIE};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::{HeaderMap, Method, StatusCode, Uri};
 use axum::response::{AppendHeaders, IntoResponse, Redirect};
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use bytes::Bytes;
+use common::tls::{TlsAcceptor, read_certificates, read_private_key};
+use hyper::server::conn::{http1, http2};
+use hyper_util::rt::{TokioExecutor, TokioIo};
+use hyper_util::service::TowerToHyperService;
+use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
+use std::collections::HashMap;
 use std::net::SocketAddr;
-use std::sync::LazyLock;
-use tokio::net::TcpSocket;
+use std::sync::{Arc, LazyLock};
+use tokio::net::{TcpListener, TcpSocket};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -100,10 +107,92 @@ fn crowd_routes() -> Router {
         .route("/healthz", get(|| async { StatusCode::OK }))
 }
 
+type RecordedAnswer = (StatusCode, HeaderMap, Bytes);
+
+/// A node's first answer to each request, so that a browser gets the same bytes from both servers.
+struct NodeRecording {
+    node_url: String,
+    client: reqwest::Client,
+    answers: RwLock<HashMap<(Method, Uri), RecordedAnswer>>,
+}
+
+impl NodeRecording {
+    async fn record(
+        &self,
+        key: (Method, Uri),
+        headers: HeaderMap,
+        body: Bytes,
+    ) -> reqwest::Result<RecordedAnswer> {
+        let path = key.1.path_and_query().map_or("/", |path| path.as_str());
+        let request = self.client.request(key.0.clone(), format!("{}{path}", self.node_url));
+        let answer = request.headers(headers).body(body).send().await?.error_for_status()?;
+        let (status, headers) = (answer.status(), answer.headers().clone());
+        let body = answer.bytes().await?;
+        Ok(self.answers.write().entry(key).or_insert((status, headers, body)).clone())
+    }
+}
+
+async fn repeat_answer(
+    State(recording): State<Arc<NodeRecording>>,
+    method: Method,
+    uri: Uri,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<RecordedAnswer, (StatusCode, String)> {
+    let key = (method, uri);
+    let known = recording.answers.read().get(&key).cloned();
+    if let Some(answer) = known {
+        return Ok(answer);
+    }
+    let recorded = Box::pin(recording.record(key, headers, body)).await;
+    recorded.map_err(|error| (StatusCode::BAD_GATEWAY, error.to_string()))
+}
+
+/// Like a node's port with TLS, this one issues no session tickets.
+async fn serve_recording(
+    listener: TcpListener,
+    [certificate_file, key_file, node_url]: [String; 3],
+) -> anyhow::Result<()> {
+    common::server::install_crypto_provider();
+    let chain = read_certificates("CERTIFICATE_FILE", certificate_file.as_ref())?;
+    let key = read_private_key("KEY_FILE", key_file.as_ref())?;
+    let mut tls =
+        rustls::ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key)?;
+    tls.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+    tls.send_tls13_tickets = 0;
+    let acceptor = TlsAcceptor::from(Arc::new(tls));
+
+    let client = reqwest::Client::builder().no_proxy();
+    let client = client.redirect(reqwest::redirect::Policy::none()).build()?;
+    let recording = Arc::new(NodeRecording { node_url, client, answers: RwLock::default() });
+    let routes = Router::new().route("/{*path}", get(repeat_answer).post(repeat_answer));
+    let router: Router = routes.with_state(recording);
+
+    loop {
+        let (stream, _) = listener.accept().await?;
+        stream.set_nodelay(true)?;
+        let (handshake, service) =
+            (acceptor.accept(stream), TowerToHyperService::new(router.clone()));
+        tokio::spawn(async move {
+            let Ok(stream) = handshake.await else { return };
+            let is_http2 = stream.get_ref().1.alpn_protocol() == Some(b"h2".as_slice());
+            let stream = TokioIo::new(stream);
+            // The client reports a broken connection.
+            let _ = if is_http2 {
+                http2::Builder::new(TokioExecutor::new()).serve_connection(stream, service).await
+            } else {
+                http1::Builder::new().serve_connection(stream, service).await
+            };
+        });
+    }
+}
+
 fn main() -> anyhow::Result<()> {
     let mut arguments = std::env::args().skip(1);
-    let (Some(address), Some(threads)) = (arguments.next(), arguments.next()) else {
-        anyhow::bail!("usage: echo ADDRESS:PORT WORKER_THREADS");
+    let (address, threads) = (arguments.next(), arguments.next());
+    let for_tls: Vec<String> = arguments.collect();
+    let (Some(address), Some(threads), 0 | 3) = (address, threads, for_tls.len()) else {
+        anyhow::bail!("usage: echo ADDRESS:PORT WORKER_THREADS [CERTIFICATE KEY NODE_URL]");
     };
     let mut runtime = tokio::runtime::Builder::new_multi_thread();
     let runtime = runtime.worker_threads(threads.parse()?).enable_all().build()?;
@@ -118,7 +207,10 @@ fn main() -> anyhow::Result<()> {
         socket.set_reuseaddr(true)?;
         socket.bind(address)?;
         let listener = socket.listen(BACKLOG)?;
-        axum::serve(listener, router).await?;
+        match <[String; 3]>::try_from(for_tls) {
+            Ok(arguments) => serve_recording(listener, arguments).await?,
+            Err(_) => axum::serve(listener, router).await?,
+        }
         Ok(())
     })
 }

@@ -157,6 +157,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         "ops",
         &[
             "common",
+            "common-api",
             "region-api",
             "quota-protocol",
             "arbiter-api",
