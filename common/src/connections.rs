@@ -106,10 +106,27 @@ impl ConnectionTable {
 
     /// Registers a new connection as idle, evicting another idle one if the table is full.
     pub fn admit(self: &Arc<Self>, address: IpAddr) -> Result<ConnectionPermit, ConnectionRefused> {
+        self.admit_up_to(address, self.limits.per_network_max)
+    }
+
+    /// Like [`Self::admit`], for a port that has its own limit per client network.
+    #[doc(hidden)]
+    pub fn admit_unlimited(
+        self: &Arc<Self>,
+        address: IpAddr,
+    ) -> Result<ConnectionPermit, ConnectionRefused> {
+        self.admit_up_to(address, usize::MAX)
+    }
+
+    fn admit_up_to(
+        self: &Arc<Self>,
+        address: IpAddr,
+        per_network_max: usize,
+    ) -> Result<ConnectionPermit, ConnectionRefused> {
         let (network, is_trusted) = (ClientNetwork::of(address), self.is_trusted(address));
         let mut open = self.open.lock();
         let of_network = open.per_network.get(&network).copied().unwrap_or(0);
-        if of_network >= self.limits.per_network_max && !is_trusted {
+        if of_network >= per_network_max && !is_trusted {
             return Err(ConnectionRefused::NetworkLimit);
         }
         if open.list.len() >= self.limits.total_max {

@@ -91,6 +91,23 @@ pub async fn serve_with_idle_timeout<S>(
     S::Future: Send,
 {
     let connections = ConnectionTable::new(connections);
+    serve_in_table(listener, tls, service, connections, idle_timeout, shutdown).await;
+}
+
+/// Like [`serve_with_idle_timeout`], with a table that other ports may share.
+#[doc(hidden)]
+pub async fn serve_in_table<S>(
+    listener: TcpListener,
+    tls: impl Fn() -> Option<TlsAcceptor>,
+    service: impl Fn(IpAddr) -> S,
+    connections: Arc<ConnectionTable>,
+    idle_timeout: Duration,
+    shutdown: CancellationToken,
+) where
+    S: tower::Service<Request<ClientBody>, Response = Response, Error = Infallible>,
+    S: Clone + Send + 'static,
+    S::Future: Send,
+{
     accept_connections(listener, &shutdown, limits::DRAIN_TIMEOUT, |stream, address, watcher| {
         let permit = match connections.admit(address.ip()) {
             Ok(permit) => Arc::new(permit),
@@ -157,7 +174,9 @@ pub fn shown_certificate(stream: &TlsStream<TcpStream>) -> Option<&CertificateDe
     stream.get_ref().1.peer_certificates()?.first()
 }
 
-fn protocol() -> http1::Builder {
+/// Settings of HTTP/1.1.
+#[doc(hidden)]
+pub fn protocol() -> http1::Builder {
     let mut builder = http1::Builder::new();
     // hyper's own timeout would cost each request a timer.
     builder.header_read_timeout(None::<Duration>).max_header_size(limits::HEADER_MAX_BYTES);
@@ -165,7 +184,8 @@ fn protocol() -> http1::Builder {
 }
 
 /// Runs a connection until it ends, is evicted, or has waited too long for its client.
-async fn run_connection<E: std::fmt::Display>(
+#[doc(hidden)]
+pub async fn run_connection<E: std::fmt::Display>(
     permit: Arc<ConnectionPermit>,
     idle_timeout: Duration,
     connection: impl Future<Output = Result<(), E>>,
@@ -219,7 +239,8 @@ fn refuse(stream: &TcpStream, reason: ConnectionRefused) {
 }
 
 /// Handles a request, and marks its connection as busy meanwhile.
-fn answer<S>(
+#[doc(hidden)]
+pub fn answer<S>(
     service: &S,
     request: Request<Incoming>,
     connection: Arc<ConnectionPermit>,

@@ -17,6 +17,8 @@ const COUNTERS: &[(&str, &str)] = &[
     ("boxoffice_http_connections_evicted_total", "Connections closed in favour of new ones."),
     ("boxoffice_http_clients_refused_total", "Refusals at a limit per client of the TLS port."),
     ("boxoffice_http_forwarded_total", "Requests forwarded to the region that they belong to."),
+    ("boxoffice_tls_handshakes_total", "Handshakes at `public.tls`, by protocol or failure."),
+    ("boxoffice_tls_floods_total", "HTTP/2 connections closed for a flood of frames."),
     ("boxoffice_joins_taken_over_total", "Joins taken while the buyer's home region was away."),
     ("boxoffice_reservations_voided_total", "Reservations ended because of too many polls."),
     ("boxoffice_allocator_decided_total", "Queue entries decided."),

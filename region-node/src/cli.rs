@@ -54,6 +54,9 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
     if arguments.server.check {
         config.read_secrets()?;
         Credentials::load(&config.admin)?;
+        if let Some(tls) = &config.public.tls {
+            tls.watch_certificate()?;
+        }
         tracing::info!("config.valid");
         return Ok(());
     }

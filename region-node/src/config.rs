@@ -7,6 +7,7 @@ mod payments;
 mod picture_host;
 mod plain_http;
 pub(crate) mod public;
+pub(crate) mod public_tls;
 mod redis;
 mod seller;
 mod seller_colour;
@@ -28,6 +29,8 @@ pub use orders::notifications::seller_webhook_config::SellerWebhookConfig;
 pub use payments::{PaymentProviderConfig, ProviderKind};
 pub use picture_host::PictureHost;
 pub use public::{PublicConfig, PublicLimits};
+#[doc(hidden)]
+pub use public_tls::PublicTlsConfig;
 pub use queue::storage_checks::accepted_risks::AcceptedRisks;
 pub use redis::RedisConfig;
 pub use seller::SellerConfig;
@@ -283,6 +286,9 @@ impl ServerConfig for Config {
         if let Some(port) = &mut self.peer_port {
             paths.extend([&mut port.ca_file, &mut port.certificate_file, &mut port.key_file]);
         }
+        if let Some(tls) = &mut self.public.tls {
+            paths.extend([&mut tls.certificate_file, &mut tls.key_file]);
+        }
         paths
     }
 
@@ -298,7 +304,8 @@ impl ServerConfig for Config {
         let others = admin.chain(&self.postgres.ca_file).chain(&self.redis.ca_file).cloned();
         let peers = self.peer_port.iter().flat_map(|port| [&port.certificate_file, &port.ca_file]);
         let all = self.arbiter.iter().flat_map(of_arbiter).chain(others).chain(peers.cloned());
-        all.collect::<BTreeSet<_>>().into_iter().collect()
+        let shop = self.public.tls.iter().map(|tls| tls.certificate_file.clone());
+        all.chain(shop).collect::<BTreeSet<_>>().into_iter().collect()
     }
 }
 
@@ -486,9 +493,10 @@ impl Config {
     /// from this machine.
     pub fn is_sandbox(&self) -> bool {
         let peer = self.peer_port.as_ref().map(|port| port.listen);
+        let tls = self.public.tls.as_ref().map(|tls| tls.listen);
         let listens = [self.public.listen, self.admin.listen];
         self.payments.provider == ProviderKind::Sandbox
-            && listens.iter().chain(&peer).all(|at| at.ip().is_loopback())
+            && listens.iter().chain(&peer).chain(&tls).all(|at| at.ip().is_loopback())
     }
 
     /// Whether browsers use HTTPS to reach this region.

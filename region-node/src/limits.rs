@@ -65,6 +65,36 @@ pub(crate) const TURNS_PER_WORKER_MAX: usize = 32;
 pub(crate) const TURNS_PER_WORKER_MIN: usize = 8;
 /// Turns of joins for each turn of an earlier poll. Polls need a share, because they report holds.
 pub(crate) const JOIN_TURNS_PER_POLL: u64 = 3;
+/// Turns of requests for each turn of a handshake: about those of a new buyer. So a node completes
+/// the visits that it has begun, and a flood of handshakes cannot stop connected buyers.
+pub(crate) const REQUEST_TURNS_PER_HANDSHAKE: u64 = 6;
+/// Time for a client's TLS hello, and again for the rest of its handshake: enough to lose a packet
+/// three times.
+pub(crate) const HANDSHAKE_STEP_TIMEOUT: Duration = Duration::from_secs(10);
+/// Longest wait of a handshake for its turn. Chromium gives up after 30 s.
+pub(crate) const HANDSHAKE_TURN_TIMEOUT: Duration = Duration::from_secs(25);
+/// Time from the handshake to the headers of the first request, as in HAProxy's file.
+pub(crate) const FIRST_REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// Time in which a client of the TLS port must take the next part of an answer. A phone may be
+/// without a signal for some seconds.
+pub(crate) const UNREAD_ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
+/// Open streams of an HTTP/2 connection: the least that RFC 9113 recommends. Clients assume it
+/// until they have the server's settings.
+pub(crate) const HTTP2_STREAMS_MAX: usize = 100;
+/// Reset and refused streams beyond the answered ones: a browser may cancel all its streams twice.
+pub(crate) const HTTP2_RESETS_MAX: usize = 2 * HTTP2_STREAMS_MAX;
+/// Bytes that a client may send beyond the need of its requests: twice the window, which the rest
+/// of a refused body may fill.
+pub(crate) const HTTP2_OVERHEAD_MAX_BYTES: usize = 128 * 1024;
+/// Allowance for each part of a body: a frame's header, or window updates and a ping.
+pub(crate) const HTTP2_FRAMING_BYTES: usize = 128;
+/// Bytes that a connection reads before it gives way to others, and collects before it writes. All
+/// assets of a page fit.
+pub(crate) const HTTP2_BATCH_BYTES: usize = 32 * 1024;
+/// Polls of a connection before it gives way to others. An answer from memory needs two.
+pub(crate) const HTTP2_POLLS_PER_BATCH_MAX: usize = 4;
+/// Idle time of a connection while the node stops. A sleeping phone never confirms the `GOAWAY`.
+pub(crate) const HTTP2_STOP_IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Default for event streams of a node: each needs a task and a timer while it is open.
 pub const EVENT_STREAMS_MAX: usize = 10_000;
 /// Event streams of one reservation: a phone and a computer. A further one replaces the oldest,

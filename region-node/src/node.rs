@@ -4,11 +4,12 @@
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
 mod draw_vitals;
+mod public_ports;
 mod start_and_stop;
 mod vitals;
 
 use anyhow::Context;
-use common::http_server::{admin_connections, serve, serve_with_idle_timeout};
+use common::http_server::{admin_connections, serve};
 use common::open_files::raise_open_files_limit;
 use common::server::install_crypto_provider;
 use common::tls::AdminTls;
@@ -49,8 +50,6 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio_util::sync::{CancellationToken, DropGuard};
-use tower::Layer as _;
-use tower::util::option_layer;
 use zeroize::Zeroizing;
 
 use crate::app::AppState;
@@ -58,12 +57,12 @@ use crate::app::open_streams::EventStreams;
 use crate::app::page_service::PageService;
 use crate::app::poll_counter::PollCounter;
 use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind};
-use crate::http::{PublicService, admin_router, peer_port, router};
+use crate::http::{admin_router, peer_port};
 use crate::limits;
-use crate::requests::client_address::{ConnectionSource, with_client, with_source};
+use crate::requests::client_address::with_client;
 use crate::requests::code_flow::CodeFlowClient;
 use crate::requests::credentials::Credentials;
-use crate::requests::headers::{cors, with_headers};
+use crate::requests::headers::with_headers;
 use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::outside_client;
 use crate::requests::peer_regions::PeerRegions;
@@ -135,6 +134,7 @@ async fn build_and_serve(
         _ => CancellationToken::new(),
     };
     let secrets = config.read_secrets()?;
+    let public = public_ports::PublicPorts::open(listeners.public, &config.public)?;
     secrets.keys.load().record_use(&config.state_dir);
     let mut tasks = JoinSet::new();
     let app = build_app(config, &secrets, &mut tasks, shutdown.clone()).await?;
@@ -146,36 +146,21 @@ async fn build_and_serve(
     tasks.spawn(start_and_stop::stop_after_delay(app.clone(), signal));
     drop(probes);
 
-    let router = router(app.clone());
-    let (https, cors) = (app.config.uses_https(), cors(&app.config.public.allowed_origins));
-    let public_service = |client| {
-        let source = ConnectionSource::new(client, &app.config.public.trusted_proxies);
-        let service = PublicService::new(app.clone(), router.clone(), Some(source));
-        let service = with_source(service, source);
-        with_headers(option_layer(cors.clone()).layer(service), https)
-    };
     tracing::info!(
         region = %app.config.region,
         public = %app.config.public.listen,
+        tls = app.config.public.tls.as_ref().map(|tls| tls.listen.to_string()),
         admin = %app.config.admin.listen,
         "node.serving"
-    );
-    let public = serve_with_idle_timeout(
-        listeners.public,
-        || None,
-        public_service,
-        app.config.public.connections(),
-        Duration::from_millis(app.config.public.idle_timeout_ms),
-        shutdown.clone(),
     );
     let operators = admin_router(app.clone());
     let operators = |client| with_headers(with_client(operators.clone(), client), false);
     let admin =
         serve(listeners.admin, secrets.admin_tls, operators, admin_connections(), shutdown.clone());
     let peer = peer_port::serve(listeners.peer, &app);
-    let ((), (), (), supervised) =
-        tokio::join!(public, admin, peer, supervise_tasks(tasks, &shutdown));
-    supervised
+    let (served, (), (), supervised) =
+        tokio::join!(public.serve(&app), admin, peer, supervise_tasks(tasks, &shutdown));
+    supervised.and(served)
 }
 
 /// Waits until all tasks have ended. A task that panics stops the node, because nothing else would

@@ -11,6 +11,7 @@ use serde::{Deserialize, Deserializer};
 use std::net::SocketAddr;
 use url::Url;
 
+use super::public_tls::PublicTlsConfig;
 use crate::limits;
 
 /// `[public]`
@@ -45,6 +46,10 @@ pub struct PublicConfig {
     /// Limits of connections and requests.
     #[serde(default)]
     pub limits: PublicLimits,
+    /// A second port, at which the node itself ends TLS and speaks HTTP/2. `public.listen` stays
+    /// plain, for health checks and proxies.
+    #[doc(hidden)]
+    pub tls: Option<PublicTlsConfig>,
 }
 
 fn time_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<TimeZone, D::Error> {
@@ -71,7 +76,18 @@ impl Checked for PublicConfig {
                 "public.idle_timeout_ms",
                 "must be between 1000 and 7200000",
             ),
+            (
+                self.tls.is_none() || self.base_url.scheme() == "https",
+                "public.base_url",
+                "must be an https address with `public.tls`",
+            ),
+            (
+                self.tls.as_ref().is_none_or(|tls| tls.listen != self.listen),
+                "public.tls.listen",
+                "must differ from `public.listen`, which stays plain",
+            ),
         ])?;
+        self.tls.as_ref().map_or(Ok(()), Checked::check)?;
         self.limits.check()
     }
 }
@@ -91,7 +107,7 @@ impl PublicConfig {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct PublicLimits {
-    /// Open connections.
+    /// Open connections, at `public.listen` and `public.tls` together.
     pub connections_max: usize,
     /// Open connections of one client network (an IPv4 address or IPv6 /56) that is not trusted.
     pub connections_per_network_max: usize,

@@ -10,6 +10,7 @@
 //! | resource | limit | module |
 //! |---|---|---|
 //! | connections | per client network; idle ones end, first those of a full node | `http_server` |
+//! | handshakes, HTTP/2 streams | turns; per connection | `tls_port` |
 //! | memory of request bodies | size, deadline, total | `admission` |
 //! | requests in progress | per kind of request | `admission` |
 //! | event streams | per reservation and buyer | `open_streams` |
@@ -20,6 +21,7 @@ mod page_routes;
 pub(crate) mod peer_port;
 mod public_service;
 mod routes;
+pub(crate) mod tls_port;
 
 pub use crate::app::open_streams::EventStreams;
 pub use crate::app::poll_counter::PollCounter;

@@ -75,6 +75,15 @@ impl RequestAdmission {
         Ok((slot, body))
     }
 
+    /// Waits until a TLS handshake may take the processor. One costs as much as ten polls, so even
+    /// a short run queue of them would delay a payment. Cancel-safe.
+    pub(crate) async fn wait_for_handshake(&self) {
+        let payments = self.slots.used_by_payments();
+        if self.turns.must_wait(RequestKind::BeforeJoin, payments) || payments > 0 {
+            self.turns.wait_for_handshake().await;
+        }
+    }
+
     /// How overloaded the node is.
     pub(crate) fn overload_level(&self) -> OverloadLevel {
         self.turns.level()
@@ -185,6 +194,15 @@ mod tests {
         let _stalled_joins: Vec<_> =
             std::iter::from_fn(|| admission.slots.take(RequestKind::Join)).collect();
         assert!(admission.admit(RequestKind::BeforeJoin, Body::empty()).await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn handshakes_take_turns_while_a_payment_is_in_progress() {
+        let admission = RequestAdmission::new(limits::REQUESTS_MAX);
+        assert!(admission.wait_for_handshake().now_or_never().is_some());
+        let _payment = admission.slots.take(RequestKind::Payment).unwrap();
+        assert!(admission.wait_for_handshake().now_or_never().is_none());
+        admission.wait_for_handshake().await;
     }
 
     #[test]

@@ -1,4 +1,5 @@
 //! The order of requests while the processors are the limit: payments, then joins, then polls.
+//! TLS handshakes get a fixed share of the turns.
 //!
 //! Tokio has no priorities, so a payment would wait for the whole run queue at each `await`. When
 //! that queue is long, joins and polls wait here instead, and a task returns a few of them at a
@@ -64,11 +65,23 @@ impl RequestTurns {
 
     /// Waits for a turn. Cancel-safe.
     pub(super) async fn wait(self: &Arc<Self>, kind: RequestKind) {
+        self.wait_in(|waiting, now_ms, sender| waiting.push(kind, now_ms, sender)).await;
+    }
+
+    /// Like [`Self::wait`], for a TLS handshake.
+    pub(super) async fn wait_for_handshake(self: &Arc<Self>) {
+        self.wait_in(WaitingRequests::push_handshake).await;
+    }
+
+    async fn wait_in(
+        self: &Arc<Self>,
+        push: impl FnOnce(&mut WaitingRequests, u64, oneshot::Sender<GrantedTurn>),
+    ) {
         let (sender, turn) = oneshot::channel();
         let now_ms = self.now_ms();
         let was_granting = {
             let mut waiting = self.waiting.lock();
-            waiting.push(kind, now_ms, sender);
+            push(&mut waiting, now_ms, sender);
             self.is_granting.swap(true, Ordering::Relaxed)
         };
         if !was_granting {
@@ -163,7 +176,7 @@ fn pace_turns(workers: usize, last: usize, round: Duration) -> usize {
 type GrantedTurn = Arc<()>;
 
 struct WaitingRequest {
-    /// Position in the order of arrival, among joins and polls together.
+    /// Position in the order of arrival, among all that wait.
     number: u64,
     since_ms: u64,
     sender: oneshot::Sender<GrantedTurn>,
@@ -173,7 +186,9 @@ struct WaitingRequest {
 struct WaitingRequests {
     joins: VecDeque<WaitingRequest>,
     polls: VecDeque<WaitingRequest>,
+    handshakes: VecDeque<WaitingRequest>,
     arrived: u64,
+    requests_since_handshake: u64,
     joins_since_poll: u64,
     history: OverloadHistory,
 }
@@ -185,8 +200,30 @@ impl WaitingRequests {
         self.arrived += 1;
     }
 
-    /// The next request. A poll never overtakes a join, and joins leave a share to earlier polls.
+    fn push_handshake(&mut self, since_ms: u64, sender: oneshot::Sender<GrantedTurn>) {
+        self.handshakes.push_back(WaitingRequest { number: self.arrived, since_ms, sender });
+        self.arrived += 1;
+    }
+
+    /// The next request or handshake.
     fn pop(&mut self) -> Option<WaitingRequest> {
+        // Handshakes that have timed out must not use up the share of the others.
+        while self.handshakes.front().is_some_and(|it| it.sender.is_closed()) {
+            self.handshakes.pop_front();
+        }
+        let is_due = self.requests_since_handshake >= limits::REQUEST_TURNS_PER_HANDSHAKE;
+        if (!is_due || self.handshakes.is_empty())
+            && let Some(request) = self.pop_request()
+        {
+            self.requests_since_handshake += 1;
+            return Some(request);
+        }
+        self.requests_since_handshake = 0;
+        self.handshakes.pop_front()
+    }
+
+    /// The next request. A poll never overtakes a join, and joins leave a share to earlier polls.
+    fn pop_request(&mut self) -> Option<WaitingRequest> {
         let Some(join) = self.joins.front() else { return self.polls.pop_front() };
         let has_earlier_poll = self.polls.front().is_some_and(|poll| poll.number < join.number);
         if has_earlier_poll && self.joins_since_poll >= limits::JOIN_TURNS_PER_POLL {
@@ -222,6 +259,22 @@ mod tests {
                 .collect();
             assert_eq!(order, expected);
         }
+    }
+
+    #[test]
+    fn requests_overtake_handshakes_and_leave_them_every_seventh_turn() {
+        let (mut waiting, mut turns) = (WaitingRequests::default(), Vec::new());
+        waiting.push_handshake(0, oneshot::channel().0);
+        for number in 1..=10 {
+            let (sender, turn) = oneshot::channel();
+            turns.push(turn);
+            match number {
+                1..=3 => waiting.push_handshake(0, sender),
+                _ => waiting.push(RequestKind::Poll, 0, sender),
+            }
+        }
+        let order: Vec<_> = std::iter::from_fn(|| waiting.pop()).map(|it| it.number).collect();
+        assert_eq!(order, [4, 5, 6, 7, 8, 9, 1, 10, 2, 3]);
     }
 
     #[test]
