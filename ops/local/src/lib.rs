@@ -18,6 +18,7 @@ mod cluster_arbiter;
 mod link_quality;
 mod managed_process;
 mod node_process;
+mod node_tls;
 mod partition_proxy;
 mod region_servers;
 mod replaced_servers;
@@ -29,6 +30,8 @@ pub use cluster_arbiter::ClusterArbiter;
 pub use link_quality::LinkQuality;
 pub use managed_process::{ManagedProcess, operator_shell, program};
 pub use node_process::RegionNodeProcess;
+#[doc(hidden)]
+pub use node_tls::NodeTls;
 pub use partition_proxy::PartitionProxy;
 #[doc(hidden)]
 pub use region_servers::count_pending_work;

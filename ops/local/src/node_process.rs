@@ -2,8 +2,10 @@
 
 use crate::cluster_plan::NodePlan;
 use crate::managed_process::ManagedProcess;
+use crate::node_tls::NodeTls;
 use crate::server_start::{check_url, repeat_check};
-use anyhow::Result;
+use anyhow::{Context as _, Result};
+use cluster::certificates::CertificateAuthority;
 use std::net::SocketAddr;
 use std::ops::{Deref, DerefMut};
 use std::path::PathBuf;
@@ -20,6 +22,7 @@ pub struct RegionNodeProcess {
     pub public: SocketAddr,
     /// Address for operators.
     pub admin: SocketAddr,
+    tls: Option<NodeTls>,
     process: ManagedProcess,
 }
 
@@ -45,7 +48,20 @@ impl RegionNodeProcess {
         public: SocketAddr,
         admin: SocketAddr,
     ) -> Self {
-        Self { number, public, admin, process: ManagedProcess::new("region-node", "node", config) }
+        let process = ManagedProcess::new("region-node", "node", config);
+        Self { number, public, admin, tls: None, process }
+    }
+
+    /// Adds `[public.tls]` with these further lines to the configuration, before the start.
+    pub(crate) fn add_tls(&mut self, authority: &CertificateAuthority, keys: &str) -> Result<()> {
+        self.tls = Some(NodeTls::add(self.config(), authority, keys)?);
+        Ok(())
+    }
+
+    /// The port at which the node ends TLS.
+    #[doc(hidden)]
+    pub fn tls(&self) -> Result<&NodeTls> {
+        self.tls.as_ref().context("the node was started without TLS")
     }
 
     /// Starts a node. `env` is added to the inherited environment.

@@ -125,6 +125,17 @@ impl TestCluster {
         cluster.with_started_nodes().await
     }
 
+    /// Like [`Self::start`], with nodes that end TLS. `keys` are further lines of `[public.tls]`.
+    #[doc(hidden)]
+    pub async fn start_with_tls(spec: TestClusterSpec, keys: &str) -> Result<Self> {
+        let folder = testing::temporary_folder("cluster")?;
+        let mut cluster = Self::start_without_nodes(spec, folder).await?;
+        for region in &mut cluster.regions {
+            region.node.add_tls(&cluster.plan.authority()?, keys)?;
+        }
+        cluster.with_started_nodes().await
+    }
+
     async fn with_started_nodes(mut self) -> Result<Self> {
         for at in 0..self.regions.len() {
             self.restart_node(at)?;

@@ -137,6 +137,16 @@ pub struct TestRegion {
 impl TestRegion {
     /// Starts all servers and waits until the nodes accept reservations.
     pub async fn start(spec: TestRegionSpec) -> Result<TestRegion> {
+        Self::start_servers(spec, None).await
+    }
+
+    /// Like [`Self::start`], with nodes that end TLS. `keys` are further lines of `[public.tls]`.
+    #[doc(hidden)]
+    pub async fn start_with_tls(spec: TestRegionSpec, keys: &str) -> Result<TestRegion> {
+        Self::start_servers(spec, Some(keys)).await
+    }
+
+    async fn start_servers(spec: TestRegionSpec, tls_keys: Option<&str>) -> Result<TestRegion> {
         let folder = testing::temporary_folder("region")?;
         let name = RegionName::new(spec.region)?;
         let mut plan = spec.cluster_plan(folder.path(), &name)?;
@@ -178,13 +188,12 @@ impl TestRegion {
         };
         for (number, node) in node_plans.iter().enumerate() {
             let file = started.plan.write_node(&started.region, node)?;
-            started.nodes.push(RegionNodeProcess::start(
-                number,
-                file,
-                node.public,
-                node.admin,
-                &[],
-            )?);
+            let mut process = RegionNodeProcess::new(number, file, node.public, node.admin);
+            if let Some(keys) = tls_keys {
+                process.add_tls(&started.plan.authority()?, keys)?;
+            }
+            process.start_again(&[])?;
+            started.nodes.push(process);
         }
         started.wait_until_ready().await?;
         Ok(started)
