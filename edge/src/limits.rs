@@ -45,6 +45,16 @@ pub const HAPROXY_HEADERS_MAX_BYTES: usize = 14 * 1024;
 /// Time that HAProxy waits for a request's body, in milliseconds: enough to repeat two packets of a
 /// phone on a bad line. Meanwhile the request takes one of HAProxy's buffers and nothing of a node.
 pub const HAPROXY_BODY_WAIT_MS: u64 = 4_000;
+/// Time for a TLS handshake, and for a client that does not read its answer, in seconds.
+pub(crate) const HAPROXY_SLOW_CLIENT_S: u64 = 10;
+/// Share of `connections_max` from which HAProxy is crowded. The rest is for the buyers who arrive
+/// until its reload.
+pub(crate) const HAPROXY_CROWDED_PERCENT: u64 = 90;
+/// Idle timeout of a crowded HAProxy, in seconds. Buyers at the head of a queue poll sooner.
+pub(crate) const HAPROXY_CROWDED_IDLE_S: u64 = 10;
+/// Time with few connections until the long idle timeout returns. A reload resets the counters per
+/// client, so this is as long as their longest window.
+pub(crate) const HAPROXY_CALM_TIME: Duration = Duration::from_secs(600);
 /// Limits of an IPv6 /48, as a multiple of one client's. Anybody can get a /48, with 256 times a
 /// client's /56, for free; a mobile carrier may have 65,000 phones in one.
 pub const HAPROXY_SITE_FACTOR: u32 = 8;

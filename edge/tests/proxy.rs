@@ -186,6 +186,33 @@ async fn the_proxy_starts_before_its_nodes_have_names_and_completes_requests_whe
     dns.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn waiting_buyers_keep_their_connections_until_a_new_buyer_would_find_none() {
+    let (node, port, folder) = (FakeNode::start().await, free_port(), tempfile::tempdir().unwrap());
+    let head = format!("[haproxy]\nport = {port}\nconnections_max = 20");
+    let tail = format!("nodes = ['{}']", node.address);
+    let _proxy = ProcessFamily::start(&mut proxy_command(folder.path(), &head, &tail));
+    let (client, url) = (client(Vec::new()), format!("http://127.0.0.1:{port}/"));
+    until_status(&client, &url, 200).await;
+
+    let idle_s = || {
+        let file = std::fs::read_to_string(folder.path().join("state/haproxy.cfg")).unwrap();
+        ["timeout client ", "timeout http-keep-alive "].map(|key| {
+            file.split_once(key).unwrap().1.split_once('s').unwrap().0.parse::<u64>().unwrap()
+        })
+    };
+    assert!(idle_s().iter().all(|seconds| *seconds > common_api::limits::POLL_GAP_MAX_S));
+
+    let mut waiting = Vec::new();
+    for _ in 0..20 {
+        let mut stream = TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+        stream.write_all(b"GET / HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
+        waiting.push(stream);
+    }
+    until("the timeout is short", PATIENCE, || async { idle_s() == [10, 10] }).await;
+    until_status(&client, &url, 200).await;
+}
+
 #[test]
 fn the_check_of_a_proxy_names_mistakes_and_writes_nothing() {
     let (folder, nodes) = (tempfile::tempdir().unwrap(), "node_names = ['nodes.test:8080']");

@@ -14,11 +14,12 @@ use common_api::{Code, Problem};
 use ipnet::IpNet;
 use region_api::limits::BODY_MAX_BYTES;
 
+use super::idle_timeout::IdleTimeout;
 use super::{HaproxyConfig, HaproxyError};
 use crate::config::RegionConfig;
 use crate::limits::{
     HAPROXY_ALIVE_CHECK_S, HAPROXY_BODY_WAIT_MS, HAPROXY_BUFFER_BYTES, HAPROXY_HEADERS_MAX_BYTES,
-    HAPROXY_LAST_RESORT_CHECK_S, HAPROXY_READY_CHECK_S, HAPROXY_SITE_FACTOR,
+    HAPROXY_LAST_RESORT_CHECK_S, HAPROXY_READY_CHECK_S, HAPROXY_SITE_FACTOR, HAPROXY_SLOW_CLIENT_S,
 };
 
 /// A group of servers; every node of the region is in each group.
@@ -134,7 +135,7 @@ impl HaproxyConfig {
                 certificate_key, or let the command `proxy` or haproxy.region write its files";
             return Err(HaproxyError::Value(problem.to_owned()));
         }
-        Ok(self.text(region, regions, self.certificate.as_deref()))
+        Ok(self.text(region, regions, self.certificate.as_deref(), IdleTimeout::Long))
     }
 
     /// The configuration with `pem` as the file of certificate and key. While a configured
@@ -144,12 +145,13 @@ impl HaproxyConfig {
         region: &RegionConfig,
         regions: &[RegionConfig],
         pem: Option<&Path>,
+        idle: IdleTimeout,
     ) -> String {
         let head = format!(
             "# HAProxy of region {}. Written by edge; changes by hand are lost.\n",
             region.name
         );
-        let mut text = head + &self.global() + &self.defaults();
+        let mut text = head + &self.global() + &self.defaults(idle);
         text += "\nfrontend public\n";
         text += &self.binds(region, pem);
         text += &self.connection_rules(region, regions);
@@ -240,7 +242,12 @@ listen other_regions
         text
     }
 
-    fn defaults(&self) -> String {
+    fn defaults(&self, idle: IdleTimeout) -> String {
+        // `timeout client` also ends idle connections of HTTP/1.1, and is HAProxy 2.6's only limit
+        // on a handshake. So it stays short with TLS, where browsers speak HTTP/2.
+        let idle_s = idle.seconds();
+        let client_s = if self.certificate.is_some() { HAPROXY_SLOW_CLIENT_S } else { idle_s };
+
         let problems = [
             Problem::new(Code::NotFound, "no such route"),
             Problem::new(Code::TooLarge, format!("a body has at most {BODY_MAX_BYTES} bytes")),
@@ -258,13 +265,14 @@ defaults
     option dontlog-normal
     timeout connect 1s
     # For TLS handshakes and clients that do not read their answer. Event streams may be silent.
-    timeout client 10s
+    timeout client {client_s}s
     timeout server 60s
     timeout queue {}ms
     timeout http-request 5s
     # Browsers open connections in advance, and would take a 408 there for their next answer.
     option http-ignore-probes
-    timeout http-keep-alive 30s
+    # A waiting buyer keeps the connection from poll to poll, unless connections run out.
+    timeout http-keep-alive {idle_s}s
     option redispatch 1
     retries 2
     retry-on conn-failure empty-response
@@ -283,17 +291,18 @@ defaults
 
     /// Addresses that HAProxy listens on.
     fn binds(&self, region: &RegionConfig, pem: Option<&Path>) -> String {
-        let tls = pem.map_or(String::new(), |file| {
+        // Without TLS, `timeout client` is long, and the kernel drops clients that do not read.
+        let options = pem.map_or(format!(" tcp-ut {HAPROXY_SLOW_CLIENT_S}s"), |file| {
             format!(" ssl crt {} alpn h2,http/1.1 ssl-min-ver TLSv1.2", file.display())
         });
-        let bind = |port, tls| {
-            move |address| format!("    bind {}{tls}\n", SocketAddr::new(address, port))
+        let bind = |port, options| {
+            move |address| format!("    bind {}{options}\n", SocketAddr::new(address, port))
         };
         let addresses = region.addresses.iter().copied();
         let buyers: String = if self.certificate.is_some() && pem.is_none() {
             String::new()
         } else {
-            addresses.clone().map(bind(self.port, tls.as_str())).collect()
+            addresses.clone().map(bind(self.port, options.as_str())).collect()
         };
         let redirected =
             self.redirect_port().map(|port| addresses.map(bind(port, "")).collect::<String>());

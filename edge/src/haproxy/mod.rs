@@ -8,6 +8,7 @@ use std::process::Command;
 
 mod certificate;
 mod file;
+mod idle_timeout;
 pub(crate) mod proxy;
 mod socket;
 mod sync;

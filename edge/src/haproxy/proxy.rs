@@ -20,6 +20,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::block_in_place;
 use tokio_util::sync::CancellationToken;
 
+use super::idle_timeout::IdleTimeout;
 use super::sync::update_file;
 use super::{HaproxyConfig, HaproxySync, certificate, find_haproxy, servers};
 use crate::config::proxy::ProxySettings;
@@ -158,7 +159,7 @@ fn start(config: &ProxySettings, shutdown: &CancellationToken) -> Result<Child> 
     if let Err(error) = certificate::update_copy(config) {
         tracing::warn!(%error, "proxy.waiting_for_certificate");
     }
-    update_file(config)?;
+    update_file(config, IdleTimeout::Long)?;
 
     let mut command = Command::new(find_haproxy()?);
     command.args(["-W", "-db", "-S"]).arg(format!("{},mode,600", master.display()));

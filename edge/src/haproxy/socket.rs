@@ -164,9 +164,18 @@ pub fn reload(
 }
 
 /// Process id of the worker that answers at HAProxy's socket.
-fn worker_pid(socket: &Path) -> Option<u32> {
-    let reply = run_command(socket, "show info\n").ok()?;
-    reply.lines().find_map(|line| line.strip_prefix("Pid:")?.trim().parse().ok())
+fn worker_pid(socket: &Path) -> Option<u64> {
+    info_field(&run_command(socket, "show info\n").ok()?, "Pid:")
+}
+
+/// The newest worker's connections, in percent of its limit. `None` if it does not answer.
+pub(super) fn used_connections_percent(socket: &Path) -> Option<u64> {
+    let info = run_command(socket, "show info\n").ok()?;
+    (100 * info_field(&info, "CurrConns:")?).checked_div(info_field(&info, "Maxconn:")?)
+}
+
+fn info_field(info: &str, label: &str) -> Option<u64> {
+    info.lines().find_map(|line| line.strip_prefix(label)?.trim().parse().ok())
 }
 
 fn run_command(socket: &Path, command: &str) -> Result<String, HaproxyError> {

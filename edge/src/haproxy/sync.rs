@@ -9,13 +9,15 @@
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use reqwest::Client;
 use serde::Deserialize;
 use tokio_util::sync::CancellationToken;
 
+use super::idle_timeout::IdleTimeout;
+use super::socket::used_connections_percent;
 use super::{
     HaproxyError, HaproxyServer, ServerMode, certificate, check_with_haproxy, io_error, reload,
     restricted_servers, servers, set_server_mode,
@@ -74,11 +76,12 @@ impl HaproxySync {
         config: impl Fn() -> Arc<ProxySettings>,
         stop: CancellationToken,
     ) {
-        let mut own_drains = None;
+        let (mut own_drains, mut idle) = (None, IdleTimeout::Long);
         loop {
             let current = config();
-            let error =
-                sync_round(&current, &mut own_drains).await.err().map(|error| error.to_string());
+            idle = next_idle_timeout(&current, idle).await.unwrap_or(idle);
+            let round = sync_round(&current, idle, &mut own_drains).await;
+            let error = round.err().map(|error| error.to_string());
             let previous = std::mem::replace(&mut *self.last_error.lock(), error.clone());
             match error {
                 Some(error) if previous.as_ref() != Some(&error) => {
@@ -95,9 +98,24 @@ impl HaproxySync {
     }
 }
 
+/// `None` unless this process writes the file of a running HAProxy.
+async fn next_idle_timeout(config: &ProxySettings, idle: IdleTimeout) -> Option<IdleTimeout> {
+    config.own_region().and(config.haproxy.file.as_ref())?;
+    let socket = config.haproxy.socket.clone()?;
+    let reading = tokio::task::spawn_blocking(move || used_connections_percent(&socket));
+    let used_percent = reading.await.ok()??;
+
+    let next = idle.after(used_percent, Instant::now());
+    if next.seconds() != idle.seconds() {
+        tracing::warn!(used_percent, seconds = next.seconds(), "haproxy.idle_timeout_changed");
+    }
+    Some(next)
+}
+
 /// Updates file and modes. A problem with the file does not keep nodes from being drained.
 async fn sync_round(
     config: &Arc<ProxySettings>,
+    idle: IdleTimeout,
     own_drains: &mut Option<Drains>,
 ) -> Result<(), HaproxySyncError> {
     let Some(region) = config.own_region() else { return Ok(()) };
@@ -105,7 +123,7 @@ async fn sync_round(
     let file_updated = tokio::task::spawn_blocking(move || {
         // A bad certificate does not keep new nodes out of the file.
         let copied = certificate::update_copy(&settings);
-        update_file(&settings).and(copied)
+        update_file(&settings, idle).and(copied)
     })
     .await?;
     let client = http_client(&config.health)?;
@@ -165,11 +183,11 @@ fn keep_some_nodes(desired: &mut [(SocketAddr, ServerMode)]) {
 ///
 /// Between the two steps a file with the extension `unread` holds the servers' modes, which a
 /// reload resets. While it exists, later rounds, also of a restarted edge, try the reload again.
-pub(super) fn update_file(config: &ProxySettings) -> Result<(), HaproxyError> {
+pub(super) fn update_file(config: &ProxySettings, idle: IdleTimeout) -> Result<(), HaproxyError> {
     let Some(file) = &config.haproxy.file else { return Ok(()) };
     let Some(region) = config.own_region() else { return Ok(()) };
     let pem = certificate::served_file(config);
-    let mut text = config.haproxy.text(region, &config.regions, pem.as_deref());
+    let mut text = config.haproxy.text(region, &config.regions, pem.as_deref(), idle);
     text.extend(pem.as_deref().map(certificate::version_comment));
 
     // Without its sockets HAProxy is not running; it reads the file when it starts.
@@ -302,7 +320,7 @@ mod tests {
         std::fs::write(path("master"), "").unwrap();
 
         config.haproxy.certificate_key = Some(path("missing.pem"));
-        update_file(&config).unwrap();
+        update_file(&config, IdleTimeout::Long).unwrap();
         assert_eq!(std::fs::read_to_string(path("haproxy.cfg")).unwrap(), served);
     }
 
