@@ -154,6 +154,18 @@ fn init_names_the_line_of_a_key_that_a_server_refuses_and_writes_nothing() {
 }
 
 #[test]
+fn a_node_that_ends_tls_passes_its_check_before_the_first_certificate() {
+    let folder = tempfile::tempdir().unwrap();
+    let example = run(&mut boxoffice("init --example"), 0);
+    std::fs::write(folder.path().join("shop.toml"), example + "tls = 'node'").unwrap();
+    run(boxoffice("init shop.toml --home state").current_dir(folder.path()), 0);
+
+    let bundle = folder.path().join("state/sites/east-1");
+    assert!(!bundle.join("proxy").exists());
+    run(boxoffice("serve node --config node/config.toml --check").current_dir(bundle), 0);
+}
+
+#[test]
 fn up_and_down_leave_the_folder_of_an_installation_alone() {
     let home = tempfile::tempdir().unwrap();
     for folder in ["sites", "secrets"] {

@@ -35,13 +35,13 @@ pub(crate) fn files(target: BundleTarget, region: &str, servers: &ServerFolders)
         BundleTarget::Systemd => {
             // Debian's own unit runs PostgreSQL.
             for server in servers.keys().filter(|server| **server != "postgres") {
-                files.insert(format!("boxoffice-{server}.service"), unit(server, region));
+                files.insert(format!("boxoffice-{server}.service"), unit(server, region, servers));
             }
         }
         BundleTarget::Compose => {
             let mut compose = json!({});
-            for (server, folder) in servers {
-                compose["services"][*server] = container(server, region, folder);
+            for server in servers.keys() {
+                compose["services"][*server] = container(server, region, servers);
             }
             files.insert("compose.yaml".to_owned(), format!("{compose:#}\n"));
         }
@@ -62,7 +62,15 @@ fn command_line(server: &str, region: &str, flags: &str) -> String {
     }
 }
 
-fn unit(server: &str, region: &str) -> String {
+/// Whether buyers connect to the server, which then needs ports below 1024.
+fn is_public(server: &str, servers: &ServerFolders) -> bool {
+    match server {
+        "node" => !servers.contains_key("proxy"),
+        _ => matches!(server, "proxy" | "edge"),
+    }
+}
+
+fn unit(server: &str, region: &str, servers: &ServerFolders) -> String {
     // Secrets are beside the configuration here, so that a server sees renewed ones.
     let omitted = ["#", "LoadCredential=", "AssertPathExists="];
     let shared = SHARED_UNIT.lines().filter(|line| !omitted.iter().any(|it| line.starts_with(it)));
@@ -79,7 +87,7 @@ fn unit(server: &str, region: &str) -> String {
         text += &format!("ExecStartPre={}\n", command_line(server, region, " --check"));
     }
     text += &format!("ExecStart={}\nTimeoutStopSec=60\n", command_line(server, region, ""));
-    let capability = if matches!(server, "proxy" | "edge") { "CAP_NET_BIND_SERVICE" } else { "" };
+    let capability = if is_public(server, servers) { "CAP_NET_BIND_SERVICE" } else { "" };
     text += &format!("AmbientCapabilities={capability}\nCapabilityBoundingSet={capability}\n");
     if server == "proxy" {
         text += "# HAProxy compiles regular expressions, and its parent stops it gracefully.\n\
@@ -89,7 +97,7 @@ fn unit(server: &str, region: &str) -> String {
 }
 
 /// A service of Compose. On the host's network, the proxy sees the buyers' own addresses.
-fn container(server: &str, region: &str, folder: &FolderTexts) -> Value {
+fn container(server: &str, region: &str, servers: &ServerFolders) -> Value {
     let command = command_line(server, region, "");
     let volumes = |config: &str, data: &str| {
         json!([
@@ -112,7 +120,7 @@ fn container(server: &str, region: &str, folder: &FolderTexts) -> Value {
         "volumes": volumes(&format!("/etc/boxoffice-{server}"), "/var/lib/boxoffice"),
     });
     match server {
-        "proxy" | "edge" => {
+        _ if is_public(server, servers) => {
             service["user"] = json!("0:0");
             service["cap_add"] = json!(["NET_BIND_SERVICE", "SETUID", "SETGID"]);
             service["command"] = json!(format!("{WITH_LOW_PORTS} {command}"));
@@ -125,7 +133,7 @@ fn container(server: &str, region: &str, folder: &FolderTexts) -> Value {
             service["shm_size"] = json!("256m");
             service["volumes"] = volumes("/docker-entrypoint-initdb.d", "/var/lib/postgresql/data");
             service["environment"] = json!({
-                "PGPORT": folder.get("port"),
+                "PGPORT": servers["postgres"].get("port"),
                 "POSTGRES_PASSWORD_FILE": "/docker-entrypoint-initdb.d/superuser-password",
                 // By default the image asks for no password on loopback, which is the host's.
                 "POSTGRES_INITDB_ARGS": "--auth-host=scram-sha-256 --data-checksums",
@@ -138,6 +146,7 @@ fn container(server: &str, region: &str, folder: &FolderTexts) -> Value {
 
 fn helm_files(region: &str, servers: &ServerFolders) -> FolderTexts {
     let mut values = json!({ "region": region });
+    values["node"]["tls"] = json!(is_public("node", servers));
     for server in ["arbiter", "edge"] {
         values[server]["enabled"] = json!(servers.contains_key(server));
     }

@@ -90,6 +90,7 @@ pub(crate) enum PortPurpose {
 pub(crate) struct RegionDescription {
     pub(crate) name: Spanned<RegionName>,
     pub(crate) url: Spanned<Url>,
+    pub(crate) tls: Option<Spanned<ShopServer>>,
     pub(crate) host: Option<NetworkHost>,
     pub(crate) postgres: Option<DatabaseDescription>,
     pub(crate) redis: Option<DatabaseDescription>,
@@ -101,6 +102,14 @@ pub(crate) struct RegionDescription {
     pub(crate) node: Table,
     #[serde(default)]
     pub(crate) haproxy: Table,
+}
+
+/// The server that ends the buyers' TLS.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum ShopServer {
+    Haproxy,
+    Node,
 }
 
 /// The seller's PostgreSQL or Redis.
@@ -176,7 +185,7 @@ impl SiteDescription {
         self.arbiter_host.as_ref().unwrap_or(self.host.get_ref())
     }
 
-    /// The address of the proxy's ports.
+    /// The address of the buyers' ports.
     pub(crate) fn shop_address(&self) -> IpAddr {
         let loopback = self.host.get_ref().address().filter(IpAddr::is_loopback);
         self.shop_listen.or(loopback).unwrap_or(ALL_ADDRESSES)
@@ -194,6 +203,10 @@ impl RegionDescription {
 
     pub(crate) fn base_url(&self) -> &str {
         self.url.get_ref().as_str().trim_end_matches('/')
+    }
+
+    pub(crate) fn has_tls_in_node(&self) -> bool {
+        self.tls.as_ref().is_some_and(|server| *server.get_ref() == ShopServer::Node)
     }
 
     pub(crate) fn uses_https(&self) -> bool {
@@ -247,8 +260,10 @@ impl InstallationFile {
 
     pub(crate) fn port(&self, site: &SiteDescription, purpose: PortPurpose) -> u16 {
         let shop = self.region_of(site).and_then(|it| it.url.get_ref().port_or_known_default());
+        let has_tls_in_node = self.region_of(site).is_some_and(RegionDescription::has_tls_in_node);
         let (on_machine, in_pod) = match purpose {
             PortPurpose::Shop => (shop.unwrap_or(443), 8443),
+            PortPurpose::Redirect if has_tls_in_node => (80, 8081),
             PortPurpose::Redirect => (80, 8080),
             PortPurpose::Acme => (8402, 8402),
             PortPurpose::Node => (8080, 8080),

@@ -97,6 +97,12 @@ fn check_region(
     let has_scheme = region.uses_https() || !file.is_helm();
     source.require(is_origin(region.url.get_ref()) && has_scheme, &region.url, rule)?;
 
+    if let Some(tls) = region.tls.as_ref().filter(|_| region.has_tls_in_node()) {
+        source.require(region.uses_https(), tls, "TLS needs a `url` with https")?;
+        let rule = "this region has no HAProxy: replace `haproxy` by `node.public.tls.clients`";
+        source.require(region.haproxy.is_empty(), tls, rule)?;
+    }
+
     let has_addresses = region.dns.as_ref().is_some_and(|dns| !dns.addresses.is_empty());
     require(file.dns.is_none() || has_addresses, "edges need this region's `dns.addresses`")?;
     if let Some(dns) = &region.dns {

@@ -24,6 +24,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
+/// The shop's certificate and key on a machine, as `boxoffice-deploy-certificate` writes them.
+const SHOP_PEM: &str = "public.pem";
+/// The same in a pod, from the chart's `proxy.certificateSecret`.
+const POD_CERTIFICATE: &str = "/etc/boxoffice-public/tls.crt";
+const POD_KEY: &str = "/etc/boxoffice-public/tls.key";
+
 /// Texts by file name.
 pub(crate) type FolderTexts = BTreeMap<String, String>;
 /// Folders by server: `node`, `proxy`, `arbiter`, `edge`, `postgres` or `redis`.
@@ -35,8 +41,10 @@ pub(crate) fn of_site(all: &Installation<'_>, site: &SiteDescription) -> Result<
     let writer = SiteConfigurator { all, file, site };
     if let Some(region) = file.region_of(site) {
         folders.insert("node", writer.pack(writer.node(region)?, json!(region.node))?);
-        let further = json!({ "haproxy": region.haproxy });
-        folders.insert("proxy", writer.pack(writer.proxy(region), further)?);
+        if !region.has_tls_in_node() {
+            let further = json!({ "haproxy": region.haproxy });
+            folders.insert("proxy", writer.pack(writer.proxy(region), further)?);
+        }
         if region.postgres.is_none() {
             folders.insert("postgres", writer.postgres(region)?);
         }
@@ -80,7 +88,9 @@ impl SiteConfigurator<'_> {
         merge(&mut config, further);
         let mut folder = FolderTexts::new();
         for (key, path) in file_keys(&mut config) {
-            if path.as_str() == SYSTEM_AUTHORITY_FILE {
+            let arrives_later = key.starts_with("public-tls-")
+                && matches!(path.as_str(), SHOP_PEM | POD_CERTIFICATE | POD_KEY);
+            if arrives_later || path.as_str() == SYSTEM_AUTHORITY_FILE {
                 continue;
             }
             let in_home = Path::new(path.as_str()).strip_prefix(self.all.home.secrets());
@@ -98,7 +108,7 @@ impl SiteConfigurator<'_> {
         Ok(folder)
     }
 
-    /// The node's port without TLS, if it can stay on loopback because only its own proxy calls it.
+    /// The node's port without TLS, if it can stay on loopback because no other machine calls it.
     fn private_node(&self, region: &RegionDescription) -> Option<SocketAddr> {
         let (file, port) = (self.file, self.port(PortPurpose::Node));
         let is_private = !file.is_helm() && file.dns.is_none() && file.sites_of(region).len() == 1;
@@ -159,8 +169,9 @@ impl SiteConfigurator<'_> {
             })
         });
         let peer_nodes = Some(self.peer_nodes(region)).filter(|nodes| !nodes.is_empty());
+        let public_tls = region.has_tls_in_node().then(|| self.public_tls());
         let changes = json!({
-            "public": { "base_url": region.base_url() },
+            "public": { "base_url": region.base_url(), "tls": public_tls },
             "admin": { "tls": server_tls(&tls) },
             "payments": payments,
             "seller": file.seller,
@@ -169,6 +180,24 @@ impl SiteConfigurator<'_> {
             "peer_nodes": peer_nodes,
         });
         changed(&text, changes)
+    }
+
+    /// `[public.tls]` of a node that takes the proxy's ports and certificate.
+    fn public_tls(&self) -> Value {
+        let listen = |purpose| SocketAddr::new(self.site.shop_address(), self.port(purpose));
+        let acme_client = SocketAddr::new(LOOPBACK, self.port(PortPurpose::Acme));
+        let (certificate, key, acme_client) = match self.file.is_helm() {
+            true => (POD_CERTIFICATE, POD_KEY, None),
+            false => (SHOP_PEM, SHOP_PEM, Some(acme_client)),
+        };
+        json!({
+            "listen": listen(PortPurpose::Shop),
+            "redirect_listen": listen(PortPurpose::Redirect),
+            "certificate_file": certificate,
+            "key_file": key,
+            "acme_client": acme_client,
+            "clients": { "trusted_proxies": self.file.trusted_proxies },
+        })
     }
 
     fn peers(&self, own: &RegionDescription) -> BTreeMap<String, String> {
@@ -239,10 +268,10 @@ impl SiteConfigurator<'_> {
         let mut haproxy = json!({ "port": port, "trusted_proxies": trusted });
         if self.file.is_helm() {
             merge(&mut served, json!({ "nodes": null, "node_names": ["boxoffice-nodes:8080"] }));
-            haproxy["certificate"] = json!("/etc/boxoffice-public/tls.crt");
-            haproxy["certificate_key"] = json!("/etc/boxoffice-public/tls.key");
+            haproxy["certificate"] = json!(POD_CERTIFICATE);
+            haproxy["certificate_key"] = json!(POD_KEY);
         } else if region.uses_https() {
-            haproxy["certificate"] = json!("public.pem");
+            haproxy["certificate"] = json!(SHOP_PEM);
             haproxy["acme_client"] = json!(SocketAddr::new(LOOPBACK, self.port(PortPurpose::Acme)));
         }
         if region.uses_https() {

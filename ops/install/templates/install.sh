@@ -64,6 +64,21 @@ copy_files() {
     done
 }
 
+# After a change of `tls`, gives the shop's certificate and ports to the server that now ends TLS,
+# whose group is $1.
+take_over_shop() {
+    case $server in
+        proxy) former=$root/etc/boxoffice-node ;;
+        node) [ ! -d proxy ] || return 0; former=$root/etc/boxoffice-proxy ;;
+        *) return 0 ;;
+    esac
+    if [ -f "$former/public.pem" ]; then
+        chgrp "$1" "$former/public.pem"
+        mv "$former/public.pem" "$config"
+    fi
+    if [ "$server" = node ]; then retire proxy; fi
+}
+
 # Prints a hash of everything that the server reads only at its start.
 start_hash() {
     {
@@ -85,6 +100,7 @@ record_start() { start_hash >"$config/.started"; echo "$name: started"; }
 
 install_container() {
     copy_files 10001
+    take_over_shop 10001
     install -d -m 0700 -o 10001 -g 10001 "$root/var/lib/$name"
     if has_changed; then
         compose up -d --force-recreate "$server"
@@ -98,6 +114,7 @@ install_unit() {
     id "$name" >/dev/null 2>&1 ||
         useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin "$name"
     copy_files "$name"
+    take_over_shop "$name"
     install -m 0644 "$name.service" "$units"
     systemctl enable --quiet "$name"
     if has_changed || ! systemctl is-active --quiet "$name"; then
@@ -197,20 +214,24 @@ take_renewed_certificates() {
     done
 }
 
-# Stops a server that an earlier bundle had. Databases keep running: the file may now name them.
+# Stops the server $1 of an earlier bundle. Databases keep running: the file may now name them.
 retire() {
-    case $server in postgres | redis) return ;; esac
-    [ -f "$config/.started" ] || return 0
+    case $1 in postgres | redis) return ;; esac
+    old=boxoffice-$1
+    [ -f "$root/etc/$old/.started" ] || return 0
+    if [ -d node ] && [ -f "$root/etc/$old/public.pem" ]; then
+        fail "the node takes over from the proxy: install it first"
+    fi
     if has_containers; then
-        docker ps -aq --filter "label=com.docker.compose.service=$server" \
+        docker ps -aq --filter "label=com.docker.compose.service=$1" \
             --filter "label=com.docker.compose.project=${COMPOSE_PROJECT_NAME:-boxoffice}" |
             xargs -r docker stop | xargs -r docker rm
     else
-        systemctl disable --now "$name"
-        rm "$units/$name.service"
+        systemctl disable --now "$old"
+        rm "$units/$old.service"
     fi
-    rm -r "$config"
-    echo "$name: removed; its data stays in /var/lib/$name"
+    rm -r "$root/etc/${old:?}"
+    echo "$old: removed; its data stays in /var/lib/$old"
 }
 
 # Only the machine with the home can make backups and renew certificates, and root runs only its
@@ -258,7 +279,7 @@ done
 for server; do
     name=boxoffice-$server
     config=$root/etc/$name
-    if [ ! -d "$server" ]; then retire
+    if [ ! -d "$server" ]; then retire "$server"
     elif has_containers; then install_container
     elif [ "$server" = postgres ]; then install_postgres
     else install_unit

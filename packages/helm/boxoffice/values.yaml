@@ -1,4 +1,4 @@
-# `boxoffice init` writes `region`, `enabled` and `files`. Keep your own values in a second file.
+# `boxoffice init` writes `region`, `enabled`, `tls` and `files`. Keep your values in a second file.
 #
 # Each server also takes `env` (a map), `podAnnotations`, `nodeSelector`, `tolerations` and
 # `imageTag`. Each `service` also takes `annotations`, `loadBalancerClass` and
@@ -22,6 +22,8 @@ migration:
 # Nodes with all roles.
 node:
   files: {}
+  # All nodes end the buyers' TLS. No proxy runs; its `certificateSecret` and `service` still apply.
+  tls: false
   replicas: 2
   storage: { size: 1Gi }
   resources:
@@ -51,6 +53,7 @@ proxy:
   certificateSecret: boxoffice-public   # the shop's certificate, as tls.crt and tls.key
   resources:
     requests: { cpu: "1", memory: 1Gi }
+  # Its balancer must keep idle connections for 90 s, or each poll costs a TLS handshake.
   service: { type: LoadBalancer }       # boxoffice-proxy: for buyers
 
 edge:

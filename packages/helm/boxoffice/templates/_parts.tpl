@@ -58,6 +58,7 @@ another component; `container`, the name of a template with ports and probes (a 
 */}}
 {{- define "boxoffice.pod" -}}
 {{- $image := .root.Values.image }}
+{{- $endsTls := or (eq .name "proxy") (and .root.Values.node.tls (eq .server "node")) }}
 {{- $tag := .values.imageTag | default $image.tag | default .root.Chart.AppVersion -}}
 metadata:
   labels: {{- include "boxoffice.labels" . | nindent 4 }}
@@ -122,16 +123,20 @@ spec:
       volumeMounts:
         - { name: files, mountPath: /etc/boxoffice, readOnly: true }
         - { name: state, mountPath: /var/lib/boxoffice }
-        {{- if .values.certificateSecret }}
+        {{- if $endsTls }}
         - { name: certificate, mountPath: /etc/boxoffice-public, readOnly: true }
         {{- end }}
   volumes:
     # 288 is mode 0440. Servers refuse secrets with the default mode, 0644.
     - name: files
       secret: { secretName: boxoffice-{{ .secret | default .name }}, defaultMode: 288 }
-    {{- with .values.certificateSecret }}
+    {{- if $endsTls }}
     - name: certificate
-      secret: { secretName: {{ quote . }}, defaultMode: 288, optional: true }
+      secret:
+        secretName: {{ quote .root.Values.proxy.certificateSecret }}
+        defaultMode: 288
+        # A proxy waits for the certificate itself.
+        optional: {{ eq .name "proxy" }}
     {{- end }}
     {{- if not .values.storage }}
     - { name: state, emptyDir: {} }
@@ -205,7 +210,10 @@ spec:
     matchLabels: {{- include "boxoffice.selector" . | nindent 6 }}
 {{- end }}
 
-{{/* A Service up to its ports, which the caller appends. `service` replaces `values.service`. */}}
+{{/*
+A Service up to its ports, which the caller appends. `service` replaces `values.service`, and
+`selector` the labels of the component.
+*/}}
 {{- define "boxoffice.service" -}}
 {{- $service := .service | default .values.service -}}
 apiVersion: v1
@@ -219,5 +227,5 @@ spec: {{- omit $service "annotations" | toYaml | nindent 2 }}
   # Keeps the client's address, which limits and geographic answers need.
   externalTrafficPolicy: Local
   {{- end }}
-  selector: {{- include "boxoffice.selector" . | nindent 4 }}
+  selector: {{- .selector | default (include "boxoffice.selector" .) | nindent 4 }}
 {{- end }}

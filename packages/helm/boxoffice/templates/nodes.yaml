@@ -3,6 +3,10 @@ ports:
   - { name: public, containerPort: 8080 }
   - { name: operators, containerPort: 9080 }
   - { name: peers, containerPort: 7400 }
+  {{- if .root.Values.node.tls }}
+  - { name: https, containerPort: 8443 }
+  - { name: http, containerPort: 8081 }
+  {{- end }}
 # Only the operators' port is open while a node waits for its database. /readyz fails on all nodes
 # when Redis does: as a probe, it would stop payments too.
 {{ include "boxoffice.probes" (dict
@@ -10,6 +14,9 @@ ports:
   "ready" "httpGet: { scheme: HTTPS, port: operators, path: /servingz }") }}
 {{- end }}
 
+{{- if and .Values.node.tls (not (contains "[public.tls]" (get .Values.node.files "config.toml"))) }}
+{{- fail `node.tls needs [public.tls]: set tls = "node" in the region, and run boxoffice init` }}
+{{- end }}
 {{- $delay := mul .Values.stopDelaySeconds 1000 | toString }}
 {{- $defaults := dict "env" (dict "BOXOFFICE_NODE_PUBLIC__STOP_DELAY_MS" $delay) }}
 {{- $values := merge (deepCopy .Values.node) $defaults }}

@@ -13,12 +13,17 @@ ports:
 {{- $proxy := dict "root" . "name" "proxy" "values" .Values.proxy "server" "edge"
   "args" (list "proxy" .Values.region) "container" "boxoffice.proxyContainer"
   "minReadySeconds" .Values.stopDelaySeconds }}
+{{- if .Values.node.tls }}
+{{- /* The Service keeps its name, and so its address, when the nodes take over. */}}
+{{- $_ := set $proxy "selector" `boxoffice/behind-proxy: "true"` }}
+{{- else }}
 {{ include "boxoffice.secret" $proxy }}
 ---
 {{ include "boxoffice.deployment" $proxy }}
 ---
 {{ include "boxoffice.disruptionBudget" $proxy }}
 ---
+{{- end }}
 {{ include "boxoffice.service" $proxy }}
   ports:
     - { name: https, port: 443, targetPort: https }
