@@ -91,6 +91,7 @@ wait_for curl --fail --max-time 5 "http://$address:18080/"
 
 pair="\$RENEWED_LINEAGE/fullchain.pem \$RENEWED_LINEAGE/privkey.pem"
 run_certbot certonly --standalone --http-01-address "$address" --http-01-port 18402 \
+    --key-type ecdsa --elliptic-curve secp256r1 \
     --deploy-hook "install -D -m 640 -t $folder/public $pair" \
     --agree-tos --register-unsafely-without-email -d "$name"
 wait_for serves_newest_certificate

@@ -133,8 +133,8 @@ def prepare_machine() -> None:
 
 def make_certificate(file: str, names: str) -> None:
     run(
-        f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN={file} -keyout {file}.key "
-        f"-out {file}.crt -addext subjectAltName={names}"
+        f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={file} "
+        f"-keyout {file}.key -out {file}.crt -addext subjectAltName={names}"
     )
 
 

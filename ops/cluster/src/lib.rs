@@ -16,6 +16,8 @@ pub mod layout;
 pub mod legacy;
 pub mod node_config;
 pub mod secrets;
+#[doc(hidden)]
+pub mod shop_key;
 
 pub use cluster_file::{
     ArbiterAccess, ClusterError, ClusterFile, EdgeAccess, PostgresAccess, RedisAccess,

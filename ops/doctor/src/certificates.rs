@@ -1,8 +1,9 @@
-//! Judges the ends of certificates. The handshakes have checked names and chains.
+//! Judges the ends of certificates and the shop's key. Handshakes have checked names and chains.
 
 use crate::check::{CheckLine, NamedCheck};
 use crate::limits;
 use arbiter_api::advice::{CERTIFICATE_RENEW, INIT};
+use cluster::shop_key::ShopKey;
 use region_api::Timestamp;
 use reqwest::tls::TlsInfo;
 
@@ -30,7 +31,8 @@ pub(crate) const PUBLIC: RenewalRule = RenewalRule {
     failure_days: limits::PUBLIC_FAILURE_DAYS,
     warning_days: limits::PUBLIC_WARNING_DAYS,
     fix: || {
-        "renew it with your ACME client, and see that it writes the file in haproxy.certificate"
+        "renew it with your ACME client, and see that it writes the file in haproxy.certificate \
+         or public.tls.certificate_file"
             .to_owned()
     },
 };
@@ -62,10 +64,35 @@ impl RenewalRule {
     }
 }
 
+/// States what the shop's key costs. `None` is a type that was not measured.
+pub(crate) fn judge_key(url: &str, key: Option<ShopKey>) -> CheckLine {
+    let check = NamedCheck("key", url);
+    let finding = match key {
+        Some(ShopKey::P256) => return check.ok("P-256, which has the cheapest handshake"),
+        Some(key) => format!(
+            "{key}: each new connection costs about {} ms more processor time than with P-256 in \
+             HAProxy, or {} ms in a node",
+            key.haproxy_extra_ms(),
+            key.node_extra_ms()
+        ),
+        None => "an unusual type, which may be slow or unknown to browsers".to_owned(),
+    };
+    let fix = "unless this is a CDN's key, get a P-256 one: --key-type ecdsa --elliptic-curve \
+               secp256r1 for certbot, privateKey { algorithm: ECDSA, size: 256 } for cert-manager";
+    check.warning(finding, fix)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::check::CheckVerdict::{self, Failed, Warning};
+
+    #[test]
+    fn a_costly_key_gets_a_warning_with_its_cost() {
+        assert_eq!(judge_key("", Some(ShopKey::P256)).result, CheckVerdict::Ok);
+        let line = judge_key("", Some(ShopKey::Rsa4096));
+        assert!(line.result == Warning && line.finding.contains("6 ms more"), "{line}");
+    }
 
     #[test]
     fn a_certificate_gets_a_warning_before_it_fails() {

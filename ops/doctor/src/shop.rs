@@ -1,10 +1,11 @@
 //! The buyers' way in, from this machine: name, certificate and proxy of the shop, and the edges.
 
-use crate::certificates::PUBLIC;
+use crate::certificates::{PUBLIC, judge_key};
 use crate::check::{CheckLine, NamedCheck};
 use crate::limits::{CONNECT_TIMEOUT, REQUEST_TIMEOUT};
 use crate::requests::send;
 use anyhow::{Context as _, Result, bail};
+use cluster::shop_key::ShopKey;
 use cluster::{ClusterFile, EdgeAccess};
 use hickory_proto::rr::RecordType;
 use region_api::wire::ConcertList;
@@ -42,7 +43,9 @@ pub(crate) async fn check(
         }
     };
     let shown = PUBLIC.judge_shown(url, &response);
+    let key = shown.is_some().then(|| judge_key(url, ShopKey::shown_in(&response)));
     lines.push(shown.unwrap_or_else(|| certificate.skipped("the address has no TLS")));
+    lines.extend(key);
 
     let status = response.status();
     lines.push(match response.json::<ConcertList>().await {

@@ -131,12 +131,13 @@ fn certbot(installation: &Installation<'_>, site: &SiteDescription) -> Option<In
     let command = match file.dns.is_none() && file.sites_of(region).len() == 1 {
         true => format!(
             "certbot certonly --standalone --http-01-address 127.0.0.1 --http-01-port {port} \
+             --key-type ecdsa --elliptic-curve secp256r1 \
              --deploy-hook /usr/local/sbin/boxoffice-deploy-certificate -d {name}"
         ),
         false => {
             let zone = installation.record.zone.as_deref().filter(|zone| *zone != name);
             let names = zone.map_or(name.to_owned(), |zone| format!("{name} and {zone}"));
-            format!("# pass a certificate for {names} to boxoffice-deploy-certificate")
+            format!("# pass a P-256 certificate for {names} to boxoffice-deploy-certificate")
         }
     };
     Some(InstallationStep { site: Some(site.name().to_owned()), command })

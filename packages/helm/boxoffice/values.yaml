@@ -50,7 +50,7 @@ arbiter:
 proxy:
   files: {}
   replicas: 2
-  certificateSecret: boxoffice-public   # the shop's certificate, as tls.crt and tls.key
+  certificateSecret: boxoffice-public   # the shop's P-256 certificate, as tls.crt and tls.key
   resources:
     requests: { cpu: "1", memory: 1Gi }
   # Its balancer must keep idle connections for 90 s, or each poll costs a TLS handshake.
