@@ -1,9 +1,11 @@
 //! The arguments of `ops plan`, its output, and its report to the arbiters.
 
 use super::figures::CrowdFigures;
+use super::front::{ShopFront, TlsEndpoint};
 use super::helm_values::{helm_values, yaml_lines};
 use super::limits::{COUNT_MAX, UTILISATION_MAX};
 use super::model::{OpeningPlan, PlanAssumptions, payments_per_s};
+use super::shown_key::costliest_key;
 use super::summary::{describe_comparison, describe_plan};
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result, ensure};
@@ -13,6 +15,7 @@ use arbiter_api::plans::{PlanComparison, PlanReport, RegionNeeds};
 use clap::value_parser;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
+use cluster::shop_key::ShopKey;
 use quota_protocol::{ConcertId, RegionId};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -43,6 +46,20 @@ pub struct PlanArgs {
     /// Leave room for the buyers of any one lost region, also the largest
     #[arg(long)]
     region_loss: bool,
+    /// Server that ends the buyers' TLS
+    #[arg(long, value_enum, value_name = "SERVER", default_value = "haproxy")]
+    tls: TlsEndpoint,
+    /// Key of the shop's certificate: p256, p384, rsa2048, rsa3072 or rsa4096. Default: the one
+    /// that the running shop shows, or else p256
+    #[arg(long, value_name = "TYPE")]
+    key: Option<ShopKey>,
+    /// A cache or CDN stands before the shop. The plan does not size it
+    #[arg(long)]
+    cache: bool,
+    /// Buyers who open the concert's page before the sale begins
+    #[arg(long, value_name = "PERCENT", default_value = "0")]
+    #[arg(value_parser = value_parser!(u8).range(0..=100))]
+    prepared: u8,
     /// Processors of each node and each proxy
     #[arg(long, value_name = "N", default_value = "4")]
     #[arg(value_parser = value_parser!(u16).range(1..))]
@@ -75,7 +92,13 @@ pub struct PlanArgs {
 
 /// Runs the command. Missing servers are no failure, because a plan comes before them.
 pub async fn run(context: &CommandContext, args: PlanArgs) -> Result<()> {
-    let plan = args.assumptions(context)?.plan(&load_figures(args.figures.as_deref())?);
+    let mut assumptions = args.assumptions(context)?;
+    let figures = load_figures(args.figures.as_deref(), assumptions.front)?;
+    if args.key.is_none() {
+        assumptions.front.key = costliest_key(context).await.unwrap_or_default();
+    }
+
+    let plan = assumptions.plan(&figures);
     let helm: BTreeMap<RegionId, Value> = (plan.regions.iter())
         .map(|region| (region.region, helm_values(region, plan.assumptions.processors)))
         .collect();
@@ -115,6 +138,12 @@ impl PlanArgs {
             tickets_per_order: self.tickets_per_order,
             shares,
             region_loss: self.region_loss,
+            front: ShopFront {
+                tls: self.tls,
+                key: self.key.unwrap_or_default(),
+                cache: self.cache,
+                prepared: f64::from(self.prepared) / 100.0,
+            },
             processors: self.processors.into(),
             database_processors: self.database_processors.into(),
             utilisation: self.utilisation as f64 / 100.0,
@@ -136,21 +165,26 @@ fn equal_shares(context: &CommandContext) -> Result<RegionShares> {
     Ok(names.iter().map(|name| (*name, 1.0 / names.len() as f64)).collect())
 }
 
-fn load_figures(file: Option<&Path>) -> Result<CrowdFigures> {
+fn load_figures(file: Option<&Path>, front: ShopFront) -> Result<CrowdFigures> {
     let built_in = CrowdFigures::built_in()?;
     let Some(file) = file else {
         output::note("using the built-in figures; --figures takes those of your machines");
         return Ok(built_in);
     };
 
-    let own = CrowdFigures::read(file).map_err(|error| {
+    let mut own = CrowdFigures::read(file).map_err(|error| {
         let fix = "--figures takes the standard output of `bench crowd --json`";
         CommandFailure::Usage(format!("{}: {error:#}; {fix}", file.display()))
     })?;
-    if own.proxies.is_none() {
+    if own.visit.is_none() && front.needs_visit_figures() {
+        output::note("the bench ran without --visit: using the built-in figures for browsers");
+        own.visit = built_in.visit;
+    }
+    if own.proxies.is_none() && own.visit.is_none() {
         output::note("the bench ran without --tls: using the built-in figures for the proxies");
     }
-    Ok(CrowdFigures { proxies: own.proxies.or(built_in.proxies), ..own })
+    let proxies = own.proxies.or(ShopFront::default().adjust(built_in, 1.0).proxies);
+    Ok(CrowdFigures { proxies, ..own })
 }
 
 fn print_helm_values(

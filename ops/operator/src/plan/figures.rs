@@ -15,6 +15,25 @@ pub(super) struct ServerCosts {
     pub(super) purchase_s: f64,
 }
 
+/// Processor time of one kind of server for browsers with TLS, in seconds.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct VisitCosts {
+    pub(super) new_buyer_s: f64,
+    /// The join of a browser that has its connection, the page and a session.
+    pub(super) prepared_s: f64,
+    pub(super) poll_s: f64,
+}
+
+/// The measurements of `bench crowd --visit`.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct BrowserFigures {
+    pub(super) proxies: VisitCosts,
+    pub(super) proxied_nodes: VisitCosts,
+    pub(super) tls_nodes: VisitCosts,
+    /// Part of the nodes' work for a buyer far back that remains behind a cache.
+    pub(super) uncached_share: f64,
+}
+
 /// The measurements that a plan uses.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct CrowdFigures {
@@ -24,6 +43,8 @@ pub(super) struct CrowdFigures {
     pub(super) arbiters: ServerCosts,
     /// `None` if the bench ran without `--tls`.
     pub(super) proxies: Option<ServerCosts>,
+    /// `None` if the bench ran without `--visit`.
+    pub(super) visit: Option<BrowserFigures>,
     pub(super) redis_per_buyer_bytes: f64,
     /// Part of the bench's buyers who got a hold. Above 0.
     pub(super) hold_share: f64,
@@ -59,7 +80,13 @@ impl CrowdFigures {
             false => serde_json::Deserializer::from_str(&text).into_iter::<BenchLine>().collect(),
         };
         let mut lines = lines.context("not the JSON of a bench")?;
-        lines.retain(|line| line.bench == "crowd");
+        lines.retain(|line| matches!(line.bench.as_str(), "crowd" | "visit"));
+        let has_visit = lines.iter().any(|line| line.bench == "visit");
+        let visit = has_visit.then(|| BrowserFigures::of(&lines)).transpose()?;
+        // That bench measures no purchases.
+        if has_visit && lines.iter().all(|line| line.bench == "visit") {
+            return Ok(Self { visit, ..Self::built_in()? });
+        }
 
         let costs = |part: &str| -> Result<ServerCosts> {
             let seconds =
@@ -77,12 +104,36 @@ impl CrowdFigures {
             postgres: costs("PostgreSQL")?,
             arbiters: costs("arbiters")?,
             proxies: has_proxies.then(|| costs("proxies")).transpose()?,
+            visit,
             redis_per_buyer_bytes: find(&lines, "Redis memory per buyer", "bytes")?,
             hold_share: find(&lines, "holds", "count")? / find(&lines, "buyers", "count")?,
         };
         ensure!(figures.nodes.buyer_s > 0.0, "\"nodes per buyer\" must be above 0");
         ensure!(figures.hold_share.is_normal(), "\"holds\" and \"buyers\" must be above 0");
         Ok(figures)
+    }
+}
+
+impl BrowserFigures {
+    fn of(lines: &[BenchLine]) -> Result<Self> {
+        let seconds = |name: &str| find(lines, name, "µs").map(|us| us / 1e6);
+        let costs = |setup: &str, kind: &str| -> Result<VisitCosts> {
+            let polls = find(lines, &format!("{setup}, waiting: requests"), "count")?;
+            let new_buyer_s = seconds(&format!("{setup}, rush: {kind}"))?;
+            ensure!(polls >= 1.0 && new_buyer_s > 0.0, "{setup:?} has no polls or no rush");
+            Ok(VisitCosts {
+                new_buyer_s,
+                prepared_s: seconds(&format!("{setup}, prepared: {kind}"))?,
+                poll_s: seconds(&format!("{setup}, waiting: {kind}"))? / polls,
+            })
+        };
+        let uncached_share = seconds("cache, waiting: nodes")? / seconds("node, waiting: nodes")?;
+        Ok(Self {
+            proxies: costs("haproxy", "proxies")?,
+            proxied_nodes: costs("haproxy", "nodes")?,
+            tls_nodes: costs("node", "nodes")?,
+            uncached_share: uncached_share.min(1.0),
+        })
     }
 }
 

@@ -14,13 +14,16 @@ pub(super) fn helm_values(region: &RegionSizing, processors: u64) -> Value {
         // Otherwise each pod reports all processors of its machine as its own.
         "BOXOFFICE_NODE_WORKER_THREADS": processors.to_string(),
     });
-    json!({
+    let mut values = json!({
         "intake": {
             "enabled": true, "maxReplicas": intake, "minReplicas": intake, "resources": resources,
         },
         "node": {"env": env, "replicas": ALLOCATOR_NODES, "resources": resources},
-        "proxy": {"replicas": region.proxies, "resources": resources},
-    })
+    });
+    if region.proxies > 0 {
+        values["proxy"] = json!({"replicas": region.proxies, "resources": resources});
+    }
+    values
 }
 
 /// The lines of an object in YAML. An inner object with one key stays JSON, which is YAML too.

@@ -16,6 +16,14 @@ pub(super) const POLL_PAUSE_MIN_MS: f64 = 5_000.0;
 pub(super) const POLL_PAUSE_MAX_MS: f64 = 30_000.0;
 /// Position from which the pause is the longest.
 pub(super) const POLL_FAR_POSITION: f64 = 50_000.0;
+/// Pause of a buyer far back whose chance is slight.
+pub(super) const POLL_PAUSE_SLIGHT_MS: f64 = 2.0 * POLL_PAUSE_MAX_MS;
+/// Pause between readings of the queue's shared document, for a buyer who may get a hold soon.
+pub(super) const PROGRESS_PAUSE_MS: f64 = 4_000.0;
+/// Assumed time before the opening over which prepared buyers load the concert's page.
+pub(super) const PREPARING_TIME_S: f64 = 300.0;
+/// Time for the shop to show its key. A plan is often made before the shop runs.
+pub(super) const SHOP_TIMEOUT_S: u64 = 3;
 
 /// Part of the provider's calls that open payments, as in `store::payment_pace`.
 pub(super) const PAYMENTS_PART_MAX: f64 = 0.5;
@@ -30,6 +38,10 @@ pub(super) const SPARE_SERVERS: u64 = 1;
 pub(super) const ALLOCATOR_NODES: u64 = 2;
 /// Default of `haproxy.connections_max`.
 pub(super) const PROXY_CONNECTIONS_MAX: u64 = 100_000;
+/// Share of them from which a proxy closes the connections of waiting buyers.
+pub(super) const PROXY_CROWDED_PERCENT: u64 = 90;
+/// Default of `public.limits.connections_max`.
+pub(super) const NODE_BUYERS_MAX: u64 = 65_536;
 /// Default of `intake.queue_max`. A plan never lowers it, because all concerts share it.
 pub(super) const QUEUE_MAX_DEFAULT: u64 = 10_000_000;
 

@@ -4,10 +4,12 @@
 //! earlier ones poll, and the first ones pay. Every cost is taken to be linear.
 
 use super::figures::{CrowdFigures, ServerCosts};
+use super::front::{ShopFront, TlsEndpoint};
 use super::limits::{
-    ALLOCATOR_CONNECTIONS, ALLOCATOR_NODES, NODE_CONNECTIONS, OPERATOR_CONNECTIONS, PAYING_TIME_S,
-    PAYMENTS_PART_MAX, POLL_FAR_POSITION, POLL_PAUSE_MAX_MS, POLL_PAUSE_MIN_MS,
-    PROXY_CONNECTIONS_MAX, QUEUE_MAX_DEFAULT, REDIS_COPY_FACTOR, REDIS_LAYOUTS, RedisLayout,
+    ALLOCATOR_CONNECTIONS, ALLOCATOR_NODES, NODE_BUYERS_MAX, NODE_CONNECTIONS,
+    OPERATOR_CONNECTIONS, PAYING_TIME_S, PAYMENTS_PART_MAX, POLL_FAR_POSITION, POLL_PAUSE_MAX_MS,
+    POLL_PAUSE_MIN_MS, POLL_PAUSE_SLIGHT_MS, PROGRESS_PAUSE_MS, PROXY_CONNECTIONS_MAX,
+    PROXY_CROWDED_PERCENT, QUEUE_MAX_DEFAULT, REDIS_COPY_FACTOR, REDIS_LAYOUTS, RedisLayout,
     SPARE_SERVERS,
 };
 use quota_protocol::RegionId;
@@ -26,6 +28,8 @@ pub(super) struct PlanAssumptions {
     pub(super) shares: BTreeMap<RegionId, f64>,
     /// Whether the other regions have room for the buyers of a lost one.
     pub(super) region_loss: bool,
+    #[serde(flatten)]
+    pub(super) front: ShopFront,
     /// Processors of each node and each proxy.
     pub(super) processors: u64,
     pub(super) database_processors: u64,
@@ -106,7 +110,7 @@ impl PeakLoad {
 
 impl PlanAssumptions {
     pub(super) fn plan(self, figures: &CrowdFigures) -> OpeningPlan {
-        let figures = &self.adjust_to_holds(*figures);
+        let figures = &self.adjust_to_holds(self.front.adjust(*figures, self.over_s));
         let sized = self.shares.iter().map(|(region, share)| {
             self.size_region(*region, share + self.share_of_lost_region(*region), figures)
         });
@@ -143,9 +147,23 @@ impl PlanAssumptions {
         }
     }
 
+    /// Polls that reach a region while all its buyers wait. Those behind more buyers than there are
+    /// tickets have a slight chance.
+    fn region_polls_per_s(&self, share: f64, figures: &CrowdFigures) -> f64 {
+        let buyers = self.buyers as f64 * share;
+        let hopeful = buyers.min(POLL_FAR_POSITION.max(self.tickets as f64));
+        let slight_per_s = 1e3 * (buyers - hopeful) / POLL_PAUSE_SLIGHT_MS;
+        if let Some(visit) = figures.visit.filter(|_| self.front.cache) {
+            return polls_per_s(hopeful) + slight_per_s * visit.uncached_share;
+        }
+
+        let soon = buyers.min(self.orders() as f64);
+        1e3 * soon / PROGRESS_PAUSE_MS + polls_per_s(hopeful) - polls_per_s(soon) + slight_per_s
+    }
+
     fn size_region(&self, region: RegionId, share: f64, figures: &CrowdFigures) -> RegionSizing {
         let buyers = self.buyers as f64 * share;
-        let (joins, polls) = (buyers / self.over_s, polls_per_s(buyers));
+        let (joins, polls) = (buyers / self.over_s, self.region_polls_per_s(share, figures));
         let payments_max = self.payments_per_s.unwrap_or(f64::INFINITY);
         let purchases = (self.orders() as f64 / PAYING_TIME_S).min(payments_max) * share;
         let load = |costs: ServerCosts, processors: u64| PeakLoad {
@@ -157,19 +175,26 @@ impl PlanAssumptions {
         let node = load(figures.nodes, self.processors);
         let redis = load(figures.redis, 1);
         let database = load(figures.postgres, self.database_processors);
-        let mut proxy = load(figures.proxies.unwrap_or_default(), self.processors);
-        // HAProxy closes a connection that is idle for the longest pause, so these polls connect.
-        proxy.background += far_polls_per_s(buyers) * proxy.buyer_s;
+        let proxy = load(figures.proxies.unwrap_or_default(), self.processors);
 
         let servers = |load: PeakLoad| load.servers(joins, self.utilisation);
         let layout = smallest_layout(|it| it.processors >= servers(redis));
         // A region has one Redis Cluster and one database.
         let clusters = servers(redis).div_ceil(layout.processors);
-        let (nodes, databases) = (servers(node), servers(database).max(clusters));
-        let proxies = servers(proxy).max(round_up(buyers).div_ceil(PROXY_CONNECTIONS_MAX));
+        let databases = servers(database).max(clusters);
+        let connections = if self.front.cache { 0 } else { round_up(buyers) };
+        let (nodes, proxies) = match self.front.tls {
+            TlsEndpoint::Haproxy => {
+                let kept = PROXY_CONNECTIONS_MAX * PROXY_CROWDED_PERCENT / 100;
+                (servers(node), servers(proxy).max(connections.div_ceil(kept)))
+            }
+            TlsEndpoint::Node => (servers(node).max(connections.div_ceil(NODE_BUYERS_MAX)), 0),
+        };
+
         let redis = (redis, clusters * layout.processors);
         let parts = [(node, nodes), redis, (database, databases), (proxy, proxies)];
-        let capacity = parts.iter().map(|(load, servers)| load.joins_per_s_max(*servers)).min();
+        let used = parts.iter().filter(|(_, servers)| *servers > 0);
+        let capacity = used.map(|(load, servers)| load.joins_per_s_max(*servers)).min();
 
         let queue_bytes = buyers * figures.redis_per_buyer_bytes;
         RegionSizing {
@@ -178,7 +203,7 @@ impl PlanAssumptions {
             joins_per_s: round_up(joins),
             polls_per_s: round_up(polls),
             nodes: nodes + SPARE_SERVERS,
-            proxies: proxies + SPARE_SERVERS,
+            proxies: if proxies > 0 { proxies + SPARE_SERVERS } else { 0 },
             redis_shards: clusters * layout.redis_shards,
             redis_memory_bytes: round_up(queue_bytes * REDIS_COPY_FACTOR),
             databases,
@@ -192,7 +217,7 @@ impl PlanAssumptions {
         let servers = [figures.nodes, figures.redis, figures.postgres, figures.arbiters];
         let sum = |cost: fn(&ServerCosts) -> f64| servers.iter().map(cost).sum::<f64>();
         let buyers = self.buyers as f64;
-        let polls: f64 = self.shares.values().map(|share| polls_per_s(buyers * share)).sum();
+        let polls: f64 = self.shares.values().map(|it| self.region_polls_per_s(*it, figures)).sum();
         ExpectedProcessorTime {
             arrival_s: buyers * sum(|costs| costs.buyer_s),
             arrival_proxies_s: buyers * figures.proxies.unwrap_or_default().buyer_s,
@@ -221,7 +246,7 @@ pub(super) fn polls_per_s(waiting: f64) -> f64 {
     1e3 * (last_pause_ms / POLL_PAUSE_MIN_MS).ln() / growth_ms + far_polls_per_s(waiting)
 }
 
-/// Polls of the buyers with the longest pause.
+/// Polls of the buyers from the far position on.
 fn far_polls_per_s(waiting: f64) -> f64 {
     1e3 * (waiting - POLL_FAR_POSITION).max(0.0) / POLL_PAUSE_MAX_MS
 }

@@ -1,5 +1,6 @@
 //! A plan as text.
 
+use super::front::{ShopFront, TlsEndpoint};
 use super::helm_values::{helm_values, yaml_lines};
 use super::limits::{SPARE_SERVERS, STRIPE_CALLS_PER_S};
 use super::model::{OpeningPlan, RegionSizing, payments_per_s};
@@ -10,9 +11,11 @@ use std::time::Duration;
 pub(super) fn describe_plan(plan: &OpeningPlan) -> String {
     let (assumed, time) = (&plan.assumptions, &plan.processor_time);
     let mut lines = vec![format!("{}\n", region_table(plan))];
+    let servers = if assumed.front.tls == TlsEndpoint::Node { "node" } else { "node and proxy" };
+    lines.push(describe_front(assumed.front));
     lines.push(format!(
-        "Processors: {} per node and proxy, {} per database, 1 per Redis shard, up to {:.0} % \
-         busy.\nSpare: {SPARE_SERVERS} node and {SPARE_SERVERS} proxy per region, {}.",
+        "Processors: {} per {servers}, {} per database, 1 per Redis shard, up to {:.0} % \
+         busy.\nSpare: {SPARE_SERVERS} {servers} per region, {}.",
         assumed.processors,
         assumed.database_processors,
         assumed.utilisation * 100.0,
@@ -46,6 +49,16 @@ pub(super) fn describe_plan(plan: &OpeningPlan) -> String {
         lines.extend(yaml_lines(&helm_values(largest, assumed.processors)));
     }
     lines.join("\n")
+}
+
+fn describe_front(front: ShopFront) -> String {
+    let server = if front.tls == TlsEndpoint::Node { "the nodes" } else { "HAProxy" };
+    let mut text = format!("TLS: in {server} (--tls), with {} (--key)", front.key);
+    if front.key_extra_ms() > 0.0 {
+        text += &format!(", which costs {} ms more per buyer than P-256", front.key_extra_ms());
+    }
+    let (percent, cache) = (front.prepared * 100.0, if front.cache { "behind" } else { "without" });
+    format!("{text}.\nBuyers: {percent:.0} % come early (--prepared), {cache} a cache (--cache).")
 }
 
 fn region_table(plan: &OpeningPlan) -> output::TextTable {

@@ -43,12 +43,34 @@ fn bench_output() -> String {
     lines.join("\n")
 }
 
+fn visit_output() -> String {
+    let line = |name: &str, value: u32, unit: &str| {
+        json!({"bench": "visit", "name": name, "value": value, "unit": unit}).to_string()
+    };
+    let mut lines = vec![line("cache, waiting: nodes", 200, "µs")];
+    for (setup, kind, costs) in [
+        ("haproxy", "nodes", [400, 100, 500]),
+        ("haproxy", "proxies", [1_000, 100, 1_000]),
+        ("node", "nodes", [800, 100, 1_000]),
+    ] {
+        lines.push(line(&format!("{setup}, waiting: requests"), 10, "count"));
+        for (part, cost) in ["rush", "prepared", "waiting"].into_iter().zip(costs) {
+            lines.push(line(&format!("{setup}, {part}: {kind}"), cost, "µs"));
+        }
+    }
+    lines.join("\n")
+}
+
 fn plan(arguments: &str) -> anyhow::Result<OpeningPlan> {
+    plan_with(&bench_output(), arguments)
+}
+
+fn plan_with(figures: &str, arguments: &str) -> anyhow::Result<OpeningPlan> {
     let folder = tempfile::tempdir()?;
     let home = ClusterHome::new(Some(folder.path().to_owned()))?;
     let line = PlanCommandLine::try_parse_from(format!("plan {arguments}").split_whitespace())?;
     let assumptions = line.args.assumptions(&CommandContext { json: false, home })?;
-    Ok(assumptions.plan(&CrowdFigures::parse(bench_output().as_bytes())?))
+    Ok(assumptions.plan(&CrowdFigures::parse(figures.as_bytes())?))
 }
 
 fn rush(options: &str) -> OpeningPlan {
@@ -65,16 +87,16 @@ fn servers_follow_the_crowd_and_the_machines() {
     // Nodes, proxies, Redis shards, databases, queue shards.
     for (plan, expected) in [
         (of("--buyers 1 --over 1h --tickets 1"), [2, 2, 1, 1, 8]),
-        // Nodes: 20 processors for joins, 1.8 for polls and 0.5 for purchases.
-        (rush(""), [13, 21, 4, 1, 8]),
-        (rush("--calls-per-s 100"), [12, 21, 4, 1, 8]),
-        (rush("--processors 16"), [4, 11, 4, 1, 8]),
-        (rush("--utilisation 25"), [24, 41, 16, 1, 80]),
-        (rush("--database-processors 2"), [13, 21, 4, 2, 8]),
+        // Nodes: 20 processors for joins, 1.2 for polls and 0.5 for purchases.
+        (rush(""), [12, 16, 4, 1, 8]),
+        (rush("--calls-per-s 100"), [12, 16, 4, 1, 8]),
+        (rush("--processors 16"), [4, 13, 4, 1, 8]),
+        (rush("--utilisation 25"), [23, 31, 16, 1, 80]),
+        (rush("--database-processors 2"), [12, 16, 4, 2, 8]),
         // Two Redis shards would do, but are no cluster.
         (of("--buyers 40000 --over 1s --tickets 2"), [6, 7, 4, 1, 8]),
         // Polls and connections decide.
-        (of("--buyers 3000000 --over 10h --tickets 2"), [4, 31, 1, 1, 8]),
+        (of("--buyers 3000000 --over 10h --tickets 2"), [3, 35, 1, 1, 8]),
     ] {
         let it = &plan.regions[0];
         let counts = [it.nodes, it.proxies, it.redis_shards, it.databases, plan.queue_shards];
@@ -83,10 +105,38 @@ fn servers_follow_the_crowd_and_the_machines() {
     }
 
     let usual = rush("").regions.remove(0);
-    assert_eq!((usual.redis_memory_bytes, usual.max_connections), (300_000_000, 382));
+    assert_eq!((usual.redis_memory_bytes, usual.max_connections), (300_000_000, 342));
     assert_eq!(of("--buyers 200 --over 1h --tickets 100").regions[0].max_connections, 122);
     let most = of("--buyers 10000000000 --over 1s --tickets 1");
     assert_eq!((most.queue_shards, most.regions[0].queue_max), (80, 20_000_000_000));
+}
+
+#[test]
+fn servers_follow_tls_the_key_the_cache_and_prepared_buyers() {
+    let figures = bench_output() + &visit_output();
+    // Nodes, proxies, polls a second.
+    for (options, expected) in [
+        ("", [22, 53, 24_311]),
+        ("--key RSA-4096", [22, 353, 24_311]),
+        ("--tls node", [43, 0, 24_311]),
+        ("--tls node --key p384", [81, 0, 24_311]),
+        ("--tls node --prepared 50", [25, 0, 24_311]),
+        // The connections decide, unless a cache holds them.
+        ("--tls node --prepared 100", [17, 0, 24_311]),
+        ("--tls node --prepared 100 --cache", [7, 0, 7_051]),
+    ] {
+        let it = plan_with(&figures, &format!("{RUSH} {options}")).unwrap().regions.remove(0);
+        assert_eq!([it.nodes, it.proxies, it.polls_per_s], expected, "{options}");
+        assert!(it.capacity_per_s >= 2 * it.joins_per_s, "{it:?}");
+        assert_eq!(helm_values(&it, 4)["proxy"].is_null(), it.proxies == 0);
+    }
+}
+
+#[test]
+fn the_figures_of_a_visit_alone_get_the_built_in_purchases() {
+    let figures = CrowdFigures::parse(visit_output().as_bytes()).unwrap();
+    assert_eq!(figures.visit.unwrap().tls_nodes.new_buyer_s, 800e-6);
+    assert_eq!(figures.postgres, CrowdFigures::built_in().unwrap().postgres);
 }
 
 #[test]
@@ -156,6 +206,7 @@ fn wrong_arguments_are_explained() {
         ("--over 1s --spread east=inf", "finite"),
         ("--over 1s --spread east=0", "above 0"),
         ("--over 1s --spread east=1,east=2", "east twice"),
+        ("--over 1s --key dsa", "must be p256"),
         ("--over 1s --region-loss", "two regions"),
         ("--over 1s --tickets-per-order 0", "at least 1"),
     ] {
@@ -216,6 +267,11 @@ fn the_built_in_figures_include_the_proxies() {
 }
 
 #[test]
+fn the_built_in_figures_include_the_visit() {
+    assert!(CrowdFigures::built_in().unwrap().visit.is_some(), "measure them with --visit");
+}
+
+#[test]
 fn helm_values_exist_in_the_chart_and_in_the_node_s_configuration() {
     let values = helm_values(&rush("").regions[0], 4);
     let schema = source("packages/helm/boxoffice/values.schema.json");
@@ -234,8 +290,8 @@ fn helm_values_exist_in_the_chart_and_in_the_node_s_configuration() {
     expect_test::expect![[r#"
         intake:
           enabled: true
-          maxReplicas: 11
-          minReplicas: 11
+          maxReplicas: 10
+          minReplicas: 10
           resources: {"requests":{"cpu":"4"}}
         node:
           env:
@@ -245,19 +301,24 @@ fn helm_values_exist_in_the_chart_and_in_the_node_s_configuration() {
           replicas: 2
           resources: {"requests":{"cpu":"4"}}
         proxy:
-          replicas: 21
+          replicas: 16
           resources: {"requests":{"cpu":"4"}}"#]]
     .assert_eq(&yaml_lines(&values).join("\n"));
 }
 
 #[test]
 fn the_model_has_the_servers_own_values() {
-    let code = ["region-node/sale/src/limits.rs", "region-node/store/src/payment_pace.rs"];
+    let code = [
+        "edge/src/limits.rs",
+        "region-node/sale/src/limits.rs",
+        "region-node/store/src/payment_pace.rs",
+    ];
     let code = code.map(source).concat().replace('_', "");
     for (constant, value) in [
         ("POLL_PAUSE_MIN_MS: u64", limits::POLL_PAUSE_MIN_MS),
         ("POLL_PAUSE_MAX_MS: u64", limits::POLL_PAUSE_MAX_MS),
         ("POLL_FAR_POSITION: u64", limits::POLL_FAR_POSITION),
+        ("HAPROXY_CROWDED_PERCENT: u64", limits::PROXY_CROWDED_PERCENT as f64),
         ("PAYMENTS_PART_MAX: f64", limits::PAYMENTS_PART_MAX),
     ] {
         assert!(code.contains(&format!(" {constant} = {value};").replace('_', "")), "{constant}");
@@ -266,6 +327,7 @@ fn the_model_has_the_servers_own_values() {
     let reference = source("docs/configuration.md");
     for (key, default) in [
         ("haproxy.connections_max", limits::PROXY_CONNECTIONS_MAX),
+        ("public.limits.connections_max", limits::NODE_BUYERS_MAX),
         ("intake.queue_max", limits::QUEUE_MAX_DEFAULT),
         ("postgres.pool_size", limits::NODE_CONNECTIONS - 4),
     ] {
