@@ -322,11 +322,13 @@ tests:
             exp_annotations:
               summary: A refund of east is still pending after three days
 
-  # The two certificates have 29 and 31 days left.
+  # The certificates have 29, 29 and 31 days left.
   - name: A certificate expires soon
     interval: 15s
     input_series:
       - series: boxoffice_certificate_remaining_seconds{instance="a", file="east.pem"}
+        values: 2505600-15x20
+      - series: boxoffice_certificate_remaining_seconds{instance="a", file="public.pem"}
         values: 2505600-15x20
       - series: boxoffice_certificate_remaining_seconds{instance="a", file="ca.pem"}
         values: 2678400-15x20

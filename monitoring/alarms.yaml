@@ -218,7 +218,11 @@ groups:
 
       # The daily renewal begins 60 days before the end.
       - alert: BoxofficeCertificateExpires
-        expr: min by (instance, file) (boxoffice_certificate_remaining_seconds) < 30 * 86400
+        # ACME clients renew the shop's certificate only in its last 30 days.
+        expr: >-
+          min by (instance, file) (boxoffice_certificate_remaining_seconds) < 30 * 86400
+          unless on (instance, file)
+          boxoffice_certificate_remaining_seconds{file=~".*public(.pem|/tls.crt)"} > 14 * 86400
         labels: { severity: warning }
         annotations:
           summary: A certificate of {{ $labels.instance }} expires within 30 days
