@@ -2,6 +2,7 @@
 
 mod draws;
 mod gates;
+mod opening;
 mod prices;
 #[path = "../documents/src/sample.rs"]
 mod sample;
@@ -67,7 +68,8 @@ fn headings(path: &str, render: impl Fn(&PageRequest<'_>) -> String) -> Vec<Stri
         assert_eq!(html.matches("<h1").count(), 1, "{html}");
         assert!(!html.contains("style=") && !html.contains("onclick"), "the policy forbids these");
         let is_polling = html.contains("data-poll=");
-        let has_field = html.contains("identity_name") || html.contains("name=\"code\"");
+        let fields = ["identity_name", "name=\"code\"", "name=\"early\""];
+        let has_field = fields.iter().any(|field| html.contains(*field));
         let is_reloading = is_polling && !has_field;
         assert_eq!(html.contains("http-equiv=\"refresh\""), is_reloading, "{html}");
         assert!(!is_polling || html.contains("id=\"offline\""), "{html}");

@@ -48,7 +48,7 @@ function addBlock(state, message, offset) {
  * Finds digits for which SHA-256 of `nonce:digits` begins with `bits` zero bits (at most 32).
  * @param {string} nonce @param {number} bits
  */
-async function solve(nonce, bits) {
+export async function solve(nonce, bits) {
   const text = new TextEncoder().encode(`${nonce}:${'0'.repeat(DIGITS)}`);
   const bytes = new Uint8Array(Math.ceil((text.length + 9) / 64) * 64);
   const message = new DataView(bytes.buffer);
@@ -82,9 +82,12 @@ function showStep(shown) {
 const form = /** @type {HTMLFormElement} */ (document.getElementById('challenge'));
 /** @param {string} name */
 const field = (name) => /** @type {HTMLInputElement} */ (form.elements.namedItem(name));
-showStep('solving');
-solve(field('nonce').value, Number(form.dataset.bits)).then((solution) => {
-  field('solution').value = solution;
-  showStep('solved');
-  if ('send' in form.dataset) form.submit();
-});
+// The page of a concert has no such form, and only imports `solve`.
+if (form) {
+  showStep('solving');
+  solve(field('nonce').value, Number(form.dataset.bits)).then((solution) => {
+    field('solution').value = solution;
+    showStep('solved');
+    if ('send' in form.dataset) form.submit();
+  });
+}

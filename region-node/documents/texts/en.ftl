@@ -76,6 +76,7 @@ tickets = { $quantity ->
 
 my-tickets = My tickets
 updated = Updated at { $time }.
+updates-on = This page updates itself.
 stop-updating = Stop updating
 updates-off = This page no longer updates itself.
 update-again = Update it again
@@ -119,6 +120,9 @@ concert-opens = Tickets go on sale on { $opens }
 concert-opens-today = Tickets go on sale today at { $time }
 until-open = until the sale opens
 prices = Prices
+opens-prepare = Choose your tickets now, and press the button when the sale opens. It opens for everybody at the same moment. You need not reload.
+opens-now = The sale is open.
+opens-early = The sale was not open yet. Press the button again when it opens
 opens-how = How it works
 opens-step-1 = Come back to this page when the sale opens. It updates itself.
 opens-step-2 = Choose your tickets and join the queue.
@@ -635,6 +639,7 @@ failed = Something went wrong on our side
 failed-why = Try again. If you were paying, look at your reservation first.
 too-late = This is no longer possible
 try-again = Try again
+join-unconfirmed = Your place is not confirmed yet.
 resending = This page tries again by itself.
 to-concerts = All concerts
 

@@ -43,6 +43,7 @@ tickets = { $quantity } 张票
 
 my-tickets = 我的票
 updated = 更新于 { $time }。
+updates-on = 此页面会自动更新。
 stop-updating = 停止自动更新
 updates-off = 此页面已停止自动更新。
 update-again = 恢复自动更新
@@ -86,6 +87,9 @@ concert-opens = { $opens } 开售
 concert-opens-today = 今天 { $time } 开售
 until-open = 后开售
 prices = 票价
+opens-prepare = 请先选好票，开售时再点击按钮。所有人同时开始，无需刷新页面。
+opens-now = 现已开售。
+opens-early = 刚才尚未开售，请在开售时再次点击按钮
 opens-how = 购票方法
 opens-step-1 = 开售时回到此页面。页面会自动更新。
 opens-step-2 = 选好票，开始排队。
@@ -552,6 +556,7 @@ failed = 我们这边出了问题
 failed-why = 请重试。如果您正在付款，请先查看您的订单。
 too-late = 此操作已无法进行
 try-again = 重试
+join-unconfirmed = 您的位置尚未确认。
 resending = 此页面会自动重试。
 to-concerts = 所有演出
 

@@ -6,6 +6,13 @@ use flate2::write::GzEncoder;
 use http::HeaderValue;
 use sha2::{Digest, Sha256};
 use std::io::Write as _;
+use std::sync::LazyLock;
+
+/// The icon as an address that needs no request. It can stand between double quotes.
+pub(crate) static ICON_URL: LazyLock<String> = LazyLock::new(|| {
+    let icon = include_str!("../../web/icon.svg").trim().replace('"', "'").replace('#', "%23");
+    format!("data:image/svg+xml,{}", icon.replace('<', "%3C").replace('>', "%3E"))
+});
 
 /// A file that pages load.
 pub(crate) struct PageAsset {

@@ -68,7 +68,7 @@ fn content_policy(config: &Config) -> HeaderValue {
     let hosts = config.seller.picture_hosts.iter();
     let pictures: String = hosts.flat_map(|host| [" ", host.origin()]).collect();
     let policy = format!(
-        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'{pictures}; \
+        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self' data:{pictures}; \
          connect-src 'self'; form-action 'self' {provider}; base-uri 'none'; \
          frame-ancestors 'none'"
     );

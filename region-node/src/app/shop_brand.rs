@@ -3,7 +3,7 @@
 use documents::texts::{HtmlText, PageLanguage};
 use url::Url;
 
-use super::page_asset::PageAsset;
+use super::page_asset::{ICON_URL, PageAsset};
 use crate::config::{SellerConfig, SellerLogo};
 
 /// The name of a shop whose seller gave none.
@@ -13,8 +13,10 @@ const DEFAULT_NAME: &str = "Boxoffice";
 pub(crate) struct ShopBrand {
     config: SellerConfig,
     pub(crate) logo: Option<PageAsset>,
-    /// `None` without `[seller]`, so that such a shop loads no further file.
-    pub(crate) style: Option<PageAsset>,
+    /// The style sheet of all pages, with the icon and the seller's rules.
+    pub(crate) style: PageAsset,
+    /// The seller's rules alone, for the pages of older nodes. `None` without `[seller]`.
+    pub(crate) seller_style: Option<PageAsset>,
     /// In the order of [`PageLanguage::all`].
     texts: Vec<SellerTexts>,
 }
@@ -37,11 +39,15 @@ pub(crate) struct LegalLink {
 
 impl ShopBrand {
     pub(crate) fn new(config: &SellerConfig, logo: Option<SellerLogo>) -> Self {
-        let is_configured = *config != SellerConfig::default();
-        let style = || PageAsset::new("seller.css", "text/css; charset=utf-8", style_sheet(config));
+        const STYLE: &str = "text/css; charset=utf-8";
+        let rules = (*config != SellerConfig::default()).then(|| style_sheet(config));
+        let icon = format!("\"{}\"", *ICON_URL);
+        let mut style = include_str!("../../web/buyer.css").replace("icon.svg", &icon);
+        style.push_str(rules.as_deref().unwrap_or_default());
         Self {
             logo: logo.map(|logo| PageAsset::new(logo.name, logo.media_type, logo.content)),
-            style: is_configured.then(style),
+            style: PageAsset::new("buyer.css", STYLE, style),
+            seller_style: rules.map(|rules| PageAsset::new("seller.css", STYLE, rules)),
             texts: PageLanguage::all().iter().map(|it| SellerTexts::new(config, it)).collect(),
             config: config.clone(),
         }

@@ -51,7 +51,7 @@ pub(super) fn is_used(field: Option<&CodeField>) -> bool {
 }
 
 /// When the public sale opens, if that is ahead.
-fn presale_end(concert: &Concert, now: Timestamp) -> Option<Timestamp> {
+pub(super) fn presale_end(concert: &Concert, now: Timestamp) -> Option<Timestamp> {
     let is_over = matches!(concert.state, ConcertState::Closed | ConcertState::Cancelled);
     concert.public_opens_at.filter(|at| now < *at && !is_over)
 }

@@ -13,7 +13,8 @@ use super::concert_details::ConcertDetails;
 use super::draw_notice::{DrawNotice, EntryPhase, row_status, state_for_joins};
 use super::join_form::IdentityField;
 pub(crate) use super::join_form::{JoinForm, JoinFormProblems, largest_quantity};
-use super::notice_view::{ANNOUNCED_POLL_MAX_MS, render_announced, render_notice};
+use super::notice_view::{ANNOUNCED_POLL_MAX_MS, opening_heading, render_announced, render_notice};
+use super::opening::{FormOpening, announced_poll_ms};
 use super::price_list::{order_total, price_note, tier_details};
 use super::ticket_terms::TicketTerms;
 use crate::pages::frame::{PageFrame, PageRequest, SignInState, render};
@@ -237,6 +238,12 @@ struct ConcertFormPage<'a> {
     wait: HtmlText,
     draw: Option<DrawNotice>,
     takes_entries: bool,
+    /// Whether the sale has not opened yet.
+    is_announced: bool,
+    opening: Option<FormOpening>,
+    limit: HtmlText,
+    /// Whether the script asks for a session. That of a guest is useless if a sign-in is needed.
+    prepares_session: bool,
 }
 
 /// The time left until a moment.
@@ -274,7 +281,9 @@ pub(crate) fn render_concert(
     let request = &request.about(concert);
     let state = state_for_joins(concert, now);
     let notice = match state {
-        ConcertState::Announced => return render_announced(request, concert, now),
+        ConcertState::Announced => {
+            return render_before_sale(request, concert, form, problems, now);
+        }
         ConcertState::Closed => ("concert-closed", "concert-closed-why"),
         ConcertState::Cancelled => ("concert-cancelled", "concert-cancelled-why"),
         ConcertState::Open if is_box_office_only(concert) => ("not-online", "not-online-why"),
@@ -297,8 +306,26 @@ pub(crate) fn render_concert(
     render_notice(request, concert, page, None, Some(language.say(notice.1)), code)
 }
 
+/// Shows the form, or the field for a code that leads to it. A draw needs no preparation.
+fn render_before_sale(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    form: &JoinForm,
+    problems: JoinFormProblems,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let can_prepare = is_sold_here(concert, request.can_sign_in())
+        && EntryPhase::of(concert, now) != Some(EntryPhase::Coming);
+    if can_prepare && !is_sold_out(concert) {
+        return render_form(request, concert, form, problems, now);
+    }
+    let takes_code = can_prepare && concert.has_tier_codes;
+    let code = CodeField::of(concert, form, &problems, now).filter(|_| takes_code);
+    render_announced(request, concert, code, now)
+}
+
 /// Lets a page refresh itself as far as that keeps a typed code, and the tiers that it opened.
-fn refreshing_around<'a>(
+pub(super) fn refreshing_around<'a>(
     page: PageFrame<'a>,
     poll_ms: u64,
     code: Option<&CodeField>,
@@ -321,23 +348,18 @@ fn render_form(
     let language = request.language();
     let quantity_max = largest_quantity(concert);
     let chosen_quantity = form.quantity.unwrap_or(QUANTITY_DEFAULT).clamp(1, quantity_max);
-    // Another state makes the script replace the form, whose button differs.
-    let takes_entries = EntryPhase::of(concert, now) == Some(EntryPhase::Open);
-    let presale = describe_presale(request, concert, now);
-    let state = match (takes_entries, &presale) {
-        (true, _) => "draw",
-        (false, Some(_)) => "presale",
-        (false, None) => "open",
-    };
-    let (title, code) =
-        (form_title(request, concert), CodeField::of(concert, form, &problems, now));
-    let mut page = PageFrame::new(request, title, request.brand().name(), state, now);
+    let is_announced = state_for_joins(concert, now) == ConcertState::Announced;
+    let code = CodeField::of(concert, form, &problems, now);
+    let mut page = form_frame(request, concert, now);
+    // The script also sends the form of a page that does not refresh itself.
+    page.is_live = true;
     let identity_fields = IdentityField::all(language, concert, form, &problems);
     let errors = form_errors(concert, &problems, &identity_fields);
     if errors.is_empty() {
-        page = refreshing_around(page, OPEN_POLL_MS, code.as_ref());
-        // A reload would empty the text fields.
-        page.reload_s = page.reload_s.filter(|_| identity_fields.is_empty());
+        let poll_ms = if is_announced { announced_poll_ms(concert, now) } else { OPEN_POLL_MS };
+        page = refreshing_around(page, poll_ms, code.as_ref());
+        // A reload would empty the text fields, and undo what was prepared.
+        page.reload_s = page.reload_s.filter(|_| identity_fields.is_empty() && !is_announced);
     } else {
         page.title = language.fill("error-title", [("title", page.title.into())]);
     }
@@ -362,13 +384,35 @@ fn render_form(
             .filter(|place| !place.is_empty() && (!identity_fields.is_empty() || code.is_some())),
         is_code_used: code_field::is_used(code.as_ref()),
         code,
-        presale,
+        presale: describe_presale(request, concert, now),
         identity_fields,
         has_challenge: concert.challenge,
         wait: describe_wait(language, concert, now),
         draw: DrawNotice::of(request, concert, now),
-        takes_entries,
+        takes_entries: EntryPhase::of(concert, now) == Some(EntryPhase::Open),
+        is_announced,
+        opening: FormOpening::of(language, concert, now),
+        limit: language.fill("opens-limit", [("max", concert.max_per_person.into())]),
+        prepares_session: concert.guests || request.sign_in_state() == SignInState::Done,
     })
+}
+
+/// Another state makes the script replace the form.
+fn form_frame<'a>(
+    request: &'a PageRequest<'a>,
+    concert: &Concert,
+    now: Timestamp,
+) -> PageFrame<'a> {
+    if state_for_joins(concert, now) == ConcertState::Announced {
+        let heading = opening_heading(request, concert, now);
+        return PageFrame::new(request, heading, &concert.title, "announced", now);
+    }
+    let state = match (EntryPhase::of(concert, now), code_field::presale_end(concert, now)) {
+        (Some(EntryPhase::Open), _) => "draw",
+        (_, Some(_)) => "presale",
+        (_, None) => "open",
+    };
+    PageFrame::new(request, form_title(request, concert), request.brand().name(), state, now)
 }
 
 fn form_title(request: &PageRequest<'_>, concert: &Concert) -> HtmlText {
@@ -438,6 +482,7 @@ fn form_errors(
     let identity =
         identity_fields.iter().filter_map(|it| Some((it.error.clone()?, it.name.to_owned())));
     let code = problems.code.clone().map(|text| (text, "code".to_owned()));
-    let errors = first.into_iter().chain(quantity).chain(identity).chain(code);
+    let early = problems.early.clone().map(|text| (text, "join".to_owned()));
+    let errors = first.into_iter().chain(quantity).chain(identity).chain(code).chain(early);
     errors.map(|(text, field)| FormError { field, text }).collect()
 }

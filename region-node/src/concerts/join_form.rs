@@ -32,6 +32,8 @@ pub(crate) struct JoinForm {
     pub(crate) code_seen: bool,
     /// Whether the buyer only asks for these tiers, and does not join yet.
     pub(crate) use_code: bool,
+    /// Whether the form was shown before the sale opened.
+    pub(crate) early: bool,
     /// A challenge, from the page that solves it. May be empty.
     pub(crate) nonce: String,
     /// Its solution.
@@ -53,6 +55,7 @@ impl JoinForm {
         let given = typed.into_iter().filter(|(_, value)| !value.is_empty());
         fields.extend(given.map(|(name, value)| (name, value.clone())));
         fields.extend(self.code_seen.then(|| ("code_seen", "true".to_owned())));
+        fields.extend(self.early.then(|| ("early", "true".to_owned())));
         fields
     }
 }
@@ -65,12 +68,16 @@ pub(crate) struct JoinFormProblems {
     pub(crate) identity_name: Option<HtmlText>,
     pub(crate) identity_number: Option<HtmlText>,
     pub(crate) code: Option<HtmlText>,
+    /// The button was pressed before the opening.
+    pub(crate) early: Option<HtmlText>,
 }
 
 impl JoinFormProblems {
     pub(crate) fn is_empty(&self) -> bool {
-        let Self { first, quantity, identity_name, identity_number, code } = self;
-        [first, quantity, identity_name, identity_number, code].into_iter().all(Option::is_none)
+        let Self { first, quantity, identity_name, identity_number, code, early } = self;
+        [first, quantity, identity_name, identity_number, code, early]
+            .into_iter()
+            .all(Option::is_none)
     }
 }
 

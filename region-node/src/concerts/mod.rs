@@ -10,6 +10,7 @@ pub(crate) mod draw_notice;
 mod join_form;
 pub(crate) mod lookup;
 mod notice_view;
+mod opening;
 pub(crate) mod page;
 pub(crate) mod price_list;
 mod ticket_terms;

@@ -1,4 +1,4 @@
-//! The page of a concert that has no form: before its sale, after it, and when it is sold out.
+//! The page of a concert that has no form: before its draw, after its sale, or without tickets.
 
 use askama::Template;
 use common::http::Refusal;
@@ -8,7 +8,7 @@ use region_api::wire::{Concert, ConcertTier};
 
 use super::code_field::{self, CodeField, describe_presale};
 use super::concert_details::ConcertDetails;
-use super::concert_view::{ConcertFacts, Countdown};
+use super::concert_view::{ConcertFacts, Countdown, refreshing_around};
 use super::draw_notice::{DrawNotice, EntryPhase};
 use super::price_list::{price_note, tier_details};
 use crate::pages::frame::{PageFrame, PageRequest, render};
@@ -42,9 +42,24 @@ struct ConcertNoticePage<'a> {
     presale: Option<HtmlText>,
 }
 
+/// The heading that says when the sale opens.
+pub(super) fn opening_heading(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    now: Timestamp,
+) -> HtmlText {
+    let (clock, opens_at) = (request.venue_clock(concert), concert.sale_opens_at);
+    if clock.local(opens_at).date() == clock.local(now).date() {
+        return clock.sale_moment("concert-opens-today", opens_at);
+    }
+    let opens = clock.sale_moment("opening", opens_at);
+    request.language().fill("concert-opens", [("opens", opens.into())])
+}
+
 pub(super) fn render_announced(
     request: &PageRequest<'_>,
     concert: &Concert,
+    code: Option<CodeField>,
     now: Timestamp,
 ) -> Result<String, Refusal> {
     let entry_opens_at = concert.draw.as_ref().map(|draw| draw.entry_opens_at);
@@ -54,17 +69,14 @@ pub(super) fn render_announced(
     let clock = request.venue_clock(concert);
     let heading = if entry_opens_at.is_some() {
         language.fill("draw-opens", [("opens", clock.sale_moment("opening", opens_at).into())])
-    } else if clock.local(opens_at).date() == clock.local(now).date() {
-        clock.sale_moment("concert-opens-today", opens_at)
     } else {
-        let opens = clock.sale_moment("opening", opens_at);
-        language.fill("concert-opens", [("opens", opens.into())])
+        opening_heading(request, concert, now)
     };
     let left_ms = opens_at.ms().saturating_sub(now.ms());
     let page = PageFrame::new(request, heading, &concert.title, "announced", now);
-    let page = page.refreshing(left_ms.clamp(1_000, ANNOUNCED_POLL_MAX_MS), false);
+    let page = refreshing_around(page, left_ms.clamp(1_000, ANNOUNCED_POLL_MAX_MS), code.as_ref());
     let timer = Countdown::new(language, opens_at, now);
-    render_notice(request, concert, page, Some(timer), None, None)
+    render_notice(request, concert, page, Some(timer), None, code)
 }
 
 pub(super) fn render_notice(

@@ -34,7 +34,7 @@ pub(crate) async fn list_concerts(
     State(app): State<Arc<AppState>>,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let request = PageRequest::of(&app, &parts);
+    let request = PageRequest::of(&app, &parts).timeless();
     let search = ConcertSearch {
         search: query_value(&parts, "search").unwrap_or_default(),
         after: query_value(&parts, "after").unwrap_or_default(),
@@ -119,7 +119,7 @@ pub(crate) async fn show_concert(
     PathParam(name): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let request = PageRequest::of(&app, &parts);
+    let request = PageRequest::of(&app, &parts).timeless();
     let view = lookup::find_concert(&app, &name).await?;
     respond_public(&app, &parts, &request, || {
         let now_ms = app.catalog.now_ms();

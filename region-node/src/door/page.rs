@@ -21,8 +21,8 @@ use crate::pages::frame::{PageFrame, PageRequest, page_headers, render};
 
 /// Allows the page to run the compiled QR code reader, and no forms.
 const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self' 'wasm-unsafe-eval'; \
-                      img-src 'self'; connect-src 'self'; form-action 'none'; base-uri 'none'; \
-                      frame-ancestors 'none'";
+                      img-src 'self' data:; connect-src 'self'; form-action 'none'; \
+                      base-uri 'none'; frame-ancestors 'none'";
 /// Allows the service worker to load the page and its files. A worker follows the policy of its own
 /// script, and the default one forbids all requests. Phones take a changed policy only together
 /// with a changed script.

@@ -6,7 +6,7 @@ use crate::draws::{self, wishes_page};
 use crate::gates::{arrival, fragment, shop_entry};
 use crate::invoices;
 use crate::overview::{find_tickets, mine};
-use crate::pages::assets;
+use crate::pages::{assets, server_clock};
 use crate::prices;
 use crate::transfers;
 use crate::{
@@ -80,6 +80,7 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
         .route("/sign-out", post(sign_in::page::sign_out).get(sign_in::page::show_signed_out))
         .route("/door", get(door::page::show_door))
         .route("/door-worker.js", get(door::page::get_worker))
+        .route("/clock", get(server_clock::get_clock))
         .route("/assets/{file}", get(assets::get_asset))
         .route("/favicon.ico", get(assets::get_favicon))
 }

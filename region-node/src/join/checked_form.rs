@@ -66,7 +66,8 @@ impl CheckedForm {
             _ => allows(&named_tiers(&concert, &form)).err().map(|it| it.text(language)),
         };
         let request = to_join_request(&concert, &form, language)
-            .and_then(|request| require_possible_quantity(view, request, language));
+            .and_then(|request| require_possible_quantity(view, request, language))
+            .map_err(|problems| *problems);
         let request = match (request, code) {
             (_, code) if form.use_code => Err(JoinFormProblems { code, ..Default::default() }),
             (request, None) => request,
@@ -90,21 +91,21 @@ fn require_possible_quantity(
     view: &ConcertView,
     request: JoinRequest,
     language: &PageLanguage,
-) -> Result<JoinRequest, JoinFormProblems> {
+) -> Result<JoinRequest, Box<JoinFormProblems>> {
     let (id, most) = match (largest_order_below(view, &request), exceeded_total(view, &request)) {
         (Some(most), _) => ("choose-adjacent", most),
         (None, Some(most)) => ("choose-in-draw", most),
         (None, None) => return Ok(request),
     };
     let text = language.fill(id, [("most", most.into())]);
-    Err(JoinFormProblems { quantity: Some(text), ..JoinFormProblems::default() })
+    Err(Box::new(JoinFormProblems { quantity: Some(text), ..JoinFormProblems::default() }))
 }
 
 fn to_join_request(
     concert: &Concert,
     form: &JoinForm,
     language: &PageLanguage,
-) -> Result<JoinRequest, JoinFormProblems> {
+) -> Result<JoinRequest, Box<JoinFormProblems>> {
     let on_sale = |name: &str| -> Option<TierName> {
         let tier = concert.tiers.iter().find(|tier| tier.tier.as_str() == name)?;
         (tier.availability != TierAvailability::SoldOut).then(|| tier.tier.clone())
@@ -125,10 +126,10 @@ fn to_join_request(
         quantity: ask_if(quantity.is_none(), "choose-quantity"),
         identity_name: ask_if(needs_identity && name.is_none(), "enter-identity-name"),
         identity_number: ask_if(needs_identity && number.is_none(), "enter-identity-number"),
-        code: None,
+        ..JoinFormProblems::default()
     };
     let (Some(first), Some(quantity), true) = (first, quantity, problems.is_empty()) else {
-        return Err(problems);
+        return Err(Box::new(problems));
     };
 
     let hash = |(name, number)| hash_document(&concert.concert, &name, &number);

@@ -3,12 +3,16 @@
 //! A visitor without a session first gets one and is redirected to the same address, marked with
 //! `cookie=set`. So a double click has one session, and joins once. A browser that refuses cookies
 //! gets an explanation instead of another redirect.
+//!
+//! The page's script gets the session beforehand, and sends `Prefer: return=representation`. The
+//! answer is then the reservation's page instead of a redirect to it.
 
 use axum::extract::State;
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
+use http::header::LOCATION;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use region_api::wire::Concert;
@@ -26,6 +30,7 @@ use crate::contact;
 use crate::pages::frame::{PageRequest, private_page, query_value, redirect, redirect_with};
 use crate::problems::{cookies_needed, overloaded_join};
 use crate::requests::handler_helpers::PathParam;
+use crate::requests::peer_regions::PREFER;
 use crate::reservation;
 use crate::reservation::home::{self, FoundReservation};
 use crate::sessions::visitor::{PageVisitor, check_same_site};
@@ -55,8 +60,14 @@ pub(crate) async fn join_queue(
 
     let (session, token) = (&visitor.session, &visitor.token);
     let join = ReceivedJoin { concert: &name, session, token, parts: &parts, body };
+    let mut answer = forward_or_join(&app, &join, &form).await.into_response();
+    if parts.headers.get(PREFER).is_some_and(|value| value == "return=representation") {
+        let target = answer.headers().get(LOCATION).cloned();
+        let page = Box::pin(reservation::page::show_target(&app, parts, &visitor, target)).await;
+        answer = page.unwrap_or(answer);
+    }
     // A refusal also sets the cookie, because a challenge is accepted only once.
-    Ok(visitor.remember(forward_or_join(&app, &join, &form).await.into_response()))
+    Ok(visitor.remember(answer))
 }
 
 /// Shows the form again with the tiers that its code opens. Needs no session.
@@ -200,6 +211,11 @@ async fn join_with_form(
     };
     let problems = match refusal.code() {
         Code::Overloaded => return overloaded_join(app, page, form),
+        // A redirect would lose what the buyer has prepared.
+        Code::SaleNotOpen if form.early => JoinFormProblems {
+            early: Some(language.say("opens-early")),
+            ..JoinFormProblems::default()
+        },
         // The concert's page shows these states.
         Code::SaleNotOpen | Code::SaleClosed | Code::Forbidden | Code::ChallengeRequired => {
             return redirect(&page.link(&format!("/concerts/{}", concert.concert)));

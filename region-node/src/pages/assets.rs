@@ -25,11 +25,9 @@ static ASSETS: LazyLock<[PageAsset; 10]> = LazyLock::new(|| {
     let icon = PageAsset::new("icon.svg", "image/svg+xml", include_str!("../../web/icon.svg"));
     let code_reader = include_bytes!("../../web/code-reader.wasm").as_slice();
     let share_picture = include_bytes!("../../web/share.png").as_slice();
-    // The style sheet names the icon by its hashed address: browsers then load it once.
-    let style = include_str!("../../web/buyer.css").replace("icon.svg", &icon.path);
     [
-        PageAsset::new("buyer.css", STYLE, style),
-        PageAsset::new("live.js", SCRIPT, include_str!("../../web/live.js")),
+        PageAsset::new("live.js", SCRIPT, live_script()),
+        PageAsset::new("history.js", SCRIPT, include_str!("../../web/history.js")),
         icon,
         PageAsset::new("challenge.js", SCRIPT, include_str!("../../web/challenge.js")),
         PageAsset::new("draw.js", SCRIPT, include_str!("../../web/draw.js")),
@@ -41,10 +39,26 @@ static ASSETS: LazyLock<[PageAsset; 10]> = LazyLock::new(|| {
     ]
 });
 
+/// The modules of a live page as one script, so that they take one request. Their top-level names
+/// must differ.
+fn live_script() -> String {
+    let modules = [
+        include_str!("../../web/clock.js"),
+        include_str!("../../web/history.js"),
+        include_str!("../../web/join.js"),
+        include_str!("../../web/live.js"),
+    ];
+    let lines = modules.into_iter().flat_map(str::lines).map(str::trim_start);
+    lines
+        .filter(|line| !["//", "/**", "* ", "*/", "import "].iter().any(|it| line.starts_with(*it)))
+        .flat_map(|line| [line.trim_start_matches("export "), "\n"])
+        .collect()
+}
+
 /// For browsers without icons in SVG. They ask for this address by themselves.
 static FAVICON: &[u8] = include_bytes!("../../web/favicon.ico");
 
-/// Address of a file, such as `/assets/buyer.0123abcd.css`.
+/// Address of a file, such as `/assets/live.0123abcd.js`.
 pub(super) fn asset_path(name: &str) -> &'static str {
     ASSETS.iter().find(|asset| asset.name == name).map_or("", |asset| &asset.path)
 }
@@ -72,7 +86,10 @@ fn respond(brand: &ShopBrand, file: &str, headers: &HeaderMap) -> Result<Respons
         let (stem, extension) = asset.name.rsplit_once('.').unwrap_or((asset.name, ""));
         file.split('.').next() == Some(stem) && file.rsplit('.').next() == Some(extension)
     };
-    let mut assets = ASSETS.iter().chain(&brand.style).chain(&brand.logo);
+    let mut assets = std::iter::once(&brand.style)
+        .chain(ASSETS.iter())
+        .chain(&brand.seller_style)
+        .chain(&brand.logo);
     let asset = assets.find(same_file).ok_or_else(|| Refusal::not_found("file"))?;
     let is_current = asset.path.ends_with(file);
     let cache = if is_current { "public, max-age=31536000, immutable" } else { "no-store" };
@@ -109,7 +126,9 @@ mod tests {
         let brand = ShopBrand::new(&Default::default(), None);
         let get = |file: &str| respond(&brand, file, &HeaderMap::new());
         for name in ["buyer.css", "live.js", "icon.svg", "share.png"] {
-            let file = asset_path(name).rsplit('/').next().unwrap().to_owned();
+            let path =
+                if name == "buyer.css" { brand.style.path.as_str() } else { asset_path(name) };
+            let file = path.rsplit('/').next().unwrap().to_owned();
             let answer = get(&file).unwrap();
             assert!(answer.headers()[CACHE_CONTROL].to_str().unwrap().contains("immutable"));
             let (stem, extension) = name.split_once('.').unwrap();
@@ -122,8 +141,10 @@ mod tests {
 
     #[test]
     fn all_files_for_buyers_together_are_small() {
-        let compressed = ASSETS[..3].iter().filter_map(|asset| asset.compressed.as_ref());
+        let brand = ShopBrand::new(&Default::default(), None);
+        let compressed =
+            [&brand.style, &ASSETS[0]].into_iter().filter_map(|asset| asset.compressed.as_ref());
         let bytes: usize = compressed.map(Bytes::len).sum();
-        assert!(bytes < 6_000, "{bytes}");
+        assert!(bytes < 8_000, "{bytes}");
     }
 }

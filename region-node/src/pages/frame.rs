@@ -25,6 +25,7 @@ use super::billing_form::BillingDraft;
 use super::contact_form::ContactDraft;
 use super::prepared_parts::PreparedParts;
 use crate::app::AppState;
+use crate::app::page_asset::ICON_URL;
 use crate::app::shop_brand::{SellerTexts, ShopBrand};
 
 /// Shortest reload interval without scripts, while nothing urgent happens. A reload takes away the
@@ -84,6 +85,7 @@ pub(crate) struct PageRequest<'a> {
     /// Whether the address names the language. Links then name it too.
     has_chosen_language: bool,
     is_updating: bool,
+    is_timeless: bool,
     /// Whether the page belongs to a gate, and speaks of a visit instead of tickets.
     is_gate: bool,
     contact_form: Option<ContactForm>,
@@ -110,6 +112,7 @@ impl<'a> PageRequest<'a> {
             language: chosen.unwrap_or_else(|| PageLanguage::accepted(&parts.headers)),
             has_chosen_language: chosen.is_some(),
             is_updating: query_value(parts, "updates").is_none_or(|value| value != "off"),
+            is_timeless: false,
             is_gate: false,
             contact_form: ContactForm::of(app, parts),
             draft: parts.extensions.get(),
@@ -125,6 +128,12 @@ impl<'a> PageRequest<'a> {
             brand: &app.pages.brand,
             site: &app.public_url,
         }
+    }
+
+    /// Leaves the current time out, so that the page and its `ETag` stay the same.
+    #[must_use]
+    pub(crate) fn timeless(self) -> Self {
+        Self { is_timeless: true, ..self }
     }
 
     /// The same request, with the texts of a gate if the concert is one.
@@ -235,6 +244,7 @@ impl<'a> PageRequest<'a> {
             language,
             has_chosen_language,
             is_updating: true,
+            is_timeless: false,
             is_gate: false,
             contact_form: path.starts_with("/r/").then_some(ContactForm::Open),
             draft: None,
@@ -399,6 +409,12 @@ impl<'a> PageFrame<'a> {
     pub(crate) fn brand(&self) -> &'a ShopBrand {
         self.request.brand
     }
+    pub(crate) fn icon(&self) -> &'static str {
+        ICON_URL.as_str()
+    }
+    pub(crate) fn is_timeless(&self) -> bool {
+        self.request.is_timeless
+    }
     pub(crate) fn seller_texts(&self) -> &'a SellerTexts {
         self.request.brand.texts(self.request.language)
     }
@@ -463,6 +479,9 @@ impl<'a> PageFrame<'a> {
     }
     /// Time of the last update. Names its zone, because the concert on the page may have another.
     pub(crate) fn updated(&self) -> HtmlText {
+        if self.is_timeless() {
+            return self.say("updates-on");
+        }
         let (now_s, zone) = (self.now.ms() / 1_000, self.request.time_zone);
         let is_current = |text: &UpdateText| text.now_s == now_s && text.zone == *zone;
         let prepare = || UpdateText { now_s, zone: zone.clone(), text: self.format_updated() };

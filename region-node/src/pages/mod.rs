@@ -12,6 +12,7 @@ pub(crate) mod order_page;
 pub(crate) mod prepared_parts;
 pub(crate) mod price_form;
 pub(crate) mod public_pages;
+pub(crate) mod server_clock;
 mod title_style;
 pub(crate) mod typed_links;
 

@@ -44,7 +44,12 @@ pub(crate) fn public_page(
             page
         }
     };
-    Ok(page.respond(app, headers))
+    // Some CDNs keep nothing that varies by language, and others ignore that it does.
+    let vary = match request.chosen_language() {
+        Some(_) => "accept-encoding",
+        None => "accept-language, accept-encoding",
+    };
+    Ok(page.respond(app, headers, vary))
 }
 
 impl PublicPage {
@@ -60,10 +65,10 @@ impl PublicPage {
         }
     }
 
-    fn respond(&self, app: &AppState, headers: &HeaderMap) -> Response {
+    fn respond(&self, app: &AppState, headers: &HeaderMap, vary: &'static str) -> Response {
         let mut answer = page_headers(app, PUBLIC_CACHING);
         answer.insert(ETAG, self.etag.clone());
-        answer.insert(VARY, HeaderValue::from_static("accept-language, accept-encoding"));
+        answer.insert(VARY, HeaderValue::from_static(vary));
         if headers.get(IF_NONE_MATCH) == Some(&self.etag) {
             return build_response(StatusCode::NOT_MODIFIED, answer, Body::empty());
         }

@@ -17,8 +17,8 @@ use common::http::{REQUEST_ID, Refusal};
 use futures::future::BoxFuture;
 use http::header::{
     ACCEPT, ACCEPT_LANGUAGE, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_DISPOSITION,
-    CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, HOST, IF_NONE_MATCH, LOCATION,
-    REFERRER_POLICY, RETRY_AFTER,
+    CONTENT_LENGTH, CONTENT_LOCATION, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, HOST,
+    IF_NONE_MATCH, LOCATION, REFERRER_POLICY, RETRY_AFTER,
 };
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri};
@@ -42,13 +42,17 @@ pub(crate) const HOME: HeaderName = HeaderName::from_static("x-boxoffice-home");
 /// Request header: the name under which the buyer's browser knows this site.
 pub(crate) const SITE: HeaderName = HeaderName::from_static("x-boxoffice-site");
 
-const FORWARDED_HEADERS: [HeaderName; 6] =
-    [ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, IF_NONE_MATCH, REQUEST_ID, TRACEPARENT];
-const RETURNED_HEADERS: [HeaderName; 12] = [
+/// Request header (RFC 7240): the form of a concert asks for a page instead of a redirect.
+pub(crate) const PREFER: HeaderName = HeaderName::from_static("prefer");
+
+const FORWARDED_HEADERS: [HeaderName; 7] =
+    [ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, IF_NONE_MATCH, PREFER, REQUEST_ID, TRACEPARENT];
+const RETURNED_HEADERS: [HeaderName; 13] = [
     ALLOW,
     CACHE_CONTROL,
     CONTENT_DISPOSITION,
     CONTENT_LENGTH,
+    CONTENT_LOCATION,
     CONTENT_SECURITY_POLICY,
     CONTENT_TYPE,
     ETAG,

@@ -7,8 +7,9 @@ use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
-use http::StatusCode;
+use http::header::CONTENT_LOCATION;
 use http::request::Parts;
+use http::{HeaderValue, StatusCode};
 use orders::history::order_state;
 use region_api::wire::{Concert, Reservation, ReservationStatus, Ticket};
 use region_api::{Code, ReservationId, Timestamp};
@@ -16,7 +17,7 @@ use std::sync::Arc;
 
 use super::copied_reservations::CopiedReservation;
 use super::draw_view::{EntryFacts, EntryStage, render_entry};
-use super::home::{self, FoundReservation, OwnedReservation, ReadableReservation};
+use super::home::{self, FoundReservation, OwnedReservation, ReadableReservation, ReservationHome};
 use super::receipt_view::{PaidOrder, order_number, render_receipt};
 use super::reservation_lookup::ReservationLookup;
 use super::reservation_view::{ReservationFacts, WishedTier, render_reservation};
@@ -113,6 +114,25 @@ async fn answer_reservation(
         ReadableReservation::Answered(answer) => answer,
     };
     Ok(visitor.remember(answer))
+}
+
+/// The page to which the answer to a form redirects, if that is a reservation of this region.
+/// `None` also after a failure: the form has succeeded, so its redirect is the right answer.
+pub(crate) async fn show_target(
+    app: &Arc<AppState>,
+    mut parts: Parts,
+    visitor: &PageVisitor,
+    location: Option<HeaderValue>,
+) -> Option<Response> {
+    let location = location?;
+    parts.uri = location.to_str().ok()?.parse().ok()?;
+    let text = parts.uri.path().strip_prefix("/r/")?;
+    let found = home::find_reservation(app, &visitor.session, text).await.ok()?;
+    let ReservationHome::ThisRegion(owned) = found else { return None };
+
+    let mut page = show(app, &parts, visitor, &owned, text.to_owned()).await.ok()?;
+    page.headers_mut().insert(CONTENT_LOCATION, location);
+    Some(page)
 }
 
 async fn show(

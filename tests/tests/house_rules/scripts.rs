@@ -53,7 +53,7 @@ impl ScriptTool {
             ),
             Tsc => (
                 "/usr/bin/tsc".into(),
-                "--noEmit --allowJs --checkJs --strict --skipLibCheck --target es2020",
+                "--noEmit --allowJs --checkJs --strict --skipLibCheck --target es2020 -m es2020",
             ),
         };
         let mut command = Command::new(program);

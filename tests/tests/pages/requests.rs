@@ -85,6 +85,11 @@ async fn a_double_click_joins_once_and_other_sites_cannot_join() {
     let (one, two) = tokio::join!(join(), join());
     let (one, two) = (header(&one.unwrap(), LOCATION), header(&two.unwrap(), LOCATION));
     assert_eq!(one, two);
+    let by_script = browser.join(JOIN, &browser.site).header("prefer", "return=representation");
+    let page = by_script.header(COOKIE, &cookie).send().await.unwrap();
+    assert_eq!(header(&page, "content-location"), one);
+    assert_eq!(header(&page, "cache-control"), "no-store");
+    assert!(page.text().await.unwrap().contains(&format!("action=\"{one}/cancel\"")));
 
     // Reloading impatiently costs nobody their place, and strangers see nothing.
     for _ in 0..40 {
@@ -104,7 +109,7 @@ async fn a_first_visit_is_small_and_its_files_are_cached() {
     let page = browser.get("/concerts/night-ferries").send().await.unwrap().text().await.unwrap();
     let files = page.split('"').filter(|part| part.starts_with("/assets/"));
     let paths: Vec<&str> = std::iter::once("/concerts/night-ferries").chain(files).collect();
-    assert_eq!(paths.len(), 4, "{paths:?}");
+    assert_eq!(paths.len(), 3, "{paths:?}");
     let mut size_bytes = 0;
     for path in paths {
         let answer = browser.get(path).header(ACCEPT_ENCODING, "gzip").send().await.unwrap();
@@ -116,6 +121,17 @@ async fn a_first_visit_is_small_and_its_files_are_cached() {
         size_bytes += answer.bytes().await.unwrap().len();
     }
     assert!(size_bytes < FIRST_VISIT_MAX_BYTES, "{size_bytes}");
+    for (query, language, vary) in [
+        ("", "zh-Hans", "accept-language, accept-encoding"),
+        ("?lang=unknown", "zh-Hans", "accept-language, accept-encoding"),
+        ("?lang=en", "en", "accept-encoding"),
+    ] {
+        let request = browser.get(&format!("/concerts/night-ferries{query}"));
+        let answer = request.header("accept-language", "zh-CN").send().await.unwrap();
+        assert_eq!(header(&answer, "vary"), vary);
+        assert!(answer.text().await.unwrap().contains(&format!("<html lang=\"{language}\">")));
+    }
+    assert_eq!(header(&browser.get("/clock").send().await.unwrap(), "cache-control"), "no-store");
     let api = browser.client.get(shop.address("/nothing")).send().await.unwrap();
     assert_eq!(header(&api, "content-type"), "application/problem+json");
 }

@@ -23,7 +23,7 @@ const PATIENCE: Duration = Duration::from_secs(40);
 
 /// Most bytes of a page with its files, compressed.
 const PAGE_MAX_BYTES: u64 = 20_000;
-/// The page, its style sheet, script and icon. The door staff's page has a second style sheet.
+/// The page, its style sheet and script. Draws, gates and challenges each add a script.
 const PAGE_MAX_REQUESTS: u64 = 5;
 
 /// The script of [`WebPhone::find`].
@@ -354,7 +354,6 @@ return [text, getComputedStyle(focused).outlineStyle];";
         }
         self.command("Emulation.setEmulatedMedia", json!({ "features": [] })).await;
         self.allow_scripts(self.has_scripts).await;
-        // Last, because the browser loads the icon after the page.
         self.check_size(state).await;
     }
 
@@ -407,16 +406,14 @@ return found;";
         }
     }
 
-    /// Counts the files of the page and their bytes. Chromium lists the icon a second time when it
-    /// takes it from its cache.
+    /// Counts the files of the page and their bytes.
     async fn check_size(&self, state: &str) {
         // What a service worker answers has no compressed size. The seller decides about its
-        // pictures and its style sheet.
+        // pictures.
         const SIZE: &str = "
 if (performance.getEntriesByType('navigation')[0].workerStart > 0) return null;
 const loaded = ['navigation', 'resource'].flatMap(kind => performance.getEntriesByType(kind))
-    .filter(({ initiatorType }) => !['fetch', 'img'].includes(initiatorType))
-    .filter(({ name }) => !name.includes('/assets/seller.'));
+    .filter(({ initiatorType }) => !['fetch', 'img'].includes(initiatorType));
 const sizes = new Map(loaded.map(({ name, encodedBodySize }) => [name, encodedBodySize]));
 return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";
         let size = self.evaluate(SIZE, vec![]).await;

@@ -90,7 +90,7 @@ async fn check_pages(test_region: &TestRegion) {
 
     let answer = get(test_region, "/concerts/demo").await;
     let (page, policy) = (answer.text(), answer.header("content-security-policy").unwrap());
-    assert!(policy.contains("; img-src 'self' https://pictures.example; "), "{policy}");
+    assert!(policy.contains("; img-src 'self' data: https://pictures.example; "), "{policy}");
     assert_eq!(policy.matches("pictures.example").count(), 1, "{policy}");
     for part in [
         "<p>&quot;&gt;&lt;b&gt;Loud&lt;/b&gt;; late<br>END:VEVENT</p>",

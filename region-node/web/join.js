@@ -1,0 +1,193 @@
+// Prepares the form of a concert, and sends it with one request. The form works without this.
+//
+// Invariants: only the buyer begins a join. No session is requested while a join is on its way,
+// because the cookie of a second guest would replace the one that has the place.
+import { readClock, serverNow, timerEnd } from './clock.js';
+import { pushAddress } from './history.js';
+
+/** The page asks for nothing from so long before the opening until so long after it. */
+const QUIET_BEFORE_MS = 2000, QUIET_AFTER_MS = 20000;
+/** A form that needs no touch gets its session so long before the opening. */
+const PREPARE_BEFORE_MS = 120000;
+/** A session stays fresh for longer. HAProxy counts each renewal as a new session. */
+const PREPARED_FOR_MS = 1200000;
+/** Up to this age, the join itself renews a session. */
+const RENEWABLE_FOR_MS = 86400000;
+/** Least pause before a join is repeated. */
+const RESEND_AFTER_S = 5;
+/** Interval at which a page without refresh looks for a moved opening. */
+const WATCH_MS = 20000;
+/** Longest wait for an answer. */
+const PATIENCE_MS = 30000;
+
+/** @type {Promise<void> | undefined} */
+let preparation;
+let isSending = false, resendTimeout = 0;
+
+const joinForm = () => /** @type {HTMLFormElement?} */ (document.querySelector('[data-join]'));
+/** @param {Document} page */
+const isAnnounced = (page) => !!page.querySelector('main[data-state=announced]');
+/** NaN without an opening. */
+const untilOpening = () => Date.parse(joinForm()?.dataset.opens ?? '') - serverNow();
+const isLocked = () => isAnnounced(document) && untilOpening() > 0;
+
+/** Whether a refresh would compete with the joins, or move the form under the buyer's finger. */
+export const holdsRefresh = () => isSending || !!resendTimeout
+  || (untilOpening() < QUIET_BEFORE_MS && untilOpening() > -QUIET_AFTER_MS);
+
+/**
+ * Whether a node of an older release announces the same opening, without a form.
+ * @param {Document} page
+ */
+export const lacksForm = (page) => !!joinForm() && isAnnounced(page)
+  && !page.querySelector('[data-join]') && timerEnd(page) === timerEnd(document);
+
+/** @param {string} address @param {RequestInit} [options] */
+async function fetchText(address, options) {
+  const patience = new AbortController();
+  setTimeout(() => patience.abort(), PATIENCE_MS);
+  const answer = await fetch(address, { ...options, signal: patience.signal });
+  return { answer, text: await answer.text() };
+}
+
+/** @param {string} address @param {RequestInit} [options] */
+async function fetchPage(address, options) {
+  const { answer, text } = await fetchText(address, options);
+  const page = new DOMParser().parseFromString(text, 'text/html');
+  readClock(page, answer.headers);
+  return { answer, page };
+}
+
+/** @param {Document} page */
+const showPage = (page) => document.dispatchEvent(new CustomEvent('live:show', { detail: page }));
+
+/** @param {string} [solver] address of the script for the challenge, if one is needed */
+async function beginSession(solver) {
+  const key = solver ? 'challenge-solved-at' : 'session-begun-at';
+  const ageMaxMs = untilOpening() > QUIET_BEFORE_MS ? PREPARED_FOR_MS : RENEWABLE_FOR_MS;
+  if (Date.now() - Number(sessionStorage.getItem(key)) < ageMaxMs) return;
+  let body;
+  if (solver) {
+    const { solve } = await import(solver);
+    const { nonce, difficulty_bits: bits } = JSON.parse((await fetchText('/v1/challenge')).text);
+    body = JSON.stringify({ challenge: { nonce, solution: await solve(nonce, bits) } });
+  }
+  const { answer } = await fetchText('/v1/session', { method: 'POST', body });
+  if (answer.ok) sessionStorage.setItem(key, String(Date.now()));
+}
+
+/** After a failure, the join gets its session by a redirect, like a plain form. */
+function prepare() {
+  const data = joinForm()?.dataset;
+  if (preparation || isSending || !data || !('session' in data)) return;
+  preparation = beginSession(data.challenge).catch(() => {});
+  preparation.then(() => setTimeout(() => (preparation = undefined), PATIENCE_MS));
+}
+
+/** @param {number} delayMs */
+function resendIn(delayMs) {
+  clearTimeout(resendTimeout);
+  resendTimeout = window.setTimeout(() => {
+    resendTimeout = 0;
+    joinForm()?.requestSubmit();
+  }, delayMs);
+}
+
+/** @param {number} seconds that the server asks for */
+function resendLater(seconds) {
+  document.getElementById('resending')?.removeAttribute('hidden');
+  resendIn(Math.max(seconds || 0, RESEND_AFTER_S) * 1000 * (1 + Math.random()));
+}
+
+/** @param {HTMLFormElement} form @param {URLSearchParams} body */
+async function postForm(form, body) {
+  const headers = { accept: 'text/html', prefer: 'return=representation' };
+  const { answer, page } = await fetchPage(form.action, { method: 'POST', headers, body });
+  const isJoin = !body.has('use_code');
+  // A sign-in, a challenge and refused cookies have pages of their own.
+  if (isJoin && answer.status === 403) return form.submit();
+  const isBusy = [408, 429].includes(answer.status) || answer.status > 500;
+  if (isJoin && isBusy && !page.querySelector('[data-resend]')) {
+    return resendLater(Number(answer.headers.get('retry-after')));
+  }
+  if (!page.querySelector('main[data-state]')) {
+    // The browser has to show what a proxy answers.
+    if (isJoin) return form.submit();
+    throw new Error('not a page of the shop');
+  }
+  // The button was enabled, but the clock of this node is a little behind.
+  const earlyMs = timerEnd(page) - serverNow();
+  if (isJoin && isAnnounced(page) && Math.abs(earlyMs) < QUIET_BEFORE_MS) {
+    return resendIn(Math.max(earlyMs, 0) + 100);
+  }
+
+  // A node of an older release redirects to the reservation.
+  const address = new URL(answer.headers.get('content-location') ?? answer.url, location.href);
+  if (address.pathname.startsWith('/r/')) pushAddress(address.href);
+  for (const script of page.querySelectorAll('script[type=module]')) {
+    import(script.getAttribute('src') ?? '');
+  }
+  showPage(page);
+}
+
+/** @param {HTMLFormElement} form @param {boolean} isJoin false if it only uses a code */
+async function sendForm(form, isJoin) {
+  const body = new URLSearchParams(isJoin ? '' : 'use_code=true');
+  new FormData(form).forEach((value, name) => body.append(name, String(value)));
+  clearTimeout(resendTimeout);
+  [isSending, resendTimeout] = [true, 0];
+  updateButton();
+  try {
+    await preparation;
+    await postForm(form, body);
+  } catch {
+    // Perhaps only the answer was lost. The same session gets the same place again.
+    if (isJoin) resendLater(0);
+    else document.getElementById('offline')?.removeAttribute('hidden');
+  }
+  isSending = false;
+  updateButton();
+}
+
+/** Not `disabled`: the button can have the focus before the opening. */
+function updateButton() {
+  const button = joinForm()?.querySelector('.primary');
+  button?.setAttribute('aria-disabled', String(isSending || isLocked()));
+}
+
+/** A refresh would lose the code of this page. This request also keeps the connection open. */
+async function watchOpening() {
+  const form = joinForm();
+  if (!form?.dataset.watch || !isLocked() || holdsRefresh()) return;
+  startForm();
+  const { answer, page } = await fetchPage(form.dataset.watch);
+  if (!answer.ok || form !== joinForm() || holdsRefresh()) return;
+  if (timerEnd(page) === timerEnd(document)) return;
+  if (form.elements.namedItem('code_seen')) sendForm(form, false);
+  else showPage(page);
+}
+
+function startForm() {
+  const form = joinForm();
+  if (form?.dataset.resend) resendLater(Number(form.dataset.resend));
+  if (untilOpening() < PREPARE_BEFORE_MS && form?.matches(':valid')) prepare();
+}
+
+document.addEventListener('submit', (event) => {
+  const form = joinForm();
+  // Older browsers do not tell which button was pressed.
+  if (!form || event.target !== form || event.submitter === undefined) return;
+  event.preventDefault();
+  prepare();
+  const isJoin = !event.submitter?.matches('[name=use_code]');
+  if (!isSending && !(isJoin && isLocked())) sendForm(form, isJoin);
+});
+for (const name of ['pointerdown', 'focusin', 'input']) {
+  document.addEventListener(name, ({ target }) => {
+    if (target instanceof Node && joinForm()?.contains(target)) prepare();
+  });
+}
+document.addEventListener('clock:tick', updateButton);
+document.addEventListener('live:shown', startForm);
+setInterval(() => watchOpening().catch(() => {}), WATCH_MS);
+startForm();
