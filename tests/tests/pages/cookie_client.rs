@@ -1,6 +1,6 @@
 //! A client of the pages that keeps cookies like a browser, and follows no redirect.
 
-use reqwest::header::{ACCEPT, COOKIE, LOCATION, SET_COOKIE};
+use reqwest::header::{ACCEPT, CONTENT_LOCATION, COOKIE, LOCATION, SET_COOKIE};
 use reqwest::{Client, RequestBuilder, redirect};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -16,7 +16,7 @@ pub(crate) struct CookieClient {
 #[derive(Debug)]
 pub(crate) struct PageAnswer {
     pub(crate) status: u16,
-    /// Empty unless the answer is a redirect.
+    /// Empty unless the answer is a redirect, or the page of another address.
     pub(crate) location: String,
     pub(crate) text: String,
 }
@@ -68,7 +68,8 @@ impl CookieClient {
                 (name, value) => self.cookies.insert(name.to_owned(), value.to_owned()),
             };
         }
-        let location = answer.headers().get(LOCATION).map(|link| link.to_str().unwrap().to_owned());
+        let location = answer.headers().get(LOCATION).or(answer.headers().get(CONTENT_LOCATION));
+        let location = location.map(|link| link.to_str().unwrap().to_owned());
         let (status, location) = (answer.status().as_u16(), location.unwrap_or_default());
         PageAnswer { status, location, text: answer.text().await.unwrap() }
     }

@@ -195,6 +195,10 @@ async fn every_region_leads_a_visitor_only_into_the_shop_and_never_in_a_circle()
         wait_until(text, async || client.clone().get(&visit).await.text.contains(text)).await;
     };
     shows(&client, "It is your turn").await;
+    let again = client.http.post(format!("http://{}/concerts/sale/join", client.node));
+    let again = again.header("sec-fetch-site", "same-origin");
+    let answer = client.send(again.header("prefer", "return=representation")).await;
+    assert_eq!((answer.status, &answer.location), (200, &visit), "the page from the home region");
     let forward = format!("{visit}/shop?by=page");
     assert_eq!(follow(&mut client, &forward).await, "https://shop.example/wanted?queueittoken=");
     assert_eq!(follow(&mut client, &forward).await, format!("{visit}?visit=running"));

@@ -19,6 +19,7 @@ mod gates;
 mod identity_provider;
 mod invoices;
 mod lost_region;
+mod opening;
 mod prices;
 mod promoter;
 mod purchases;

@@ -4,6 +4,7 @@ use serde_json::json;
 use tests::wait_until;
 use url::Url;
 
+use super::opening::press_too_early_in_chinese;
 use super::shop::TestShop;
 use super::web_phone::{Key, WebPhone};
 
@@ -175,6 +176,7 @@ async fn a_phone_without_scripts_buys_tickets_in_chinese() {
     phone.wait_for_heading("You have 2 tickets").await;
     phone.tap("header a", "My tickets").await;
     phone.wait_for_heading("My tickets").await;
+    press_too_early_in_chinese(&shop, &mut phone).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 use tests::buyer::change_payment;
 use tests::raw_http::call;
 
+use super::opening::join_at_the_opening;
 use super::purchases::{come_back, join, pay_with};
 use super::shop::TestShop;
 use super::web_phone::WebPhone;
@@ -28,6 +29,7 @@ async fn pages_of_a_delayed_join_and_a_cancelled_hold_are_accessible() {
     }
     operate(&shop, "/v1/concerts/night-ferries/pause").await;
     let mut phone = WebPhone::start("delayed-join", "en", true).await;
+    join_at_the_opening(&shop, &mut phone).await;
     phone.open(&shop.address("/?search=ferries")).await;
     phone.find("[role=search]", "").await;
     phone.inspect("search").await;

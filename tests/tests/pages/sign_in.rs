@@ -43,7 +43,7 @@ async fn a_phone_signs_in_solves_the_challenge_and_names_a_document() {
     phone.find(".notice", "You are signed in").await;
     enter_document(&phone, "Zoë <O'Neil>", "-").await;
     join(&phone, "Join the queue").await;
-    // The script has solved the challenge, and its form has kept the answers.
+    // The script has solved the challenge, and the form has kept the answers.
     phone.find("#identity_number-wrong", "Enter the number of your document").await;
     phone.find("#identity_name[value=\"Zoë <O'Neil>\"]", "").await;
     phone.inspect("document-error").await;
@@ -56,6 +56,12 @@ async fn a_phone_signs_in_solves_the_challenge_and_names_a_document() {
     phone.inspect("mine").await;
     phone.tap("button", "Sign out").await;
     phone.wait_for_heading("You are signed out").await;
+
+    // The tab takes its challenge for solved, so the new guest gets the page of the challenge.
+    shop.announce("for-guests", "The Demonstration", json!({ "challenge": true })).await;
+    phone.open(&shop.address("/concerts/for-guests")).await;
+    join(&phone, "Join the queue").await;
+    phone.reload_until_heading("2 tickets are yours until").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
