@@ -21,6 +21,7 @@ pub const BODY_MEMORY_MAX_BYTES: usize = 64 * 1024 * 1024;
 /// bytes.
 pub const BODY_UNCOUNTED_BYTES: usize = 4 * 1024;
 /// Default for open connections of buyers: each takes about 10 KiB, so all take about 650 MiB.
+/// Those of `public.tls` take up to four times as much.
 pub const CONNECTIONS_MAX: usize = 65_536;
 /// Default for open connections of one client network: providers put hundreds of customers behind
 /// one address, and a browser opens up to six.

@@ -88,6 +88,13 @@ pub const FOR_TESTS: [RequiredPackage; 15] = [
     RequiredPackage { package: "poppler-utils", present: || on_path("pdftoppm") },
 ];
 
+/// Clients with which tests call a node that ends TLS.
+#[doc(hidden)]
+pub const TLS_CLIENTS: [RequiredPackage; 2] = [
+    RequiredPackage { package: "curl", present: || on_path("curl") },
+    RequiredPackage { package: "nghttp2-client", present: || on_path("h2load") },
+];
+
 /// The pooler behind which a test runs a node.
 pub const PGBOUNCER: RequiredPackage = RequiredPackage {
     package: "pgbouncer",

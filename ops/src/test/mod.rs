@@ -39,6 +39,7 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
     packages::ensure(&packages::FOR_TESTS)?;
     packages::ensure(&[packages::PGBOUNCER])?;
+    packages::ensure(&packages::TLS_CLIENTS)?;
     packages::ensure_fonts();
     if args.may_run_house_rules() {
         packages::ensure(&packages::FOR_SCRIPT_CHECKS)?;

@@ -118,6 +118,26 @@ fn plain_http_to_another_machine_is_accepted_with_a_warning() {
     .assert_eq(&warnings("http://id.example"));
 }
 
+#[test]
+fn the_tls_port_needs_its_own_address_and_an_https_shop() {
+    let read = |scheme: &str, keys: &str| {
+        let text = GOOD.replace("base_url = \"http", &format!("base_url = \"{scheme}"));
+        let text = format!("{text}[public.tls]\ncertificate_file = 'c'\nkey_file = 'k'\n{keys}");
+        Config::from_toml(&text, "/etc/node.toml")
+    };
+    let config = read("https", "listen = '[::]:443'").unwrap();
+    assert!(!config.is_sandbox() && config.certificate_files().contains(&"/etc/c".into()));
+    let idle_timeout_s = config.public.tls.unwrap().idle_timeout_ms / 1_000;
+    assert!(idle_timeout_s > common_api::limits::POLL_GAP_MAX_S);
+    for (scheme, keys, wrong) in [
+        ("http", "listen = '[::]:443'", "public.base_url"),
+        ("https", "listen = '127.0.11.1:8080'", "public.tls.listen"),
+        ("https", "listen = '[::]:443'\nidle_timeout_ms = 90", "public.tls.idle_timeout_ms"),
+    ] {
+        assert_eq!(read(scheme, keys).unwrap_err().key, wrong);
+    }
+}
+
 fn check(change: impl Fn(&str) -> String, expected: Expect) {
     expected.assert_eq(&Config::from_toml(&change(GOOD), "node.toml").unwrap_err().to_string());
 }

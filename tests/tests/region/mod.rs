@@ -64,6 +64,7 @@ mod shared_account;
 mod start_and_stop;
 mod ticket_seats;
 mod tls;
+mod tls_clients;
 mod traces;
 mod transfers;
 mod unsafe_settings;
