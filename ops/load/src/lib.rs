@@ -5,6 +5,7 @@
 //!   For a concert with a draw, [`crowd_draw`] has their times.
 //! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
 //! - [`opening`] sends new guests on connections of their own, who return in [`opening_visits`].
+//! - `visit` sends buyers who act like Chromium, from the first page through the wait.
 //!
 //! This code competes with the servers for processor time, so it is a crate of its own and fully
 //! optimised, unlike `ops`. An `async fn` is optimised with the crate that awaits it. Plain
@@ -36,6 +37,8 @@ pub mod sample_networks;
 pub mod shared_connections;
 pub mod sql_batches;
 pub mod ticket_uses;
+#[doc(hidden)]
+pub mod visit;
 
 #[doc(hidden)]
 pub use crowd::run_controlled;

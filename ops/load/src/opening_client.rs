@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpSocket;
+use tokio::net::{TcpSocket, TcpStream};
 
 const API_HEADERS: &str = "User-Agent: boxoffice-load\r\nAccept: application/json\r\n";
 const BROWSER_HEADERS: &str = "Connection: keep-alive\r\n\
@@ -66,12 +66,7 @@ impl GuestTarget {
     }
 
     async fn connect(&self, source: Ipv4Addr) -> io::Result<Box<dyn GuestStream>> {
-        let socket = TcpSocket::new_v4()?;
-        // Leaves the choice of the port to `connect`. The search of `bind` becomes slow with many
-        // sockets in TIME_WAIT.
-        setsockopt(&socket, sockopt::IpBindAddressNoPort, &true)?;
-        socket.bind(SocketAddr::from((source, 0)))?;
-        let stream = socket.connect(self.address).await?;
+        let stream = connect_from(source, self.address).await?;
         let Some(tls) = &self.tls else { return Ok(Box::new(stream)) };
 
         // The first request directly follows the last message of the handshake.
@@ -80,6 +75,22 @@ impl GuestTarget {
         let handshake = Box::pin(tls.connect(ServerName::from(self.address.ip()), stream));
         Ok(Box::new(handshake.await?))
     }
+}
+
+/// Guests have 65,536 addresses, so that even millions reach neither HAProxy's limits per client
+/// nor the end of an address's ports.
+pub(crate) fn source_address(number: u64) -> Ipv4Addr {
+    let [.., high, low] = number.to_be_bytes();
+    Ipv4Addr::new(127, 32, high, low)
+}
+
+pub(crate) async fn connect_from(source: Ipv4Addr, server: SocketAddr) -> io::Result<TcpStream> {
+    let socket = TcpSocket::new_v4()?;
+    // Leaves the choice of the port to `connect`. The search of `bind` becomes slow with many
+    // sockets in TIME_WAIT.
+    setsockopt(&socket, sockopt::IpBindAddressNoPort, &true)?;
+    socket.bind(SocketAddr::from((source, 0)))?;
+    socket.connect(server).await
 }
 
 /// The state of a guest that outlasts a connection.
@@ -94,12 +105,9 @@ pub(crate) struct GuestIdentity {
 }
 
 impl GuestIdentity {
-    /// A guest without a session. Guests have 65,536 addresses, so that even millions reach neither
-    /// HAProxy's limits per client nor the end of an address's ports.
+    /// A guest without a session.
     pub(crate) fn new(target: Arc<GuestTarget>, number: u64) -> Self {
-        let [.., high, low] = number.to_be_bytes();
-        let source = Ipv4Addr::new(127, 32, high, low);
-        Self { target, source, token: String::new(), cookies: Vec::new() }
+        Self { target, source: source_address(number), token: String::new(), cookies: Vec::new() }
     }
 
     fn set_cookie(&mut self, header: &str) {

@@ -1,0 +1,253 @@
+//! The rules by which `live.js` and `queue.js` poll, without I/O.
+//!
+//! All durations are unshortened, and only pauses advance them. The number of polls therefore does
+//! not depend on the speed of the machine.
+
+use super::html::{HtmlTag, find_tag};
+use anyhow::{Context as _, Result};
+use region_api::Timestamp;
+use region_api::wire::{QueueProgress, TierAvailability};
+use std::time::Duration;
+
+// The constants of `queue.js`, which explains them.
+const READ_PAUSE: Duration = Duration::from_secs(4);
+const FAR_BACK_AHEAD: f64 = 2_000.0;
+const PROGRESS_AGE_MAX_MS: u64 = 10_000;
+const PAGE_AGE_MAX: Duration = Duration::from_secs(300);
+const PAGE_LAG_MS: u64 = 2_000;
+const MISSES_MAX: u32 = 3;
+const WAIT_MAX_MS: f64 = 86_400_000.0;
+
+/// The values that a page far back gives to `queue.js`. Simulated buyers ask for one tier.
+struct FollowedPlace {
+    url: String,
+    epoch: u32,
+    arrival_ms: u64,
+    shard: usize,
+    sequence: Option<u64>,
+    tier: String,
+    availability: TierAvailability,
+    ahead: f64,
+    shown_wait_ms: Option<f64>,
+    has_chance: bool,
+    as_of: Timestamp,
+}
+
+impl FollowedPlace {
+    fn read(tag: HtmlTag<'_>) -> Option<Self> {
+        Some(Self {
+            url: tag.path("data-url")?,
+            epoch: tag.parse("data-epoch")?,
+            arrival_ms: tag.parse("data-arrival")?,
+            shard: tag.parse("data-shard").unwrap_or(0),
+            sequence: tag.parse("data-sequence"),
+            tier: tag.parse("data-tiers")?,
+            availability: serde_json::from_value(tag.get("data-availability")?.into()).ok()?,
+            ahead: tag.parse("data-ahead")?,
+            shown_wait_ms: tag.get("data-wait").map(|ms| ms.parse().unwrap_or(f64::INFINITY)),
+            has_chance: tag.get("data-soon").is_some(),
+            as_of: tag.parse("data-as-of")?,
+        })
+    }
+
+    fn estimate_ahead(&self, progress: &QueueProgress) -> f64 {
+        let next = progress.ahead.partition_point(|[time_ms, _]| *time_ms <= self.arrival_ms);
+        let Some(&[from_ms, from]) = progress.ahead[..next].last() else { return 0.0 };
+        let Some(&[to_ms, to]) = progress.ahead.get(next) else { return from as f64 };
+        let share = (self.arrival_ms - from_ms) as f64 / (to_ms - from_ms) as f64;
+        from as f64 + (to as f64 - from as f64) * share
+    }
+
+    fn estimate_wait_ms(&self, progress: &QueueProgress) -> f64 {
+        let wait_ms = 1_000.0 * self.estimate_ahead(progress) / progress.decided_per_s;
+        if wait_ms <= WAIT_MAX_MS { wait_ms } else { f64::INFINITY }
+    }
+
+    fn is_unchanged(&self, progress: &QueueProgress) -> bool {
+        let is_undecided = |sequence: u64| {
+            let entries = progress.undecided.get(self.shard);
+            entries.is_some_and(|it| (it.from..=it.to.unwrap_or(u64::MAX)).contains(&sequence))
+        };
+        let tier = progress.tiers.iter().find(|it| it.tier.as_str() == self.tier);
+        let wait_ms = self.estimate_wait_ms(progress);
+        let shown_ms = self.shown_wait_ms.unwrap_or(wait_ms);
+        progress.epoch == self.epoch
+            && self.sequence.is_none_or(is_undecided)
+            && tier.is_some_and(|tier| tier.availability == self.availability)
+            && self.estimate_ahead(progress) >= FAR_BACK_AHEAD.max(self.ahead / 2.0)
+            && wait_ms.max(shown_ms) <= wait_ms.min(shown_ms) * 1.2 + 30_000.0
+    }
+}
+
+/// One read of the progress document.
+pub(super) struct ProgressRead {
+    pub(super) progress: QueueProgress,
+    pub(super) is_from_cache: bool,
+    /// By the real clock, because the lifetimes in caches are not shortened.
+    pub(super) age_ms: u64,
+}
+
+/// The timers and the memory of the scripts on a reservation's page.
+pub(super) struct WaitingScript {
+    random: fn() -> f64,
+    /// `None` if the page can no longer change.
+    poll_pause: Option<Duration>,
+    place: Option<FollowedPlace>,
+    /// Time since the page was loaded. The two timers count from then too.
+    page_age: Duration,
+    poll_at: Duration,
+    read_at: Duration,
+    /// Reads in a row that no cache answered.
+    misses: u32,
+    /// Pause between reads without a cache, if a hold can come soon.
+    soon_pause: Option<Duration>,
+    holds_mark: Option<u32>,
+    holds_since_ms: u64,
+}
+
+impl WaitingScript {
+    pub(super) fn new(random: fn() -> f64) -> Self {
+        Self {
+            random,
+            poll_pause: None,
+            place: None,
+            page_age: Duration::ZERO,
+            poll_at: Duration::MAX,
+            read_at: Duration::MAX,
+            misses: MISSES_MAX - 1,
+            soon_pause: None,
+            holds_mark: None,
+            holds_since_ms: 0,
+        }
+    }
+
+    /// Restarts the timers for a page that was just loaded.
+    pub(super) fn show_page(&mut self, html: &str) -> Result<()> {
+        let main = find_tag(html, "main", "data-state").context("the page has no state")?;
+        self.poll_pause = main.parse("data-poll").map(Duration::from_millis);
+        let place = find_tag(html, "div", "data-epoch").map(FollowedPlace::read);
+        self.place = place.map(|it| it.context("the page's place is incomplete")).transpose()?;
+        self.page_age = Duration::ZERO;
+        self.poll_at = self.schedule(self.poll_pause);
+        self.read_at = self.schedule(self.read_pause());
+        Ok(())
+    }
+
+    /// Time until the next request, if there is one.
+    pub(super) fn next_pause(&self) -> Option<Duration> {
+        self.poll_pause.map(|_| self.poll_at.min(self.read_at).saturating_sub(self.page_age))
+    }
+
+    pub(super) fn advance(&mut self, pause: Duration) {
+        self.page_age += pause;
+    }
+
+    /// Path of the progress document. `None`: the request that is due loads the page.
+    pub(super) fn progress_path(&self) -> Option<String> {
+        let is_page_due = self.page_age >= self.poll_at.max(PAGE_AGE_MAX);
+        self.place.as_ref().filter(|_| !is_page_due).map(|place| place.url.clone())
+    }
+
+    /// Restarts the timers after a read. Returns whether the page has to be loaded now.
+    pub(super) fn apply_progress(&mut self, read: &ProgressRead) -> bool {
+        let (Some(place), Some(poll_pause)) = (&self.place, self.poll_pause) else { return true };
+        let (progress, is_fresh) = (&read.progress, read.age_ms <= PROGRESS_AGE_MAX_MS);
+        self.misses = if is_fresh && read.is_from_cache { 0 } else { self.misses + 1 };
+        let is_soon = place.has_chance
+            || place.estimate_wait_ms(progress) < 2.0 * poll_pause.as_millis() as f64;
+        self.soon_pause =
+            (is_fresh && is_soon).then_some(Duration::from_millis(progress.poll_after_ms));
+
+        let tier = progress.tiers.iter().find(|it| it.tier.as_str() == place.tier);
+        let reached = tier.filter(|it| is_fresh && it.last_served_arrival_ms >= place.arrival_ms);
+        if let Some(tier) = reached {
+            if self.holds_mark.replace(tier.holds) != Some(tier.holds) {
+                self.holds_since_ms = progress.as_of.ms();
+            }
+            if place.as_of.ms() < self.holds_since_ms + PAGE_LAG_MS {
+                return true;
+            }
+        }
+
+        if self.page_age >= self.poll_at {
+            if !is_fresh || !place.is_unchanged(progress) {
+                return true;
+            }
+            self.poll_at = self.schedule(self.poll_pause);
+        }
+        self.read_at = self.schedule(self.read_pause());
+        false
+    }
+
+    fn read_pause(&self) -> Option<Duration> {
+        let pause = if self.misses < MISSES_MAX { Some(READ_PAUSE) } else { self.soon_pause };
+        pause.filter(|_| self.place.is_some())
+    }
+
+    /// The end of a pause that is up to 30 % longer than asked.
+    fn schedule(&self, pause: Option<Duration>) -> Duration {
+        pause.map_or(Duration::MAX, |it| self.page_age + it.mul_f64(1.0 + 0.3 * (self.random)()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    const PLAIN: &str = r#"<main data-state="queued" data-poll="30000">"#;
+    const FAR_BACK: &str = r#"<main data-state="queued" data-poll="60000">
+        <div data-url="/progress" data-epoch="7" data-arrival="150"
+        data-tiers="A" data-availability="none_here" data-ahead="50000" data-shard="0"
+        data-sequence="9" data-as-of="2027-01-01T00:00:00Z">"#;
+
+    /// Loads of the page and reads of the document in ten minutes.
+    fn count_polls(html: &str, change: fn(&mut ProgressRead)) -> [u32; 2] {
+        let progress = serde_json::from_value(json!({
+            "epoch": 7, "ahead": [[100, 0], [200, 100_000]], "decided_per_s": 0.0,
+            "tiers": [{
+                "tier": "A", "availability": "none_here", "last_served_arrival_ms": 0, "holds": 1,
+            }],
+            "undecided": [{"from": 1}], "poll_after_ms": 4_000, "as_of": "2027-01-01T00:00:00Z",
+        }));
+        let mut read =
+            ProgressRead { progress: progress.unwrap(), is_from_cache: false, age_ms: 0 };
+        change(&mut read);
+
+        let mut script = WaitingScript::new(|| 0.0);
+        script.show_page(html).unwrap();
+        let (mut left, mut pages, mut reads) = (Duration::from_secs(600), 0, 0);
+        while let Some(pause) = script.next_pause().filter(|pause| *pause <= left) {
+            left -= pause;
+            script.advance(pause);
+            reads += u32::from(script.progress_path().is_some());
+            if script.progress_path().is_none() || script.apply_progress(&read) {
+                pages += 1;
+                script.show_page(html).unwrap();
+            }
+        }
+        [pages, reads]
+    }
+
+    #[test]
+    fn an_unchanged_document_replaces_most_polls_of_a_page_that_names_it() {
+        assert_eq!(count_polls(PLAIN, |_| {}), [20, 0]);
+        assert_eq!(count_polls(FAR_BACK, |_| {}), [2, 9]);
+        assert_eq!(count_polls(FAR_BACK, |read| read.is_from_cache = true), [2, 148]);
+    }
+
+    #[test]
+    fn a_stale_or_changed_document_replaces_no_poll() {
+        let changes: [fn(&mut ProgressRead); 5] = [
+            |read| read.age_ms = 10_001,
+            |read| read.progress.epoch = 8,
+            |read| read.progress.ahead[1][1] = 49_000,
+            |read| read.progress.undecided[0].to = Some(8),
+            |read| read.progress.tiers[0].availability = TierAvailability::Few,
+        ];
+        assert_eq!(changes.map(|change| count_polls(FAR_BACK, change)), [[10, 11]; 5]);
+
+        let served = |read: &mut ProgressRead| read.progress.tiers[0].last_served_arrival_ms = 150;
+        assert_eq!(count_polls(FAR_BACK, served), [10, 10], "the first read loads the page too");
+    }
+}
