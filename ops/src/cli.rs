@@ -38,7 +38,7 @@ enum OpsCommand {
     /// Check formatting, lints and dependencies, and run all tests
     Test(crate::test::TestArgs),
     /// Measure performance, each value beside a baseline from the same run
-    Bench(crate::bench::BenchOptions),
+    Bench(crate::bench::BenchArgs),
     /// Break a server or a network during a sale, and judge what buyers noticed
     Drill(crate::drill::DrillArgs),
     /// Simulate arbiters, regions and buyers under faults, in virtual time
@@ -72,7 +72,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Package(args) => crate::package::run(context, args),
         OpsCommand::Test(args) => crate::test::run(context, args).await,
         OpsCommand::Simulate(args) => crate::simulate::run(context, args).await,
-        OpsCommand::Bench(options) => crate::bench::run(context, options).await,
+        OpsCommand::Bench(args) => crate::bench::run_command(context, args).await,
         OpsCommand::Drill(args) => crate::drill::run(context, args).await,
     }
 }

@@ -30,6 +30,10 @@ pub const AGE: RequiredPackage = RequiredPackage { package: "age", present: || o
 /// Load balancer of a region.
 pub const HAPROXY: RequiredPackage =
     RequiredPackage { package: "haproxy", present: || on_root_path("haproxy") };
+/// A cache before the nodes, and the proxy of a shop behind a gate.
+#[doc(hidden)]
+pub const NGINX: RequiredPackage =
+    RequiredPackage { package: "nginx-light", present: || on_root_path("nginx") };
 /// Changes the clock of single programs.
 pub const FAKETIME: RequiredPackage =
     RequiredPackage { package: "faketime", present: || on_path("faketime") };
@@ -77,7 +81,7 @@ pub const FOR_TESTS: [RequiredPackage; 15] = [
     RequiredPackage { package: "zonemaster-cli", present: || on_path("zonemaster-cli") },
     RequiredPackage { package: "iproute2", present: || on_root_path("ip") },
     HAPROXY,
-    RequiredPackage { package: "nginx-light", present: || on_root_path("nginx") },
+    NGINX,
     AGE,
     RequiredPackage { package: "keepalived", present: || on_root_path("keepalived") },
     FAKETIME,

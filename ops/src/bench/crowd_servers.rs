@@ -20,20 +20,20 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-const TIER: &str = "A";
+pub(super) const TIER: &str = "A";
 /// Buyers per region, in percent.
-const SPREAD: [u32; 3] = [60, 25, 15];
+pub(super) const SPREAD: [u32; 3] = [60, 25, 15];
 /// So long that no hold expires during a round.
-const HOLD_MS: u64 = 3_600_000;
+pub(super) const HOLD_MS: u64 = 3_600_000;
 /// Time limit for the start and the end of a program, and for work that a crowd leaves behind.
-const WAIT_MAX: Duration = Duration::from_secs(120);
+pub(super) const WAIT_MAX: Duration = Duration::from_secs(120);
 /// Pause between two looks at the databases, which count as their processor time.
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 
 /// The processes of a round, and the addresses for its guests.
 #[derive(Default)]
 pub(super) struct CrowdServers {
-    entrances: Vec<SocketAddr>,
+    pub(super) entrances: Vec<SocketAddr>,
     authority_file: Option<PathBuf>,
     /// Process ids by kind of server.
     kinds: Vec<(&'static str, Vec<u32>)>,
@@ -42,6 +42,21 @@ pub(super) struct CrowdServers {
 }
 
 impl CrowdServers {
+    /// The running processes of a cluster, with the nodes' plain ports as entrances.
+    pub(super) fn of_cluster(cluster: &TestCluster) -> Result<Self> {
+        let mut servers = Self::default();
+        for region in &cluster.regions {
+            servers.entrances.push(region.node.public);
+            servers.register("nodes", region.node.pid())?;
+            servers.register("Redis", region.redis.record().map(|it| it.pid()))?;
+            servers.register("PostgreSQL", region.postgres.record().map(|it| it.pid()))?;
+        }
+        for arbiter in &cluster.arbiters {
+            servers.register("arbiters", arbiter.pid())?;
+        }
+        Ok(servers)
+    }
+
     /// Starts an echo server in the place of each region.
     pub(super) async fn start_echo(options: &BenchOptions) -> Result<Self> {
         let (mut servers, http) = (Self::default(), http()?);
@@ -49,7 +64,7 @@ impl CrowdServers {
             let (address, folder) = (free_address()?, testing::temporary_folder("echo")?);
             let args = vec![address.to_string().into(), worker_threads(options).to_string().into()];
             let url = format!("http://{address}/readyz");
-            let pid = servers.launch("echo", args, folder, &http, &url).await?;
+            let pid = servers.launch(&program("echo")?, args, folder, &http, &url).await?;
             servers.register("echo", Some(pid))?;
             servers.entrances.push(address);
         }
@@ -59,20 +74,14 @@ impl CrowdServers {
         Ok(servers)
     }
 
-    /// Puts the product's HAProxy before each entrance. Its key is ECDSA P-256.
+    /// Puts the product's HAProxy before each entrance.
     async fn start_proxies(&mut self) -> Result<()> {
         let folder = self.certificates.insert(testing::temporary_folder("tls")?);
-        let request = CertificateRequest::new(None, &[own_address().into()]);
-        let files = CertificateAuthority::ensure(folder.path())?.issue("shop", &request)?;
-        let http = http_trusting([&files.ca_file])?;
+        let files = issue_shop_certificate(folder.path())?;
 
         for node in std::mem::take(&mut self.entrances) {
-            let (address, folder) = (free_address()?, testing::temporary_folder("proxy")?);
-            let file = folder.path().join("proxy.toml");
-            std::fs::write(&file, proxy_config(folder.path(), address, node, &files)?)?;
-            let args = vec!["--config".into(), file.into(), "proxy".into(), "bench".into()];
-            let url = format!("https://{address}/readyz");
-            let pid = self.launch("edge", args, folder, &http, &url).await?;
+            let address = free_address()?;
+            let pid = self.launch_proxy(&program("edge")?, address, node, &files).await?;
             self.register("proxies", Some(pid))?;
             self.entrances.push(address);
         }
@@ -80,26 +89,49 @@ impl CrowdServers {
         Ok(())
     }
 
-    /// Starts a program, waits until it answers `url`, and returns its process id.
-    async fn launch(
+    /// Starts `edge proxy` before a node, and returns its process id.
+    pub(super) async fn launch_proxy(
         &mut self,
-        name: &str,
+        edge: &Path,
+        address: SocketAddr,
+        node: SocketAddr,
+        files: &CertificateFiles,
+    ) -> Result<i32> {
+        let folder = testing::temporary_folder("proxy")?;
+        let file = folder.path().join("proxy.toml");
+        std::fs::write(&file, proxy_config(folder.path(), address, node, files)?)?;
+        let args = vec!["--config".into(), file.into(), "proxy".into(), "bench".into()];
+        let (http, url) = (http_trusting([&files.ca_file])?, format!("https://{address}/readyz"));
+        self.launch(edge, args, folder, &http, &url).await
+    }
+
+    /// Stops the program that was launched last, and returns its folder.
+    pub(super) fn stop_last(&mut self) -> Option<TemporaryFolder> {
+        let (mut process, folder) = self.launched.pop()?;
+        process.stop(Signal::SIGTERM, WAIT_MAX);
+        Some(folder)
+    }
+
+    /// Starts a program, waits until it answers `url`, and returns its process id.
+    pub(super) async fn launch(
+        &mut self,
+        program: &Path,
         args: Vec<OsString>,
         folder: TemporaryFolder,
         http: &reqwest::Client,
         url: &str,
     ) -> Result<i32> {
         let lifetime = ProcessLifetime::WithOwner(Signal::SIGTERM);
-        let mut started = launch_in(folder.path(), name, &program(name)?, args, &[], lifetime)?;
+        let mut started = launch_in(folder.path(), "server", program, args, &[], lifetime)?;
         let has_ended = || started.ended().is_some();
         let ready = wait_until_ready(folder.path(), WAIT_MAX, || check_url(http, url), has_ended);
-        ready.await.with_context(|| format!("starting {name}"))?;
+        ready.await.with_context(|| format!("starting {}", program.display()))?;
         let pid = started.record.pid();
         self.launched.push((started, folder));
         Ok(pid)
     }
 
-    fn register(&mut self, kind: &'static str, pid: Option<i32>) -> Result<()> {
+    pub(super) fn register(&mut self, kind: &'static str, pid: Option<i32>) -> Result<()> {
         let pid = pid.with_context(|| format!("{kind}: a server has ended"))?.cast_unsigned();
         match self.kinds.iter_mut().find(|(known, _)| *known == kind) {
             Some((_, pids)) => pids.push(pid),
@@ -123,13 +155,17 @@ impl CrowdServers {
 
 impl Drop for CrowdServers {
     fn drop(&mut self) {
-        for (process, _) in self.launched.iter_mut().rev() {
-            process.stop(Signal::SIGTERM, WAIT_MAX);
-        }
+        while self.stop_last().is_some() {}
     }
 }
 
-fn worker_threads(options: &BenchOptions) -> usize {
+/// A certificate for the addresses of this bench, with a key of type ECDSA P-256.
+pub(super) fn issue_shop_certificate(folder: &Path) -> Result<CertificateFiles> {
+    let request = CertificateRequest::new(None, &[own_address().into()]);
+    CertificateAuthority::ensure(folder)?.issue("shop", &request)
+}
+
+pub(super) fn worker_threads(options: &BenchOptions) -> usize {
     match options.processors {
         0 => std::thread::available_parallelism().map_or(2, Into::into),
         processors => processors,
@@ -170,7 +206,7 @@ pub(super) struct QueueTotals {
 pub(super) struct CrowdCluster {
     pub(super) servers: CrowdServers,
     databases: Vec<tokio_postgres::Client>,
-    cluster: TestCluster,
+    pub(super) cluster: TestCluster,
 }
 
 impl CrowdCluster {
@@ -180,16 +216,9 @@ impl CrowdCluster {
         let spec = TestClusterSpec { worker_threads, ..TestClusterSpec::for_benches() };
         let cluster = TestCluster::start_durable(spec, programs).await?;
 
-        let (mut servers, mut databases) = (CrowdServers::default(), Vec::new());
-        for (at, region) in cluster.regions.iter().enumerate() {
-            servers.entrances.push(region.node.public);
-            servers.register("nodes", region.node.pid())?;
-            servers.register("Redis", region.redis.record().map(|it| it.pid()))?;
-            servers.register("PostgreSQL", region.postgres.record().map(|it| it.pid()))?;
+        let (mut servers, mut databases) = (CrowdServers::of_cluster(&cluster)?, Vec::new());
+        for at in 0..cluster.regions.len() {
             databases.push(cluster.sql(at).await?);
-        }
-        for arbiter in &cluster.arbiters {
-            servers.register("arbiters", arbiter.pid())?;
         }
         if options.tls {
             servers.start_proxies().await?;

@@ -28,6 +28,7 @@ pub mod sale;
 pub mod scale;
 pub mod scripted_region;
 pub mod telemetry;
+mod visit;
 
 use anyhow::{Context as _, Result};
 use operator::build_profile::continue_in_release_build;
@@ -117,17 +118,19 @@ pub struct BenchOptions {
     /// halls
     #[arg(long)]
     pub seats: bool,
-    /// Buyers of each round of `crowd`
-    #[arg(long, default_value_t = 100_000,
+    /// Buyers of each round of `crowd`; 500 by default with `--visit`
+    #[arg(long, default_value_t = 100_000, default_value_if("visit", "true", "500"),
         value_parser = clap::value_parser!(u64).range(100..=10_000_000))]
     pub buyers: u64,
-    /// Time over which the buyers of `crowd` arrive; by default as fast as they are served
+    /// Time over which the buyers of `crowd` arrive; by default as fast as they are served, and 250
+    /// a second with `--visit`
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub over: Option<Duration>,
     /// Put HAProxy with TLS before each region of `crowd`
     #[arg(long)]
     pub tls: bool,
-    /// Compare `crowd` with the region-node and quota-arbiter in this folder, in alternating rounds
+    /// Compare `crowd` with the region-node and quota-arbiter in this folder, in alternating
+    /// rounds; `--visit` also needs its edge
     #[arg(long, value_name = "FOLDER", value_parser = crowd::parse_programs)]
     pub programs: Option<PathBuf>,
     /// Concerts of `fleet` and `console`; one in fifty is on sale
@@ -142,11 +145,46 @@ pub struct BenchOptions {
     pub processors: usize,
 }
 
+/// The command line of `bench`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct BenchArgs {
+    #[command(flatten)]
+    options: BenchOptions,
+    #[command(flatten)]
+    visit: visit::VisitOptions,
+}
+
 fn connections(text: &str) -> Result<usize, String> {
     match text.parse() {
         Ok(connections @ 1..=16_384) => Ok(connections),
         _ => Err("connections must be from 1 to 16384".into()),
     }
+}
+
+/// Runs the command.
+pub(crate) async fn run_command(context: &CommandContext, args: BenchArgs) -> Result<()> {
+    let BenchArgs { options, visit } = args;
+    if !visit.visit {
+        return run(context, options).await;
+    }
+
+    visit.check(&options)?;
+    packages::ensure(&[packages::NGINX])?;
+    build_servers(&BenchOptions { tls: true, ..options.clone() })?;
+    pin_processors(options.processors)?;
+    let lines = visit::run(&options, &visit).await.context("bench crowd --visit")?;
+    if context.json {
+        return print_json(&lines);
+    }
+    operator::output::line(report::table(&lines));
+    Ok(())
+}
+
+fn print_json(lines: &[report::BenchResult]) -> Result<()> {
+    for line in lines {
+        operator::output::line(serde_json::to_string(line)?);
+    }
+    Ok(())
 }
 
 /// Runs the selected benches and prints their results.
@@ -205,9 +243,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         };
         let measured = measured.with_context(|| format!("bench {name:?}"))?;
         if context.json {
-            for line in &measured {
-                operator::output::line(serde_json::to_string(line)?);
-            }
+            print_json(&measured)?;
         }
         lines.extend(measured);
     }
