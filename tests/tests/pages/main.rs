@@ -30,5 +30,6 @@ mod seller;
 mod shop;
 mod sign_in;
 mod sign_in_requests;
+mod simulated_browser;
 mod transfers;
 mod web_phone;

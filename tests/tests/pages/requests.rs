@@ -1,4 +1,4 @@
-//! Pages without a browser: cookies, forms of other sites, and sizes.
+//! The requests behind the pages: cookies, forms of other sites, and sizes.
 
 use reqwest::header::{ACCEPT, ACCEPT_ENCODING, COOKIE, LOCATION, ORIGIN, SET_COOKIE};
 use reqwest::{Client, RequestBuilder, Response, StatusCode, redirect};
@@ -6,6 +6,7 @@ use serde_json::json;
 use tests::wait_until;
 
 use super::shop::{TestShop, concert_definition};
+use super::simulated_browser::compare_with_chromium;
 
 /// Most bytes of a first visit, with headers.
 const FIRST_VISIT_MAX_BYTES: usize = 20_000;
@@ -102,7 +103,7 @@ async fn a_double_click_joins_once_and_other_sites_cannot_join() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_first_visit_is_small_and_its_files_are_cached() {
+async fn a_first_visit_is_small_and_simulated_buyers_send_what_chromium_sends() {
     let shop = TestShop::open().await;
     shop.announce("night-ferries", "The Night Ferries", json!({})).await;
     let browser = SimpleBrowser::new(&shop);
@@ -134,6 +135,9 @@ async fn a_first_visit_is_small_and_its_files_are_cached() {
     assert_eq!(header(&browser.get("/clock").send().await.unwrap(), "cache-control"), "no-store");
     let api = browser.client.get(shop.address("/nothing")).send().await.unwrap();
     assert_eq!(header(&api, "content-type"), "application/problem+json");
+
+    drop(shop);
+    compare_with_chromium().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

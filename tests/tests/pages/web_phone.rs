@@ -8,7 +8,9 @@ use base64::engine::general_purpose::STANDARD;
 use harness::local::free_port;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
+use rcgen::{KeyPair, PublicKeyData as _};
 use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
 use std::net::Ipv4Addr;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
@@ -90,6 +92,18 @@ impl WebPhone {
         Self::start_with(name, "en", true, &["--ignore-certificate-errors"]).await
     }
 
+    /// Starts a browser that trusts a server's key, and whose pages have `virtual_time.js`.
+    pub(crate) async fn with_virtual_time(name: &'static str, key_file: &Path) -> Self {
+        // After an ignored error of a certificate, Chromium would connect again and cache nothing.
+        let key = KeyPair::from_pem(&std::fs::read_to_string(key_file).unwrap()).unwrap();
+        let hash = STANDARD.encode(Sha256::digest(key.subject_public_key_info()));
+        let trust = format!("--ignore-certificate-errors-spki-list={hash}");
+        let phone = Self::start_with(name, "en", true, &[&trust]).await;
+        let script = json!({ "source": include_str!("virtual_time.js") });
+        phone.command("Page.addScriptToEvaluateOnNewDocument", script).await;
+        phone
+    }
+
     async fn start_with(
         name: &'static str,
         language: &str,
@@ -121,7 +135,8 @@ impl WebPhone {
         let arguments = [&arguments[..], more_arguments].concat();
         let options = json!({
             "args": arguments,
-            "prefs": { "intl.accept_languages": language },
+            // 2: no connections in advance, whose number varies.
+            "prefs": { "intl.accept_languages": language, "net.network_prediction_options": 2 },
             "mobileEmulation": { "deviceMetrics": screen },
         });
         let browser = json!({ "browserName": "chrome", "goog:chromeOptions": options,
