@@ -33,6 +33,7 @@ pub mod pages;
 mod payment;
 mod prices;
 mod problems;
+mod queue_progress;
 mod refunds;
 mod regions;
 #[cfg(test)]

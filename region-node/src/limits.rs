@@ -247,6 +247,21 @@ pub const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
 pub const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Failed calls to the provider in the period of rates below which there is no alarm.
 pub const PROVIDER_FAILURES_MIN: u64 = 3;
+/// Buyers ahead from which a place is far back. Before it, the usual pause between polls is short
+/// enough to show a hold within 10 s.
+pub(crate) const FAR_BACK_AHEAD: u64 = 2_000;
+/// Estimated wait from which a slight chance doubles the pause: two of the longest pauses.
+pub(crate) const LONG_WAIT_MS: u64 = 120_000;
+/// Pause of a page in a hidden tab, as in `live.js`. Browsers allow no shorter one for long.
+pub(crate) const HIDDEN_TAB_POLL_MS: u64 = 60_000;
+/// Pause between two reads of the progress document. A hold is seen within 10 s: 1 s for the view,
+/// 3 s in a cache that counts whole seconds, and this pause with 30 % of jitter.
+pub(crate) const PROGRESS_PAUSE_MS: u64 = 4_000;
+/// How long shared caches keep that document. The cache of a browser would add to its age.
+pub(crate) const PROGRESS_CACHE_CONTROL: &str = "public, max-age=0, s-maxage=2";
+/// Its points of time and position. Pages show only two digits of a position.
+pub(crate) const PROGRESS_POINTS_MAX: usize = 32;
+
 /// Longest pause of an entrant while a draw is far: a million open pages then make about a thousand
 /// requests a second, and still show a notice soon.
 pub const DRAW_POLL_MAX_MS: u64 = 15 * 60_000;

@@ -118,6 +118,7 @@ fn new_facts<'a>(concert: &'a Concert, reservation: &'a Reservation) -> Reservat
         order_number: "EAST-0-1-7".into(),
         state: Default::default(),
         joined_at: now(),
+        progress: None,
         is_back_from_payment: false,
         visit_step: VisitStep::Admitted,
         card_charge: None,

@@ -168,6 +168,13 @@ impl QueuePositions {
             .map(|(_, progress)| progress.undecided(progress.arrivals.entries_before(arrival_ms)));
         before_in_others.sum::<u64>() + entry.sequence() - 1 - cursor_seq
     }
+
+    /// Number of undecided entries that arrived before a time.
+    #[doc(hidden)]
+    pub fn before(&self, time_ms: u64) -> u64 {
+        let generations = self.undecided.iter().map(|(_, progress)| progress);
+        generations.map(|it| it.undecided(it.arrivals.entries_before(time_ms))).sum()
+    }
 }
 
 #[cfg(test)]

@@ -28,6 +28,7 @@ use crate::sessions::authentication::Cookies;
         crate::reservation::api::cancel_reservation,
         crate::reservation::event_streams::stream_events,
         crate::reservation::api::reclaim_reservation,
+        crate::queue_progress::api::handle_progress_routed,
         crate::payment::api::start_payment,
         crate::cards::api::save_card,
         crate::contact::api::put_contact,
@@ -59,7 +60,7 @@ use crate::sessions::authentication::Cookies;
         get_description,
         show_description,
     ),
-    components(schemas(Problem, wire::DoorTicketList))
+    components(schemas(Problem, wire::DoorTicketList, wire::ProgressLink))
 )]
 struct PublicApi;
 
@@ -114,6 +115,9 @@ fn describe(https: bool) -> Value {
             complete_operation(path, method, operation);
         }
     }
+    // Only the answer to a poll has this field.
+    api["components"]["schemas"]["Reservation"]["properties"]["progress"] =
+        json!({ "$ref": "#/components/schemas/ProgressLink" });
     api["info"] = json!({
         "title": "Boxoffice: public API of a region", "version": env!("CARGO_PKG_VERSION"),
         "description": "Join a queue, follow a reservation, pay for it, show its tickets.",

@@ -36,7 +36,7 @@ use crate::requests::caller::is_from_peer;
 use crate::requests::client_address::ConnectionSource;
 use crate::requests::code_sender::note_sender;
 use crate::requests::handler_helpers::PathParam;
-use crate::{concerts, gates, join, reservation, sessions};
+use crate::{concerts, gates, join, queue_progress, reservation, sessions};
 
 /// The public API as the service of one connection.
 #[derive(Clone)]
@@ -57,10 +57,16 @@ impl PublicService {
 enum FastPath<'a> {
     Join(&'a str),
     Status(&'a str),
+    Progress { region: &'a str, concert: &'a str },
 }
 
 fn match_fast_path<'a>(method: &Method, path: &'a str) -> Option<FastPath<'a>> {
     if *method == Method::GET {
+        if let Some(names) = path.strip_prefix("/v1/queues/") {
+            let (region, concert) = names.split_once('/')?;
+            let are_plain = is_plain(region) && is_plain(concert);
+            return are_plain.then_some(FastPath::Progress { region, concert });
+        }
         let id = path.strip_prefix("/v1/reservations/")?;
         return is_plain(id).then_some(FastPath::Status(id));
     }
@@ -221,6 +227,10 @@ async fn handle_admitted(
             Some(FastPath::Status(id)) => {
                 let answer = reservation::api::handle_poll(app, id, &parts);
                 (&metrics.status, AssertUnwindSafe(answer).catch_unwind().await, parts.uri)
+            }
+            Some(FastPath::Progress { region, concert }) => {
+                let answer = queue_progress::api::handle_progress(app, region, concert, &parts);
+                (&metrics.other, AssertUnwindSafe(answer).catch_unwind().await, parts.uri)
             }
             None => {
                 let uri = parts.uri.clone();

@@ -15,7 +15,7 @@ use crate::regions::{buyer_limits, ticket_changes, ticket_copies};
 use crate::reservation::{self, event_streams};
 use crate::transfers;
 use crate::{cards, concerts, contact, door, health, join, more_time, overview, sessions, tickets};
-use crate::{draws, gates};
+use crate::{draws, gates, queue_progress};
 use axum::Router;
 use axum::routing::{get, post, put};
 use common::http::{Refusal, identify_requests};
@@ -38,6 +38,7 @@ pub fn router(app: Arc<AppState>) -> Router {
             "/v1/reservations/{id}",
             get(reservation::api::handle_poll_routed).delete(reservation::api::cancel_reservation),
         )
+        .route("/v1/queues/{region}/{concert}", get(queue_progress::api::handle_progress_routed))
         .route("/v1/reservations/{id}/events", get(event_streams::stream_events))
         .route("/v1/reservations/{id}/reclaim", post(reservation::api::reclaim_reservation))
         .route("/v1/reservations/{id}/payment", post(payment::api::start_payment))

@@ -46,6 +46,7 @@ fn live_script() -> String {
         include_str!("../../web/clock.js"),
         include_str!("../../web/history.js"),
         include_str!("../../web/join.js"),
+        include_str!("../../web/queue.js"),
         include_str!("../../web/live.js"),
     ];
     let lines = modules.into_iter().flat_map(str::lines).map(str::trim_start);
@@ -145,6 +146,6 @@ mod tests {
         let compressed =
             [&brand.style, &ASSETS[0]].into_iter().filter_map(|asset| asset.compressed.as_ref());
         let bytes: usize = compressed.map(Bytes::len).sum();
-        assert!(bytes < 8_000, "{bytes}");
+        assert!(bytes < 10_000, "{bytes}");
     }
 }

@@ -30,7 +30,7 @@ use crate::limits;
 pub(crate) enum RequestKind {
     /// A join.
     Join,
-    /// Status of a reservation, or its event stream.
+    /// Status of a reservation, its event stream, or the progress of its queue.
     Poll,
     /// Payments, cancellations and tickets. They wait for the payment provider or a database lock.
     Payment,
@@ -56,7 +56,9 @@ impl RequestKind {
         match path {
             "/healthz" | "/servingz" | "/readyz" => Self::Health,
             "/v1/webhooks/stripe" => Self::Webhook,
-            _ if starts_with_any(&["/v1/reservations/", "/r/"]) && reads => Self::Poll,
+            _ if starts_with_any(&["/v1/reservations/", "/r/", "/v1/queues/"]) && reads => {
+                Self::Poll
+            }
             _ if starts_with_any(&["/v1/reservations/", "/r/", "/v1/tickets/", "/tickets/"]) => {
                 Self::Payment
             }
@@ -413,6 +415,7 @@ mod tests {
             (Method::POST, "/v1/session", RequestKind::BeforeJoin),
             (Method::GET, "/v1/concerts/demo", RequestKind::BeforeJoin),
             (Method::GET, "/concerts/demo", RequestKind::BeforeJoin),
+            (Method::GET, "/v1/queues/east/demo", RequestKind::Poll),
             (Method::GET, "/assets/live.js", RequestKind::Other),
             (Method::GET, "/readyz", RequestKind::Health),
             (Method::POST, "/concerts/demo/join", RequestKind::Join),

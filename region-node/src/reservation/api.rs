@@ -10,7 +10,8 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
-use region_api::wire::Reservation;
+use region_api::wire::{ProgressLink, Reservation};
+use serde::Serialize;
 use std::sync::Arc;
 
 use super::action::{cancel_owned, count_poll, look_up_or_reclaim};
@@ -19,6 +20,14 @@ use super::reservation_lookup;
 use crate::app::AppState;
 use crate::requests::handler_helpers::{PathParam, json_response};
 use crate::sessions::authentication;
+
+/// The answer to a poll far back.
+#[derive(Serialize)]
+struct FarBackAnswer<'a> {
+    #[serde(flatten)]
+    shown: &'a Reservation,
+    progress: ProgressLink,
+}
 
 /// Shows the status of a reservation.
 // Only for `HEAD` and unusual spellings of the path: `PublicService` calls `handle_poll` itself.
@@ -58,7 +67,10 @@ async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Ref
     let (text, overload) = (text.to_owned(), app.admission.overload_level());
     let shown =
         reservation_lookup::show_at_level(app, &owned.view, &owned.id, text, &lookup, overload);
-    Ok(json_response(StatusCode::OK, &shown))
+    Ok(match lookup.progress_link(&owned.view, &owned.id, &shown) {
+        Some(progress) => json_response(StatusCode::OK, &FarBackAnswer { shown: &shown, progress }),
+        None => json_response(StatusCode::OK, &shown),
+    })
 }
 
 /// Cancels a reservation.

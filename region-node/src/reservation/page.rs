@@ -169,6 +169,7 @@ async fn show(
             order_number: order_number(id),
             state,
             joined_at: Timestamp::from_ms(id.arrival_ms),
+            progress: lookup.progress_link(view, id, &reservation),
             card_charge: lookup.card_charge(),
             takes_code: lookup.hold_prices(view).is_some_and(|hold| hold.takes_code()),
             price_notice: parts.extensions.get(),

@@ -45,7 +45,17 @@ impl QueuePlace {
             }
             _ => view.entries_ahead(id),
         };
-        Self { ahead: Some(ahead), poll_after_ms: overload.poll_after_ms(Some(ahead), hold_ms) }
+        let paced = |level: OverloadLevel| Self {
+            ahead: Some(ahead),
+            poll_after_ms: level.poll_after_ms(Some(ahead), hold_ms),
+        };
+        let place = paced(overload);
+        // The chance assumes that all want the same tier, so it says little in a fast queue.
+        let pauses_longer = ahead >= limits::FAR_BACK_AHEAD
+            && overload == OverloadLevel::Normal
+            && place.wait_ms(view).is_none_or(|wait_ms| wait_ms > limits::LONG_WAIT_MS)
+            && place.chance(view, id) == Some(Chance::Slight);
+        if pauses_longer { paced(OverloadLevel::High) } else { place }
     }
 
     pub(crate) fn position(self) -> Option<u64> {
@@ -73,6 +83,29 @@ fn pause_before_draw(left_ms: u64, shortest_ms: u64) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::queue_progress::document::tests::{ViewChange, buyer, view};
+
+    #[test]
+    fn a_slight_chance_doubles_the_pause_far_back_in_a_slow_queue() {
+        let cases: [(&str, ViewChange, u64, u64); 5] = [
+            ("far back", |_| (), 55_000, 60_000),
+            ("near the head", |_| (), 1_001, 5_500),
+            ("fast queue", |it| it.decided_per_s = 5_000.0, 55_000, 30_000),
+            ("enough tickets", |it| it.snapshot.stock[0].granted = 200_000, 55_000, 30_000),
+            ("short hold", |it| it.concert.definition.hold_ms = 120_000, 55_000, 40_000),
+        ];
+        for (case, change, sequence, pause_ms) in cases {
+            let place =
+                QueuePlace::of(&view(change), &buyer(sequence), None, OverloadLevel::Normal);
+            assert_eq!(place.poll_after_ms, pause_ms, "{case}");
+        }
+    }
+
+    #[test]
+    fn the_idle_timeout_is_derived_from_the_longest_pause_with_its_jitter() {
+        let longest_ms = OverloadLevel::Severe.poll_after_ms(None, u64::MAX);
+        assert_eq!(longest_ms * 13 / 10, common_api::limits::POLL_GAP_MAX_S * 1_000);
+    }
 
     #[test]
     fn entrants_ask_rarely_while_the_draw_is_far_and_often_around_it() {

@@ -8,14 +8,15 @@ use askama::Template;
 use common::http::Refusal;
 use documents::texts::{HtmlText, PageLanguage, round_people};
 use jiff::tz::TimeZone;
-use region_api::wire::{Chance, Concert, ConcertTier, TierAvailability};
-use region_api::{ConcertName, TierName};
+use region_api::wire::{Chance, Concert, ConcertTier, ProgressLink, TierAvailability};
+use region_api::{ConcertName, TierName, Timestamp};
 use std::rc::Rc;
 
 use super::reservation_view::{
     RequestedTierRow, ReservationFacts, URGENT_POLL_MS, poll_ms, requested_tiers,
 };
 use crate::concerts::concert_view::{ConcertFacts, tickets_left};
+use crate::limits;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 use crate::pages::prepared_parts::PreparedParts;
 
@@ -40,6 +41,21 @@ struct QueuedPage<'a> {
     reservation: &'a str,
     quantity: u16,
     any_quantity: bool,
+    /// Set if the usual pause of a hidden tab is too long for the hold.
+    hidden_poll_ms: Option<u64>,
+    watch: Option<WatchedPlace<'a>>,
+}
+
+/// The values that `queue.js` compares with the progress document.
+struct WatchedPlace<'a> {
+    link: &'a ProgressLink,
+    ahead: u64,
+    /// The tickets that are left may reach this buyer.
+    has_chance: bool,
+    shows_wait: bool,
+    wait_ms: Option<u64>,
+    as_of: Timestamp,
+    updated_s: u64,
 }
 
 pub(super) fn render_queued(
@@ -70,6 +86,16 @@ pub(super) fn render_queued(
         PageFrame::new(request, place.heading.clone(), &facts.concert.title, "queued", facts.now);
     // People who wait for unpaid tickets or for a visit to end may be at the head for minutes.
     let is_slow = is_unlikely || is_gate && facts.joined_at.plus_ms(FREE_GATE_MS) < facts.now;
+    let watch = facts.progress.as_ref().map(|link| WatchedPlace {
+        link,
+        ahead,
+        has_chance: matches!(reservation.chance, Some(Chance::Likely | Chance::Unlikely)),
+        shows_wait: matches!(outlook, PlaceOutlook::Likely { .. }),
+        wait_ms: reservation.estimated_wait_ms,
+        as_of: reservation.as_of,
+        updated_s: facts.now.ms() / 1_000,
+    });
+    let hold_third_ms = facts.concert.hold_ms / 3;
     render(&QueuedPage {
         page: page.refreshing(poll_ms, is_urgent && !is_slow),
         concert: &wish.concert,
@@ -78,6 +104,8 @@ pub(super) fn render_queued(
         reservation: &reservation.reservation,
         quantity: reservation.quantity,
         any_quantity: facts.any_quantity,
+        hidden_poll_ms: (hold_third_ms < limits::HIDDEN_TAB_POLL_MS).then_some(hold_third_ms),
+        watch,
     })
 }
 
@@ -100,6 +128,8 @@ enum PlaceOutlook {
 struct PlaceTexts {
     heading: HtmlText,
     paragraphs: Vec<HtmlText>,
+    /// The number of people ahead, as these texts have it.
+    people: String,
 }
 
 impl ShownPlace {
@@ -111,6 +141,7 @@ impl ShownPlace {
         let warn = |heading: &str, why: &str| PlaceTexts {
             heading: language.say(heading),
             paragraphs: vec![language.say(why), place.without_tags()],
+            people: people.clone(),
         };
         let turn = match self.outlook {
             PlaceOutlook::Paused => return warn("paused", "paused-why"),
@@ -120,7 +151,7 @@ impl ShownPlace {
                 language.fill("turn-in", [("wait", language.wait(minutes * 60_000).into())])
             }
         };
-        PlaceTexts { heading: place, paragraphs: vec![turn, language.say("chance-likely")] }
+        PlaceTexts { heading: place, paragraphs: vec![turn, language.say("chance-likely")], people }
     }
 }
 
@@ -150,6 +181,9 @@ struct WishTexts {
     /// Offered to those who will probably get nothing.
     other_tiers: Vec<OtherTier>,
     join_address: String,
+    /// Names of the requested tiers, and their availability as in the API, separated by spaces.
+    tier_names: String,
+    availability: String,
 }
 
 impl WishTexts {
@@ -180,7 +214,13 @@ impl WishTexts {
         let hold = [("quantity", quantity.into()), ("minutes", hold_minutes.into())];
         let waiting = if facts.any_quantity { "seats-waiting-any" } else { "seats-waiting" };
         let seated_tier = facts.tiers_for_a_group().next();
+        let tiers = || facts.wished.iter().map(|wished| wished.tier);
+        let names: Vec<_> = tiers().map(|tier| tier.tier.as_str()).collect();
+        let left: Vec<_> = tiers().map(|tier| serde_json::json!(tier.availability)).collect();
+        let left: Vec<_> = left.iter().filter_map(|value| value.as_str()).collect();
         Self {
+            tier_names: names.join(" "),
+            availability: left.join(" "),
             source: facts.concert.clone(),
             shop_zone: request.venue_clock(facts.concert).shop_zone.clone(),
             asked_for: language.fill("asked-for", [("quantity", quantity.into())]),

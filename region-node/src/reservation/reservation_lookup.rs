@@ -9,7 +9,9 @@ use inventory::catalog::concert_view::{CachedStatus, ConcertView};
 use inventory::catalog::status::{CardChargeState, ReservationRow, StoredReservation};
 use orders::prices::discount::apply_join_discounts;
 use orders::prices::offer::HoldPrices;
-use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationStatus};
+use region_api::wire::{
+    LastPayment, ProgressLink, Reservation, ReservationReason, ReservationStatus,
+};
 use region_api::{Entry, Money, ReservationId, SeatRun, Timestamp};
 use sale::overload::OverloadLevel;
 use sale::reservation_state::ReservationState;
@@ -18,6 +20,7 @@ use std::sync::Arc;
 use super::queue_place::QueuePlace;
 use super::visit_pass;
 use crate::app::AppState;
+use crate::{limits, queue_progress};
 
 /// Where a reservation was found.
 #[derive(Debug, Clone)]
@@ -75,12 +78,28 @@ impl ReservationLookup {
         id: &ReservationId,
         overload: OverloadLevel,
     ) -> Option<QueuePlace> {
-        let waitlist_ms = match self {
+        let is_queued = self.status() == ReservationStatus::Queued;
+        is_queued.then(|| QueuePlace::of(view, id, self.waitlist_ms(), overload))
+    }
+
+    /// The link to the progress document, for a reservation that is shown far back.
+    pub(crate) fn progress_link(
+        &self,
+        view: &ConcertView,
+        id: &ReservationId,
+        shown: &Reservation,
+    ) -> Option<ProgressLink> {
+        if shown.position? <= limits::FAR_BACK_AHEAD {
+            return None;
+        }
+        queue_progress::document::link(view, id, self.waitlist_ms())
+    }
+
+    fn waitlist_ms(&self) -> Option<u64> {
+        match self {
             Self::Waitlisted { arrival_ms } => Some(*arrival_ms),
             _ => None,
-        };
-        let is_queued = self.status() == ReservationStatus::Queued;
-        is_queued.then(|| QueuePlace::of(view, id, waitlist_ms, overload))
+        }
     }
 
     /// Whether the buyer of a hold or of tickets has given an address for mails.

@@ -9,7 +9,7 @@ use documents::order_state::{OrderNotice, OrderState};
 use documents::texts::HtmlText;
 use inventory::catalog::status::CardChargeState;
 use region_api::wire::{
-    Concert, ConcertState, ConcertTier, DrawState, Reservation, ReservationReason,
+    Concert, ConcertState, ConcertTier, DrawState, ProgressLink, Reservation, ReservationReason,
     ReservationStatus, TierAvailability,
 };
 use region_api::{ReservationId, Timestamp};
@@ -44,6 +44,8 @@ pub(crate) struct ReservationFacts<'a> {
     pub(crate) state: OrderState,
     /// Time of the join.
     pub(crate) joined_at: Timestamp,
+    /// Set while the buyer waits far back.
+    pub(crate) progress: Option<ProgressLink>,
     /// The buyer comes from the payment page, probably after paying.
     pub(crate) is_back_from_payment: bool,
     /// How far the visitor of a gate has come.

@@ -90,6 +90,9 @@ async fn a_purchase_through_another_region_is_made_in_the_home_region() {
     let again = at_east.ask(request, 2).await;
     assert_eq!((again.status, reservation(&again)), (200, id.clone()), "a repeated join");
     assert_eq!(again.header("x-boxoffice-home"), None, "the home region does not forward");
+    let progress = raw_http::ask(west.public(), "GET", "/v1/queues/east/demo", &[], b"").await;
+    assert_from_east(&progress, 200);
+    assert_eq!(progress.header("cache-control"), Some("public, max-age=0, s-maxage=2"));
 
     assert_eq!(buyer.until(&id, &["held"]).await["region"], "east");
     let refused = Buyer::new(&west).await.poll(&id).await;

@@ -28,6 +28,7 @@ pub mod payment;
 pub mod people;
 mod price_category;
 mod prices;
+mod queue_progress;
 pub mod refund;
 pub mod reservation;
 pub mod reversal;
@@ -79,6 +80,7 @@ pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
 pub use price_category::{
     CategoryName, FULL_PRICE, OrderLine, PriceCategory, PricesRequest, price_of_ticket,
 };
+pub use queue_progress::{ProgressLink, QueueProgress, TierProgress, UndecidedEntries};
 pub use refund::{
     CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,
 };

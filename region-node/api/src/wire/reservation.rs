@@ -123,7 +123,7 @@ pub struct Reservation {
     pub estimated_wait_ms: Option<u64>,
     /// Chance of getting tickets, while queued.
     pub chance: Option<Chance>,
-    /// Pause until the next poll, 5 s near the head of the queue to 30 s far back; null in a final
+    /// Pause until the next poll, 5 s near the head of the queue to 60 s far back; null in a final
     /// state.
     pub poll_after_ms: Option<u64>,
     /// Tier of the tickets, once held.

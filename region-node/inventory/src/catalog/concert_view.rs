@@ -278,10 +278,19 @@ impl ConcertView {
 
     /// Number of undecided entries ahead of a queued reservation.
     pub fn entries_ahead(&self, id: &ReservationId) -> u64 {
-        let queued = self.parts.positions.ahead(id.entry, id.arrival_ms);
+        self.parts.positions.ahead(id.entry, id.arrival_ms) + self.waitlisted_before(id.arrival_ms)
+    }
+
+    /// Number of undecided entries that arrived before a time.
+    #[doc(hidden)]
+    pub fn entries_before(&self, time_ms: u64) -> u64 {
+        self.parts.positions.before(time_ms) + self.waitlisted_before(time_ms)
+    }
+
+    fn waitlisted_before(&self, time_ms: u64) -> u64 {
         let waiting = &self.parts.snapshot.waitlist;
-        let samples = waiting.arrivals_ms.partition_point(|&at| at < id.arrival_ms) as u64;
-        queued + (samples * waiting.step).min(waiting.count)
+        let samples = waiting.arrivals_ms.partition_point(|&at| at < time_ms) as u64;
+        (samples * waiting.step).min(waiting.count)
     }
 
     /// Estimated time until `ahead` entries are decided, milliseconds. `None` while nothing is

@@ -1,0 +1,131 @@
+//! Every event for a queued reservation changes the document, or takes the link away.
+
+use super::*;
+use inventory::catalog::concert_view::ConcertViewParts;
+use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::{Entry, Money, UserHash};
+use serde_json::json;
+use store::concerts::ConcertRow;
+use store::concerts::snapshot::{ConcertSnapshot, RangeReason, TierStock};
+
+pub(crate) type ViewChange = fn(&mut ConcertViewParts);
+
+const ARRIVAL_MS: u64 = 2_000;
+
+/// A sale in which all 100 tickets of the tiers A and B are held, and 60,000 buyers wait.
+pub(crate) fn view(change: ViewChange) -> ConcertView {
+    let price: Money = serde_json::from_value(json!({ "amount": 900, "currency": "EUR" })).unwrap();
+    let tiers = ["A", "B"].map(|name| TierDefinition::new(name.parse().unwrap(), price, 100));
+    let opening = Timestamp::from_ms(1_000);
+    let concert = ConcertRow {
+        concert_id: 1,
+        concert: "demo".parse().unwrap(),
+        shards: 1,
+        hash_key: 1,
+        definition: ConcertDefinition::new("Demo".to_owned(), opening, tiers.into()),
+        version: 1,
+        revised_at: opening,
+        closed_at_ms: None,
+        cancelled_at_ms: None,
+        sale_paused: false,
+        notice: None,
+        commit_seq: 1,
+        halted: None,
+        draw: None,
+    };
+    let stock =
+        [0, 1].map(|tier| TierStock { tier, granted: 100, held_in: 100, ..TierStock::default() });
+    let mut parts = ConcertViewParts {
+        region: "east".parse().unwrap(),
+        concert,
+        snapshot: ConcertSnapshot { now_ms: 5_000, stock: stock.into(), ..Default::default() },
+        shards: vec![ShardProgress { generation: 1, cursor_seq: 100, tail_seq: 60_100 }],
+        positions: Default::default(),
+        cancelled: Default::default(),
+        decided_per_s: 0.0,
+    };
+    change(&mut parts);
+    ConcertView::new(parts)
+}
+
+fn progress(change: ViewChange) -> QueueProgress {
+    build(&view(change), Uuid::nil(), OverloadLevel::Normal)
+}
+
+/// A join for two tickets of tier A.
+pub(crate) fn buyer(sequence: u64) -> ReservationId {
+    ReservationId {
+        region: "east".parse().unwrap(),
+        concert: "demo".parse().unwrap(),
+        entry: Entry::new(0, 1, sequence).unwrap(),
+        arrival_ms: ARRIVAL_MS,
+        user: UserHash([1; 16]),
+        quantity: 2,
+        tiers: [0].into_iter().collect(),
+        any_quantity: false,
+        identity: None,
+    }
+}
+
+fn reject(parts: &mut ConcertViewParts, from_seq: u64, to_seq: u64, unsold: Option<Vec<u16>>) {
+    let reason = RangeReason::SoldOut;
+    let range = RejectedRange { shard: 0, generation: 1, from_seq, to_seq, reason, unsold };
+    parts.snapshot.rejected_ranges.push(range);
+}
+
+#[test]
+fn events_for_all_change_the_epoch_and_those_that_end_the_wait_remove_the_link() {
+    // The event, whether the epoch stays, and whether the link stays.
+    let cases: [(&str, ViewChange, bool, bool); 12] = [
+        ("joins", |it| it.shards[0].tail_seq += 9, true, true),
+        ("decisions", |it| it.shards[0].cursor_seq += 9, true, true),
+        ("sales", |it| it.snapshot.stock[0].sold = 50, true, true),
+        ("the last are rejected", |it| reject(it, 60_000, 60_100, None), true, true),
+        ("a tier is rejected", |it| reject(it, 101, 60_100, Some(vec![9, 0])), false, true),
+        ("pause", |it| it.concert.sale_paused = true, false, true),
+        ("notice", |it| it.concert.notice = Some("Soon".to_owned()), false, true),
+        ("new definition", |it| it.concert.version += 1, false, true),
+        ("one ticket is left", |it| it.snapshot.stock[0].sold = 99, false, false),
+        ("close", |it| it.concert.closed_at_ms = Some(4_000), false, false),
+        ("cancellation", |it| it.concert.cancelled_at_ms = Some(4_000), false, false),
+        ("lost entries", |it| it.shards[0].generation = 2, false, false),
+    ];
+    for (event, change, keeps_epoch, keeps_link) in cases {
+        assert_eq!(progress(change).epoch == progress(|_| ()).epoch, keeps_epoch, "{event}");
+        assert_eq!(link(&view(change), &buyer(55_000), None).is_some(), keeps_link, "{event}");
+    }
+}
+
+#[test]
+fn undecided_entries_end_before_the_next_rejected_range() {
+    let shown = progress(|it| {
+        reject(it, 50, 100, None);
+        reject(it, 40_000, 60_100, None);
+    });
+    assert_eq!(shown.undecided, [UndecidedEntries { from: 101, to: Some(39_999) }]);
+}
+
+#[test]
+fn a_hold_for_an_earlier_buyer_shows_in_its_own_tier() {
+    let before = progress(|_| ());
+    let after = progress(|it| {
+        it.snapshot.stock[0].released += 2;
+        it.snapshot.stock[0].held_in += 2;
+    });
+    assert_ne!(before.tiers[0].holds, after.tiers[0].holds);
+    assert_eq!((before.epoch, &before.tiers[1]), (after.epoch, &after.tiers[1]));
+}
+
+#[test]
+fn a_hidden_tier_is_left_out_and_its_buyers_poll() {
+    let hide: ViewChange = |it| it.concert.definition.tiers[0].hidden = true;
+    assert_eq!(progress(hide).tiers, progress(|_| ()).tiers[1..]);
+    assert_eq!(link(&view(hide), &buyer(55_000), None), None);
+}
+
+#[test]
+fn on_the_waitlist_only_the_arrival_counts() {
+    let (view, id) = (view(|_| ()), buyer(7));
+    assert_eq!(link(&view, &id, Some(ARRIVAL_MS)).unwrap().sequence, None);
+    assert_eq!(link(&view, &id, Some(ARRIVAL_MS - 1)), None, "the place of an earlier join");
+}
