@@ -170,6 +170,17 @@ pub async fn pay_other_installation(cluster: &ClusterFile, region: &str, concert
     change_payment(&http, cluster, made["id"].as_str().unwrap(), "succeed").await;
 }
 
+/// Lets 2,150 guests join for two tickets each, so that the next buyer is far back.
+pub async fn fill_queue(address: SocketAddr, concert: &str, tier: &str) {
+    let join_in_turn = |_| async move {
+        for _ in 0..43 {
+            let answer = Buyer::at(address).await.ask_for(concert, tier, Uuid::new_v4(), 2).await;
+            assert_eq!(answer.status, 202, "{}", answer.text());
+        }
+    };
+    futures::future::join_all((0..50).map(join_in_turn)).await;
+}
+
 /// Starts a guest session at a node and returns its token.
 pub async fn session(address: SocketAddr) -> String {
     let answer = raw_http::ask(address, "POST", "/v1/session", &[], b"{}").await;

@@ -8,6 +8,7 @@ pub mod certificates;
 pub mod crowd;
 pub mod gates;
 pub mod node_values;
+pub mod proxy;
 pub mod raw_http;
 pub mod region;
 pub mod seats;

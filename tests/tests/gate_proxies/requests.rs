@@ -1,6 +1,6 @@
 //! What visitors with and without a pass get from each proxy.
 
-use super::proxies::{ShopProxy, free_address};
+use super::proxies::{start_haproxy, start_nginx};
 use axum::http::{Method, Uri};
 use harness::{TestRegion, TestRegionSpec};
 use region_api::gate_pass::{GateKey, Visit};
@@ -10,6 +10,7 @@ use serde_json::json;
 use std::net::SocketAddr;
 use std::time::{SystemTime, UNIX_EPOCH};
 use tests::buyer::{Buyer, reservation};
+use tests::proxy::{TestProxy, free_address};
 use tests::raw_http::{RawAnswer, ask};
 use uuid::Uuid;
 
@@ -30,8 +31,8 @@ async fn nginx_and_haproxy_admit_only_visitors_with_a_valid_pass() {
     let mut region = TestRegion::start(TestRegionSpec::default()).await.unwrap();
     let (shop, node, secret) = (start_shop().await, region.public(), region.gate_secret().unwrap());
     // The first of its nodes is down.
-    let nginx = ShopProxy::nginx(shop, [free_address(), node]).await;
-    let haproxy = ShopProxy::haproxy(shop, node, &secret).await;
+    let nginx = start_nginx(shop, [free_address(), node]).await;
+    let haproxy = start_haproxy(shop, node, &secret).await;
     let passes = TestPasses::new(admit_visitor(&region).await, &secret);
 
     for proxy in [&nginx, &haproxy] {
@@ -112,7 +113,7 @@ struct PageVisit {
 }
 
 /// Asks like a browser, which follows one redirect within the shop and keeps a new cookie.
-async fn visit(proxy: &ShopProxy, page: &str, cookie: &str) -> PageVisit {
+async fn visit(proxy: &TestProxy, page: &str, cookie: &str) -> PageVisit {
     let answer = ask(proxy.address, "GET", page, &[("cookie", cookie)], b"").await;
     let set_cookie = answer.header("set-cookie").map(str::to_owned);
     let next = answer.header("location").and_then(|to| to.strip_prefix("https://shop.example"));
@@ -123,7 +124,7 @@ async fn visit(proxy: &ShopProxy, page: &str, cookie: &str) -> PageVisit {
     PageVisit { answer, set_cookie }
 }
 
-async fn a_pass_becomes_a_cookie(proxy: &ShopProxy, passes: &TestPasses) {
+async fn a_pass_becomes_a_cookie(proxy: &TestProxy, passes: &TestPasses) {
     let (program, real) = (proxy.program, &passes.real);
     let encoded = real.replace('~', "%7E");
     for sent in [real, &encoded] {
@@ -152,7 +153,7 @@ async fn a_pass_becomes_a_cookie(proxy: &ShopProxy, passes: &TestPasses) {
     assert_eq!((bookmark.answer.status, bookmark.set_cookie), (200, None), "{program}");
 }
 
-async fn other_passes_lead_to_the_gate(proxy: &ShopProxy, passes: &TestPasses, node: SocketAddr) {
+async fn other_passes_lead_to_the_gate(proxy: &TestProxy, passes: &TestPasses, node: SocketAddr) {
     let assert_sent_to_gate = |answer: &RawAnswer, what: &str| {
         let what = format!("{}, {what}: {answer:?}", proxy.program);
         assert_eq!((answer.status, answer.header("set-cookie")), (302, None), "{what}");
@@ -177,7 +178,7 @@ async fn other_passes_lead_to_the_gate(proxy: &ShopProxy, passes: &TestPasses, n
     assert_sent_to_gate(&answer, "the client's own X-Forwarded-Uri");
 }
 
-async fn only_the_open_paths_need_no_pass(proxy: &ShopProxy) {
+async fn only_the_open_paths_need_no_pass(proxy: &TestProxy) {
     let webhook = ask(proxy.address, "POST", "/webhooks/paid?id=1", &[], b"{}").await;
     assert_eq!(webhook.text(), "POST /webhooks/paid?id=1 {}", "{}", proxy.program);
     for path in ["/static/../event", "/static/%2E%2e/event", "/event?/static/"] {

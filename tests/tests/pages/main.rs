@@ -15,6 +15,7 @@ mod console_seats;
 mod cookie_client;
 mod door;
 mod draws;
+mod far_back;
 mod gates;
 mod identity_provider;
 mod invoices;

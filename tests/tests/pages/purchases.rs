@@ -217,4 +217,5 @@ async fn the_last_tickets_go_to_the_next_buyer_when_nobody_pays() {
     first.tap("main a", "The Night Ferries").await;
     first.wait_for_heading("Sorry, no tickets are left").await;
     first.inspect("sold-out").await;
+    crate::far_back::wait_behind_a_cache(&shop, &mut first).await;
 }

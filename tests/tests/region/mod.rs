@@ -6,6 +6,7 @@ mod adjacent_seats;
 mod attacks;
 mod bad_input;
 mod box_office;
+mod cache;
 mod cancellations;
 mod cancelled_concert;
 mod clocks;
