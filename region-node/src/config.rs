@@ -7,6 +7,7 @@ mod payments;
 mod picture_host;
 mod plain_http;
 pub(crate) mod public;
+pub(crate) mod public_clients;
 pub(crate) mod public_tls;
 mod redis;
 mod seller;
@@ -493,10 +494,11 @@ impl Config {
     /// from this machine.
     pub fn is_sandbox(&self) -> bool {
         let peer = self.peer_port.as_ref().map(|port| port.listen);
-        let tls = self.public.tls.as_ref().map(|tls| tls.listen);
+        let tls =
+            self.public.tls.iter().flat_map(|it| it.redirect_listen.iter().chain([&it.listen]));
         let listens = [self.public.listen, self.admin.listen];
         self.payments.provider == ProviderKind::Sandbox
-            && listens.iter().chain(&peer).chain(&tls).all(|at| at.ip().is_loopback())
+            && listens.iter().chain(&peer).chain(tls).all(|at| at.ip().is_loopback())
     }
 
     /// Whether browsers use HTTPS to reach this region.

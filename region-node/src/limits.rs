@@ -128,6 +128,35 @@ pub(crate) const FINDS_PER_PROXY: BurstAndRate =
 pub(crate) const FINDING_CLIENTS_MAX: usize = 10_000;
 /// Shortest time of such a request. Storing mails takes less, so it does not reveal a buyer.
 pub(crate) const FIND_DURATION_MIN: Duration = Duration::from_millis(300);
+/// Default for open connections of one client of the TLS port. This and the next two are HAProxy's,
+/// and suit 500 buyers behind one address of a mobile carrier: four connections each.
+pub(crate) const CLIENT_CONNECTIONS_MAX: u32 = 2_000;
+/// Default for its requests: ten of each buyer.
+pub(crate) const CLIENT_REQUESTS_PER_10S: u32 = 5_000;
+/// Default for its sessions: two of each buyer.
+pub(crate) const CLIENT_SESSIONS_PER_10MIN: u32 = 1_000;
+/// Pause of a client at one of these limits: the period in which requests are counted.
+pub(crate) const CLIENT_RETRY_AFTER: Duration = Duration::from_secs(10);
+/// Requests, as a multiple of the limit, beyond which a client's connections are closed. Refusals
+/// take the processors of the sale, and buyers who pause as asked never send so many.
+pub(crate) const CLIENT_FLOOD_FACTOR: u32 = 10;
+/// Limits of an IPv6 /48, as a multiple of one client's. Anybody can get a /48, with 256 times a
+/// client's /56, for free; a mobile carrier may have 65,000 phones in one.
+pub(crate) const CLIENT_SITE_FACTOR: u32 = 8;
+/// Parts of the table of clients, each with a lock. Making room in one takes some microseconds.
+pub(crate) const CLIENT_SHARDS: usize = 256;
+/// Networks in each part, unless most of them have open connections. All parts take about 40 MB.
+pub(crate) const CLIENTS_PER_SHARD_MAX: usize = 800;
+/// Time for the header of the PROXY protocol. Some balancers send it with the first data.
+pub(crate) const PROXY_HEADER_TIMEOUT: Duration = Duration::from_secs(5);
+/// Longest header of the PROXY protocol, bytes. Balancers of clouds send about a hundred.
+pub(crate) const PROXY_HEADER_MAX_BYTES: usize = 4_096;
+/// Life of a connection to the port that redirects: one small request, and an ACME client's answer.
+pub(crate) const REDIRECT_CONNECTION_LIFE: Duration = Duration::from_secs(10);
+/// Requests to the ACME client at once. An authority checks a name from a few places.
+pub(crate) const ACME_REQUESTS_MAX: usize = 16;
+/// Largest answer of the ACME client, bytes. A key authorization has about 90.
+pub(crate) const ACME_ANSWER_MAX_BYTES: usize = 4_096;
 /// Wrong codes of one client network: the typing errors of hundreds of buyers behind one address.
 /// That is 8,640 guesses a day at each node.
 pub(crate) const WRONG_CODES_PER_NETWORK: BurstAndRate =

@@ -86,6 +86,11 @@ impl ProblemReader {
         Some(Self { uri: parts.uri.clone(), languages })
     }
 
+    /// Whether the page for an overloaded node refreshes itself.
+    pub(crate) fn is_refreshed(&self) -> bool {
+        ProblemSubject::of(self.uri.path()) == ProblemSubject::Reservation
+    }
+
     /// Replaces a problem document by a page. Returns every other answer as it is.
     pub(crate) async fn explain(self, app: &AppState, answer: Response) -> Response {
         let kind = answer.headers().get(CONTENT_TYPE);

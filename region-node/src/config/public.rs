@@ -95,10 +95,11 @@ impl Checked for PublicConfig {
 impl PublicConfig {
     /// Limits for the connections of this interface.
     pub fn connections(&self) -> ConnectionLimits {
+        let before_tls = self.tls.iter().flat_map(|tls| &tls.clients.trusted_proxies);
         ConnectionLimits {
             total_max: self.limits.connections_max,
             per_network_max: self.limits.connections_per_network_max,
-            trusted_networks: self.trusted_proxies.clone(),
+            trusted_networks: self.trusted_proxies.iter().chain(before_tls).copied().collect(),
         }
     }
 }

@@ -5,12 +5,15 @@ use common::reloaded::Reloaded;
 use common::tls::{log_reload, read_certificates, read_private_key};
 use common_api::limits::BUYER_IDLE_TIMEOUT_S;
 use common_api::{Checked, InvalidField};
+use http::uri::Authority;
 use rustls::server::NoServerSessionStorage;
 use rustls::{CipherSuite, ServerConfig};
 use serde::Deserialize;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
+
+use super::public_clients::ClientsConfig;
 
 /// The settings of handshakes, with the present certificate. `None` until the first one is issued.
 pub(crate) type ShopCertificate = Reloaded<Option<Arc<ServerConfig>>>;
@@ -31,6 +34,14 @@ pub struct PublicTlsConfig {
     /// each poll costs a handshake.
     #[serde(default = "tls_idle_timeout_ms")]
     pub idle_timeout_ms: u64,
+    /// Address for plain HTTP that redirects to https, such as `[::]:80`.
+    pub redirect_listen: Option<SocketAddr>,
+    /// Host and port of an ACME client, which gets requests for `/.well-known/acme-challenge/`.
+    /// With it, the node starts before the first certificate exists.
+    pub acme_client: Option<String>,
+    /// Limits per client, and proxies in front of this port.
+    #[serde(default)]
+    pub(crate) clients: ClientsConfig,
 }
 
 fn tls_idle_timeout_ms() -> u64 {
@@ -39,12 +50,30 @@ fn tls_idle_timeout_ms() -> u64 {
 
 impl Checked for PublicTlsConfig {
     fn check(&self) -> Result<(), InvalidField> {
-        check_rules([(
-            (100..=7_200_000).contains(&self.idle_timeout_ms),
-            "public.tls.idle_timeout_ms",
-            "must be between 100 and 7200000",
-        )])
+        check_rules([
+            (
+                (100..=7_200_000).contains(&self.idle_timeout_ms),
+                "public.tls.idle_timeout_ms",
+                "must be between 100 and 7200000",
+            ),
+            (
+                self.redirect_listen != Some(self.listen),
+                "public.tls.redirect_listen",
+                "must differ from public.tls.listen",
+            ),
+            (
+                self.acme_client.as_deref().is_none_or(is_host_and_port),
+                "public.tls.acme_client",
+                "must be of the form host:port",
+            ),
+        ])?;
+        self.clients.check()
     }
+}
+
+fn is_host_and_port(text: &str) -> bool {
+    let is_complete = |it: Authority| !it.host().is_empty() && it.port().is_some();
+    !text.contains('@') && text.parse().is_ok_and(is_complete)
 }
 
 impl PublicTlsConfig {
@@ -66,7 +95,7 @@ impl PublicTlsConfig {
 
     /// Whether the first certificate can only be issued while the node runs.
     fn awaits_certificate(&self) -> bool {
-        false
+        self.acme_client.is_some()
     }
 
     fn read_handshake_settings(&self) -> Result<Arc<ServerConfig>, ConfigError> {

@@ -11,11 +11,13 @@
 //! |---|---|---|
 //! | connections | per client network; idle ones end, first those of a full node | `http_server` |
 //! | handshakes, HTTP/2 streams | turns; per connection | `tls_port` |
+//! | connections, requests and sessions at the TLS port | per client and IPv6 /48 | `guard` |
 //! | memory of request bodies | size, deadline, total | `admission` |
 //! | requests in progress | per kind of request | `admission` |
 //! | event streams | per reservation and buyer | `open_streams` |
 //! | requests forwarded to other regions | per region | `peer_regions` |
 
+pub(crate) mod guard;
 mod openapi;
 mod page_routes;
 pub(crate) mod peer_port;

@@ -15,13 +15,19 @@ use tower::util::MapRequest;
 pub(crate) struct ConnectionSource {
     address: IpAddr,
     is_trusted_proxy: bool,
+    is_at_tls_port: bool,
 }
 
 impl ConnectionSource {
     pub(crate) fn new(address: IpAddr, trusted_proxies: &[IpNet]) -> Self {
         let is_trusted_proxy =
             trusted_proxies.iter().any(|it| it.contains(&address.to_canonical()));
-        Self { address, is_trusted_proxy }
+        Self { address, is_trusted_proxy, is_at_tls_port: false }
+    }
+
+    /// A source at the TLS port, which has its own list of trusted proxies.
+    pub(crate) fn at_tls_port(address: IpAddr, is_trusted_proxy: bool) -> Self {
+        Self { address, is_trusted_proxy, is_at_tls_port: true }
     }
 
     /// The address of a request's client, also behind a trusted proxy.
@@ -57,9 +63,11 @@ pub(crate) fn with_source<S, B>(
     })
 }
 
-/// The network at the other end of the connection, which may be a proxy's.
+/// The network at the other end of the connection, which may be a proxy's. `None` at the TLS port,
+/// so that its clients share a limit like those behind HAProxy.
 pub(crate) fn connected_network(request: &Parts) -> Option<ClientNetwork> {
-    request.extensions.get::<ConnectionSource>().map(|source| ClientNetwork::of(source.address))
+    let source = request.extensions.get::<ConnectionSource>()?;
+    (!source.is_at_tls_port).then(|| ClientNetwork::of(source.address))
 }
 
 /// The network of the client, also behind a trusted proxy.

@@ -33,7 +33,8 @@ pub fn with_headers<S>(
     MapResponse::new(service, move |response| add(response, https))
 }
 
-fn add(mut response: Response, https: bool) -> Response {
+/// Adds the headers to one response.
+pub(crate) fn add(mut response: Response, https: bool) -> Response {
     let headers = response.headers_mut();
     add_security_headers(headers);
     if https {

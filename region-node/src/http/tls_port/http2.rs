@@ -147,6 +147,7 @@ impl<S: ConnectionService> Http2Connection<S> {
             self.unanswered = match outcome {
                 StreamOutcome::Answered => self.unanswered.saturating_sub(1),
                 StreamOutcome::Reset => self.unanswered + 1,
+                StreamOutcome::Flooded => return Poll::Ready(ConnectionEnd::Flooded),
             };
         }
         if self.unanswered > limits::HTTP2_RESETS_MAX || self.activity.socket.is_flooded() {

@@ -14,7 +14,7 @@ use h2::server::SendResponse;
 use h2::{RecvStream, SendStream};
 use http::header::{CONNECTION, CONTENT_LENGTH, DATE, HOST};
 use http::response::Parts;
-use http::{HeaderValue, Method, Request, Response, Uri};
+use http::{HeaderValue, Method, Request, Response, StatusCode, Uri};
 use http_body_util::BodyExt as _;
 use hyper::body::{Frame, SizeHint};
 use std::cell::RefCell;
@@ -84,6 +84,8 @@ impl Drop for BusyStreamCount {
 pub(super) enum StreamOutcome {
     Answered,
     Reset,
+    /// The answer is `429` with `Connection: close`.
+    Flooded,
 }
 
 /// Returns the future that runs the handler and sends its answer.
@@ -99,6 +101,9 @@ pub(super) fn start_stream<S: ConnectionService>(
     Box::pin(async move {
         let Ok(response) = answering.await;
         let (head, body) = response.into_parts();
+        if head.status == StatusCode::TOO_MANY_REQUESTS && head.headers.contains_key(CONNECTION) {
+            return StreamOutcome::Flooded;
+        }
         let has_body = !is_head && !body.is_end_stream();
         let Ok(stream) = respond.send_response(complete_head(head, &body), !has_body) else {
             return StreamOutcome::Reset;
