@@ -8,6 +8,7 @@
  * @property {string} availability
  * @property {number} last_served_arrival_ms
  * @property {number} holds
+ * @property {[number, number][]} [fronts]
  */
 /**
  * @typedef {object} QueueProgress
@@ -42,6 +43,7 @@ function readPlace() {
     shard: Number(data.shard),
     sequence: data.sequence ? Number(data.sequence) : undefined,
     tiers: data.tiers?.split(' ') ?? [],
+    need: Number(data.need),
     availability: data.availability,
     ahead: Number(data.ahead),
     shownWaitMs: data.wait === undefined ? undefined : Number(data.wait || Infinity),
@@ -68,6 +70,21 @@ function estimateAhead({ arrivalMs }, { ahead: points }) {
 function estimateWaitMs(place, progress) {
   const waitMs = 1000 * estimateAhead(place, progress) / progress.decided_per_s;
   return waitMs <= 86400000 ? waitMs : Infinity;
+}
+
+/** @param {Place} place @param {QueueProgress} progress */
+function reachedTiers({ tiers, arrivalMs }, progress) {
+  return progress.tiers.filter((tier) =>
+    tiers.includes(tier.tier) && tier.last_served_arrival_ms >= arrivalMs);
+}
+
+/**
+ * False for a passed buyer while many earlier ones still wait for as many tickets, or for fewer.
+ * @param {Place} place @param {QueueProgress} progress
+ */
+function isNext(place, progress) {
+  return reachedTiers(place, progress).some(({ fronts = [] }) =>
+    fronts.every(([need, untilMs]) => need > place.need || untilMs >= place.arrivalMs));
 }
 
 /**
@@ -170,7 +187,7 @@ export class QueueWatch {
   /** Other changes wait for the next poll: they concern a whole crowd at the same moment. */
   async lookForHold() {
     const place = readPlace(), progress = place && await this.read(place);
-    if (progress && this.mayHaveHold(place, progress)) this.loadPage();
+    if (progress && this.mayHaveHold(place, progress) && isNext(place, progress)) this.loadPage();
     else this.schedule();
   }
 
@@ -180,9 +197,7 @@ export class QueueWatch {
    * @param {Place} place @param {QueueProgress} progress
    */
   mayHaveHold(place, progress) {
-    const reached = progress.tiers.filter((tier) =>
-      place.tiers.includes(tier.tier) && tier.last_served_arrival_ms >= place.arrivalMs);
-    const mark = reached.map((tier) => tier.holds).join();
+    const mark = reachedTiers(place, progress).map((tier) => tier.holds).join();
     if (mark !== this.holds.mark) this.holds = { mark, sinceMs: Date.parse(progress.as_of) };
     return mark !== '' && place.asOfMs < this.holds.sinceMs + PAGE_LAG_MS;
   }

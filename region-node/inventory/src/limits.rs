@@ -36,6 +36,12 @@ pub const TICKET_CHECK_WAIT: Duration = Duration::from_secs(2);
 /// Interval of reading the stock and the queues of active concerts. Changed definitions are looked
 /// for twice as often.
 pub const CATALOG_REFRESH: Duration = Duration::from_secs(1);
+/// Passed buyers from which a view has the fronts of the waitlist. Fewer are near enough to the
+/// head of the queue to poll anyway.
+pub(crate) const PASSED_CROWD: u64 = 1_000;
+/// Orders of one tier and size that count as next. The first few may be skipped, because another
+/// region is deciding about their buyers.
+pub(crate) const WAITLIST_FRONT: i64 = 100;
 /// A concert leaves the cache if no request has used it for this long.
 pub const CACHED_CONCERT_LIFE: Duration = Duration::from_secs(60);
 /// Requests that may wait for concerts that are not cached. Further ones are refused.

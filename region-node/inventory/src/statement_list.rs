@@ -25,5 +25,6 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("staff_hold", crate::holds::staff_hold::STATEMENTS),
     ("status", crate::catalog::status::STATEMENTS),
     ("waitlist", crate::allocator::waitlist::STATEMENTS),
+    ("waitlist_fronts", crate::catalog::waitlist_fronts::STATEMENTS),
     ("fencing::restore_search", crate::fencing::restore_search::STATEMENTS),
 ];

@@ -27,6 +27,7 @@ pub(super) fn build(view: &ConcertView, salt: Uuid, overload: OverloadLevel) -> 
         availability: tier.availability,
         last_served_arrival_ms: view.stock(no).last_served_arrival_ms,
         holds: fingerprint((salt, view.concert_id(), no, view.stock(no).held_in)),
+        fronts: view.waitlist_fronts(no),
     });
     let (shards, ranges) = ((0_u16..).zip(&parts.shards), &parts.snapshot.rejected_ranges);
     // From the estimated wait, which also knows pauses and the pace of a gate.

@@ -93,6 +93,8 @@ async fn the_cached_progress_shows_the_place_a_small_order_that_passes_and_the_e
     assert_eq!(large.poll(&passed).await.json()["status"], "queued");
     let open = read().await;
     assert_ne!(open["epoch"], paused["epoch"]);
+    let front = &open["tiers"][0]["fronts"][0];
+    assert!(front[0] == 2 && front[1].as_u64() < link["arrival_ms"].as_u64(), "{open}");
 
     operate(&test_region, "/v1/concerts/demo/close").await;
     wait_until("the epoch changes", async || read().await["epoch"] != open["epoch"]).await;

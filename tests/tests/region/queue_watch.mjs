@@ -16,7 +16,7 @@ function waitingBuyer(headers = { age: '1' }) {
   const buyer = {
     nowMs: 10000, ageMs: 0, ok: true, loads: 0, timers: new Set(),
     page: {
-      epoch: '7', arrival: '2000', shard: '0', sequence: '500', tiers: 'A', ahead: '50000',
+      epoch: '7', arrival: '2000', shard: '0', sequence: '500', tiers: 'A', ahead: '50000', need: '2',
       availability: 'none_here', people: '50,000', asOf: time(9000), url: '/v1/queues/east/demo',
     },
     progress: {
@@ -91,6 +91,16 @@ test('behind a cache the next read finds a hold, also after smaller orders passe
   }
   // The first page after a change may be older than the document.
   assert.deepEqual(loads, [0, 0, 1, 2, 2, 2, 3]);
+});
+
+test('of a passed crowd, only those who are next load their page before its poll', async () => {
+  const cases = [[[2, 1999], 0], [[1, 1999], 0], [[2, 2000], 1], [[3, 1999], 1]];
+  for (const [front, loads] of cases) {
+    const buyer = waitingBuyer();
+    Object.assign(buyer.progress.tiers[0], { last_served_arrival_ms: 2500, fronts: [front] });
+    await buyer.tick();
+    assert.deepEqual([buyer.loads, await buyer.watch.replacesPoll()], [loads, false], `${front}`);
+  }
 });
 
 test('without a cache only those read between polls whose hold can come soon', async () => {

@@ -39,6 +39,11 @@ pub struct TierProgress {
     pub last_served_arrival_ms: u64,
     /// Changes with every hold. It is not a count.
     pub holds: u32,
+    /// Pairs of a number of tickets and an arrival: a later buyer who needs at least as many is not
+    /// next. Missing unless smaller orders have passed a crowd.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<Vec<u64>>)]
+    pub fronts: Vec<[u64; 2]>,
 }
 
 /// Consecutive entries of a queue shard.

@@ -21,6 +21,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use store::concerts::ConcertRow;
 use store::concerts::snapshot::{ConcertSnapshot, RangeReason, TierStock};
 
+use super::waitlist_fronts::WaitlistFront;
+
 /// Availability is `few` below this many tickets, or below a twentieth of the granted ones.
 pub(super) const FEW_TICKETS: u64 = 20;
 /// Expected share of holds that are paid, per thousand: typical for a sale with ten minutes to pay.
@@ -75,6 +77,7 @@ pub struct ConcertView {
     waiting: u64,
     as_of: Timestamp,
     seat_map: Option<SeatMap>,
+    pub(super) fronts: Vec<WaitlistFront>,
     /// Built for the first request with a code.
     codes: OnceLock<CodeTable>,
     /// Whether a request has used this view since the catalog last asked.
@@ -107,7 +110,18 @@ impl ConcertView {
         let waiting = undecided.saturating_sub(rejected) + parts.snapshot.waitlist.count;
         let as_of = Timestamp::from_ms(parts.snapshot.now_ms);
         let (codes, used) = (OnceLock::new(), AtomicBool::new(false));
-        Self { parts, tiers, stock, ranges, waiting, as_of, seat_map: None, codes, used }
+        Self {
+            parts,
+            tiers,
+            stock,
+            ranges,
+            waiting,
+            as_of,
+            seat_map: None,
+            fronts: Vec::new(),
+            codes,
+            used,
+        }
     }
 
     /// The same view with the map that its concert names.
@@ -287,7 +301,15 @@ impl ConcertView {
         self.parts.positions.before(time_ms) + self.waitlisted_before(time_ms)
     }
 
-    fn waitlisted_before(&self, time_ms: u64) -> u64 {
+    /// Pairs of a size of orders, and the arrival up to which such orders are next in a tier. Empty
+    /// unless the tier has passed a crowd.
+    #[doc(hidden)]
+    pub fn waitlist_fronts(&self, tier: u8) -> Vec<[u64; 2]> {
+        let fronts = self.fronts.iter().filter(|front| front.tier == tier);
+        fronts.map(|front| [front.min_quantity, front.arrival_ms]).collect()
+    }
+
+    pub(super) fn waitlisted_before(&self, time_ms: u64) -> u64 {
         let waiting = &self.parts.snapshot.waitlist;
         let samples = waiting.arrivals_ms.partition_point(|&at| at < time_ms) as u64;
         (samples * waiting.step).min(waiting.count)

@@ -19,5 +19,6 @@ pub mod revocations;
 pub mod status;
 pub mod status_reader;
 mod view_builder;
+pub(crate) mod waitlist_fronts;
 
 pub use concert_catalog::{CatalogError, ConcertCatalog, ConcertViews, run};

@@ -15,6 +15,7 @@ use store::db::{Db, DbError};
 use store::seat_maps;
 
 use super::concert_view::{ConcertView, ConcertViewParts, ShardProgress};
+use super::waitlist_fronts;
 
 /// Cancelled queue entries of a concert that are read for one view. The next view continues.
 const CANCELLED_MAX: u32 = 200_000;
@@ -84,7 +85,11 @@ impl ViewBuilder {
                 views.push(self.build(concert, snapshot, cancelled, memory));
             }
         }
-        Ok(join_all(views).await)
+        let mut views = join_all(views).await;
+        for view in &mut views {
+            view.fronts = waitlist_fronts::load(&self.db, view).await?;
+        }
+        Ok(views)
     }
 
     async fn load_seat_map(

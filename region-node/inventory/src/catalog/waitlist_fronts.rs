@@ -1,0 +1,53 @@
+//! Finds the buyers who are next on a waitlist that smaller orders have passed.
+//!
+//! The latest arrival that a tier has served then says nothing about its next hold. Orders of one
+//! size are still served by arrival, so a buyer behind the front of that size has no hold.
+
+use region_api::TierNo;
+use store::db::statements::statements;
+use store::db::{Db, DbError, to_u64};
+
+use super::concert_view::ConcertView;
+use crate::limits;
+
+statements! {
+    /// The arrival behind `$4` others, for the tiers `$2` and each size of an order up to `$3`.
+    FRONTS finds ["waitlist_order(concert_id, tier, min_quantity)"]
+    returns WaitlistFrontRow { tier: i16, need: i32, arrival_ms: i64 } = "
+SELECT t.tier, n.need, front.arrival_ms
+FROM unnest($2::smallint[]) t (tier) CROSS JOIN generate_series(1, $3::integer) n (need)
+CROSS JOIN LATERAL (
+    SELECT arrival_ms FROM waitlist w
+    WHERE w.concert_id = $1 AND w.tier = t.tier AND w.min_quantity = n.need::smallint
+        AND w.min_quantity > 0
+    ORDER BY w.arrival_ms, w.entry OFFSET $4 LIMIT 1
+) front";
+}
+
+/// The end of the first waiting orders of one tier and size.
+pub(super) struct WaitlistFront {
+    pub(super) tier: TierNo,
+    pub(super) min_quantity: u64,
+    pub(super) arrival_ms: u64,
+}
+
+/// Reads the fronts of the tiers that have passed a crowd. Usually there is none, and no query.
+pub(super) async fn load(db: &Db, view: &ConcertView) -> Result<Vec<WaitlistFront>, DbError> {
+    let parts = view.parts();
+    let tiers: Vec<i16> = (parts.snapshot.stock.iter())
+        .filter(|it| view.waitlisted_before(it.last_served_arrival_ms) >= limits::PASSED_CROWD)
+        .map(|it| i16::from(it.tier))
+        .collect();
+    if tiers.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let (id, order_max) = (view.concert_id(), i32::from(parts.concert.definition.max_per_order));
+    let rows = db.query(FRONTS.sql, &[&id, &tiers, &order_max, &limits::WAITLIST_FRONT]).await?;
+    let fronts = rows.iter().map(WaitlistFrontRow::read).map(|row| WaitlistFront {
+        tier: TierNo::try_from(row.tier).unwrap_or(TierNo::MAX),
+        min_quantity: to_u64(row.need.into()),
+        arrival_ms: to_u64(row.arrival_ms),
+    });
+    Ok(fronts.collect())
+}
