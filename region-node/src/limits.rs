@@ -72,6 +72,9 @@ pub(crate) const REQUEST_TURNS_PER_HANDSHAKE: u64 = 6;
 /// Time for a client's TLS hello, and again for the rest of its handshake: enough to lose a packet
 /// three times.
 pub(crate) const HANDSHAKE_STEP_TIMEOUT: Duration = Duration::from_secs(10);
+/// Largest TLS record that the node sends: a page fits. The allocator would reuse the memory of
+/// larger ones for `h2`'s buffers of 8 and 16 KiB, whose unused parts would then be resident.
+pub(crate) const TLS_RECORD_MAX_BYTES: usize = 6_000;
 /// Longest wait of a handshake for its turn. Chromium gives up after 30 s.
 pub(crate) const HANDSHAKE_TURN_TIMEOUT: Duration = Duration::from_secs(25);
 /// Time from the handshake to the headers of the first request, as in HAProxy's file.

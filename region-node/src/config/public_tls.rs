@@ -113,6 +113,7 @@ impl PublicTlsConfig {
             })?;
 
         settings.ignore_client_order = true;
+        settings.max_fragment_size = Some(crate::limits::TLS_RECORD_MAX_BYTES);
         settings.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec(), b"http/1.0".to_vec()];
         // Buyers keep their connection, so tickets would cost every buyer and help few.
         settings.send_tls13_tickets = 0;

@@ -139,12 +139,13 @@ impl AsyncWrite for BatchedSocket {
         if batch.unsent.len() >= limits::HTTP2_BATCH_BYTES {
             ready!(batch.poll_send(cx))?;
         }
-        let count: usize = parts.iter().map(|part| part.len()).sum();
-        batch.unsent.reserve(count);
+        if batch.unsent.is_empty() {
+            batch.unsent.reserve(limits::HTTP2_BATCH_BYTES);
+        }
         for part in parts {
             batch.unsent.extend_from_slice(part);
         }
-        Poll::Ready(Ok(count))
+        Poll::Ready(Ok(parts.iter().map(|part| part.len()).sum()))
     }
 
     fn is_write_vectored(&self) -> bool {

@@ -10,6 +10,7 @@ use common::limits::DRAIN_TIMEOUT;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use metrics::counter;
+use nix::sys::prctl;
 use nix::sys::socket::{setsockopt, sockopt};
 use rustls::server::Acceptor;
 use std::io;
@@ -42,6 +43,10 @@ impl TlsPort {
         let unread_ms = limits::UNREAD_ANSWER_TIMEOUT.as_millis() as u32;
         setsockopt(&listener, sockopt::TcpUserTimeout, &unread_ms)
             .context("public.tls.listen: cannot set TCP_USER_TIMEOUT")?;
+        // `h2` never touches half of its buffers. In huge pages, that half would take memory too.
+        if let Err(error) = prctl::set_thp_disable(true) {
+            tracing::warn!(%error, "tls.huge_pages_not_disabled");
+        }
         let idle_timeout = Duration::from_millis(config.idle_timeout_ms);
         Ok(Self { listener, certificate: config.watch_certificate()?, idle_timeout })
     }

@@ -7,12 +7,12 @@
 use axum::body::{Body, HttpBody};
 use bytes::Bytes;
 use common::connections::ConnectionPermit;
-use common::http::REQUEST_ID;
+use common::http::SECURITY_HEADERS;
 use common::limits::HEADER_MAX_BYTES;
 use futures::future::BoxFuture;
 use h2::server::SendResponse;
 use h2::{RecvStream, SendStream};
-use http::header::{CONNECTION, CONTENT_LENGTH, DATE, HOST};
+use http::header::{CONNECTION, CONTENT_LENGTH, DATE, HOST, STRICT_TRANSPORT_SECURITY};
 use http::response::Parts;
 use http::{HeaderValue, Method, Request, Response, StatusCode, Uri};
 use http_body_util::BodyExt as _;
@@ -178,11 +178,13 @@ fn complete_head(mut head: Parts, body: &Body) -> Response<()> {
     if let Some(length) = body.size_hint().exact().filter(|length| *length > 0) {
         headers.insert(CONTENT_LENGTH, length.into());
     }
-    // Sensitive values stay out of the connection's HPACK table. These two never repeat, so they
-    // would only take memory there and displace the others.
-    headers.entry(DATE).or_insert_with(present_date).set_sensitive(true);
-    if let Some(id) = headers.get_mut(REQUEST_ID) {
-        id.set_sensitive(true);
+    headers.entry(DATE).or_insert_with(present_date);
+    // Sensitive values stay out of the connection's HPACK table. Each entry takes 150 bytes there,
+    // which only the headers of every answer are worth.
+    for (name, value) in headers.iter_mut() {
+        let repeats = *name == STRICT_TRANSPORT_SECURITY
+            || SECURITY_HEADERS.iter().any(|(fixed, _)| fixed == name);
+        value.set_sensitive(!repeats);
     }
     Response::from_parts(head, ())
 }
