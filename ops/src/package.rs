@@ -75,13 +75,14 @@ const COMPLETIONS: [(&str, &str, &str); 3] = [
     ("zsh", "usr/share/zsh/vendor-completions", "_boxoffice"),
 ];
 /// Files that the guide needs besides the program, in `/usr/share/boxoffice`.
-const OPERATORS_FILES: [&str; 6] = [
+const OPERATORS_FILES: [&str; 7] = [
     "ops/archive-wal.sh",
     "ops/count-sales.sql",
     "ops/export-tickets.sql",
     "monitoring/alarms.yaml",
     "monitoring/dashboards/sale.json",
     "monitoring/dashboards/servers.json",
+    "packages/cache/nginx.conf",
 ];
 /// Folder of systemd's units in a package.
 const UNITS: &str = "usr/lib/systemd/system";
@@ -447,6 +448,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/backups.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/balancers.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/box-office.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/cache.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/certificates.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/channels.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/codes.md
@@ -485,6 +487,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/shop.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sign-in.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sizing.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/tls-in-the-node.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/transfers.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/upgrades.md
         "#]]
