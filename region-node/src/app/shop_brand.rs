@@ -44,6 +44,9 @@ impl ShopBrand {
         let icon = format!("\"{}\"", *ICON_URL);
         let mut style = include_str!("../../web/buyer.css").replace("icon.svg", &icon);
         style.push_str(rules.as_deref().unwrap_or_default());
+        let is_comment = |line: &str| line.starts_with("/*") && line.ends_with("*/");
+        let lines = style.lines().map(str::trim_start).filter(|line| !is_comment(line));
+        let style: String = lines.flat_map(|line| [line, "\n"]).collect();
         Self {
             logo: logo.map(|logo| PageAsset::new(logo.name, logo.media_type, logo.content)),
             style: PageAsset::new("buyer.css", STYLE, style),

@@ -30,6 +30,7 @@ use crate::app::AppState;
 use crate::join::takeover::is_handed_over;
 use crate::metrics::{HttpMetrics, RouteMetrics};
 use crate::pages::assets::get_asset;
+use crate::pages::server_clock::get_clock;
 use crate::problems::ProblemReader;
 use crate::requests::admission::RequestKind;
 use crate::requests::caller::is_from_peer;
@@ -101,6 +102,8 @@ fn call_handler(
         concerts::page::show_concert(app, concert, parts).boxed()
     } else if let Some(concert) = between(Method::POST, "/concerts/", "/join") {
         join::page::join_queue(app, concert, parts, body).boxed()
+    } else if parts.method == Method::GET && path == "/clock" {
+        get_clock(app).map(Ok).boxed()
     } else if let Some(file) = between(Method::GET, "/assets/", "") {
         get_asset(app, file, parts.headers).boxed()
     } else if let Some(reservation) = between(Method::GET, "/r/", "") {
