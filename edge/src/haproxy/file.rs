@@ -103,6 +103,10 @@ const LOST_ANSWER_STATUS: [u16; 2] = [502, 504];
 const LOG_FORMAT: &str = "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc \
     %ac/%fc/%bc/%sc/%rc %sq/%bq \"%HM %HP %HV\"";
 
+/// OpenSSL's suites for TLS 1.3, with the cheapest first.
+const TLS_OPTIONS: &str = "alpn h2,http/1.1 ssl-min-ver TLSv1.2 ciphersuites \
+    TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
+
 /// Counters per client.
 const CLIENT_TABLES: &str = "
 backend clients
@@ -222,6 +226,8 @@ listen other_regions
     no strict-limits
     # The largest body that a node accepts fits, together with its headers.
     tune.bufsize {HAPROXY_BUFFER_BYTES}
+    # Taking over another thread's connection to a node costs more than keeping one's own.
+    tune.idle-pool.shared off
 ",
             self.connections_max
         );
@@ -293,7 +299,7 @@ defaults
     fn binds(&self, region: &RegionConfig, pem: Option<&Path>) -> String {
         // Without TLS, `timeout client` is long, and the kernel drops clients that do not read.
         let options = pem.map_or(format!(" tcp-ut {HAPROXY_SLOW_CLIENT_S}s"), |file| {
-            format!(" ssl crt {} alpn h2,http/1.1 ssl-min-ver TLSv1.2", file.display())
+            format!(" ssl crt {} {TLS_OPTIONS}", file.display())
         });
         let bind = |port, options| {
             move |address| format!("    bind {}{options}\n", SocketAddr::new(address, port))
