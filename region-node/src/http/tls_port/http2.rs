@@ -66,7 +66,7 @@ struct Http2Connection<S> {
     streams: FuturesUnordered<BoxFuture<'static, StreamOutcome>>,
     service: S,
     activity: Arc<ConnectionActivity>,
-    has_request: bool,
+    has_new_request: bool,
     /// Streams that were reset or refused. Each answer takes one off.
     unanswered: usize,
 }
@@ -97,7 +97,7 @@ impl<S: ConnectionService> Http2Connection<S> {
             streams,
             service,
             activity,
-            has_request: false,
+            has_new_request: false,
             unanswered: 0,
         }))
     }
@@ -106,32 +106,28 @@ impl<S: ConnectionService> Http2Connection<S> {
     /// and while the node stops.
     async fn run(&mut self, idle_timeout: Duration, stop: &CancellationToken) -> ConnectionEnd {
         let (activity, mut is_stopping) = (self.activity.clone(), false);
-        loop {
-            let had_request = self.has_request;
-            let idle_max = match (is_stopping, had_request) {
-                (true, _) => limits::HTTP2_STOP_IDLE_TIMEOUT,
-                (false, false) => limits::FIRST_REQUEST_TIMEOUT,
-                (false, true) => idle_timeout,
-            };
-            let phase = poll_fn(|cx| match self.poll_streams(cx) {
-                Poll::Pending if self.has_request != had_request => Poll::Ready(None),
-                polled => polled.map(Some),
-            });
-            let end = tokio::select! {
-                biased;
-                () = activity.permit.evicted() => Some(ConnectionEnd::Evicted),
-                end = phase => end,
-                () = activity.permit.idle_for(idle_max) => Some(ConnectionEnd::Idle),
-                () = stop.cancelled(), if !is_stopping => None,
-            };
-            if let Some(end) = end {
-                return end;
+        let permit = &activity.permit;
+        let (mut evicted, mut stopped) = (pin!(permit.evicted()), pin!(stop.cancelled()));
+        let mut idle = pin!(permit.idle_for(limits::FIRST_REQUEST_TIMEOUT));
+        poll_fn(|cx| {
+            if evicted.poll_unpin(cx).is_ready() {
+                return Poll::Ready(ConnectionEnd::Evicted);
             }
-            if !is_stopping && stop.is_cancelled() {
+            if !is_stopping && stopped.poll_unpin(cx).is_ready() {
                 is_stopping = true;
                 self.frames.graceful_shutdown();
+                idle.set(permit.idle_for(limits::HTTP2_STOP_IDLE_TIMEOUT));
             }
-        }
+            if let Poll::Ready(end) = self.poll_streams(cx) {
+                return Poll::Ready(end);
+            }
+            // The previous timer would wake a waiting buyer's task once for each poll.
+            if std::mem::take(&mut self.has_new_request) && !is_stopping {
+                idle.set(permit.idle_for(idle_timeout));
+            }
+            idle.poll_unpin(cx).map(|()| ConnectionEnd::Idle)
+        })
+        .await
     }
 
     /// Reads and writes frames, and runs the handlers. An answer wakes the task to be written.
@@ -167,7 +163,7 @@ impl<S: ConnectionService> Http2Connection<S> {
             self.unanswered += 1;
             return;
         }
-        self.has_request = true;
+        self.has_new_request = true;
         self.streams.push(start_stream(&mut self.service, request, respond, &self.activity));
     }
 
