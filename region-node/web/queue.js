@@ -36,8 +36,10 @@ const MISSES_MAX = 3;
 function readPlace() {
   const data = document.getElementById('queue')?.dataset;
   if (!data?.url) return undefined;
+  const offers = [...document.querySelectorAll('#others [name=first]')];
   return {
     url: data.url,
+    offeredTiers: offers.map((offer) => offer.getAttribute('value')),
     epoch: Number(data.epoch),
     arrivalMs: Number(data.arrival),
     shard: Number(data.shard),
@@ -96,7 +98,10 @@ function isUnchanged(place, progress) {
   const { from, to = Infinity } = progress.undecided[place.shard] ?? { from: Infinity };
   const tiers = place.tiers.map((name) => progress.tiers.find(({ tier }) => tier === name));
   const waitMs = estimateWaitMs(place, progress), waitsMs = [waitMs, shownWaitMs ?? waitMs];
+  // The buyer would give up the place for these.
+  const offered = progress.tiers.filter(({ tier }) => place.offeredTiers.includes(tier));
   return progress.epoch === place.epoch
+    && offered.every(({ availability }) => ['plenty', 'few'].includes(availability))
     && (sequence === undefined || from <= sequence && sequence <= to)
     && tiers.map((tier) => tier?.availability).join(' ') === place.availability
     && estimateAhead(place, progress) >= Math.max(FAR_BACK_AHEAD, place.ahead / 2)

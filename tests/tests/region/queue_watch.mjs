@@ -14,7 +14,7 @@ const time = (ms) => new Date(ms).toISOString();
 function waitingBuyer(headers = { age: '1' }) {
   const tier = { availability: 'none_here', last_served_arrival_ms: 1000, holds: 1 };
   const buyer = {
-    nowMs: 10000, ageMs: 0, ok: true, loads: 0, timers: new Set(),
+    nowMs: 10000, ageMs: 0, ok: true, loads: 0, timers: new Set(), offers: [],
     page: {
       epoch: '7', arrival: '2000', shard: '0', sequence: '500', tiers: 'A', ahead: '50000', need: '2',
       availability: 'none_here', people: '50,000', asOf: time(9000), url: '/v1/queues/east/demo',
@@ -26,6 +26,7 @@ function waitingBuyer(headers = { age: '1' }) {
     document: {
       title: 'About 50,000 people',
       getElementById: (id) => id === 'queue' ? { dataset: buyer.page } : null,
+      querySelectorAll: () => buyer.offers.map((name) => ({ getAttribute: () => name })),
       querySelector: () => ({ dataset: { poll: '60000' } }),
     },
     /** Runs the next timer, and returns its delay. */
@@ -70,6 +71,7 @@ test('a poll is left out only while nothing concerns the buyer', async () => {
     ['own hold', false, (it) => it.progress.tiers[0].last_served_arrival_ms = 2000],
     ['epoch', false, (it) => it.progress.epoch = 8],
     ['sold out', false, (it) => it.progress.tiers[0].availability = 'sold_out'],
+    ['the offered tier has no tickets', false, (it) => it.offers = ['B']],
     ['empty queue', false, (it) => it.progress.ahead = []],
     ['the shown wait is wrong', false, (it) => it.page.wait = '600000'],
     ['lost region', false, (it) => it.ok = false],
