@@ -129,9 +129,11 @@ where
 
     fn call(&mut self, request: Request<B>) -> Self::Future {
         let Self(service) = self.clone();
+        // Lent from here on: each `async fn` would keep its own copy in the future.
+        let (mut parts, body) = request.into_parts();
         Box::pin(async move {
             let (app, router, source) = &*service;
-            Ok(handle_request(app, router, source.as_ref(), request).await)
+            Ok(handle_request(app, router, source.as_ref(), &mut parts, body).await)
         })
     }
 }
@@ -140,24 +142,24 @@ async fn handle_request<B>(
     app: &Arc<AppState>,
     router: &Router,
     source: Option<&ConnectionSource>,
-    request: Request<B>,
+    parts: &mut Parts,
+    body: B,
 ) -> Response
 where
     B: HttpBody<Data = Bytes> + Unpin,
     B::Error: Into<axum::BoxError>,
 {
-    let (mut parts, body) = request.into_parts();
     let request_id = app.admission.request_id(&parts.headers);
-    if let Some(concert) = checked_gate(&parts) {
-        return check_pass(app, concert, &parts, request_id);
+    if let Some(concert) = checked_gate(parts) {
+        return check_pass(app, concert, parts, request_id);
     }
     parts.headers.insert(REQUEST_ID, request_id.clone());
-    let page_reader = ProblemReader::of(&parts);
+    let page_reader = ProblemReader::of(parts);
     let kind = RequestKind::of(&parts.method, parts.uri.path());
-    let mut response = match app.admission.admit(slot_kind(kind, &parts), body).await {
+    let mut response = match app.admission.admit(slot_kind(kind, parts), body).await {
         Ok((_slot, body)) => {
             if let Some(source) = source {
-                note_sender(&mut parts, *source, &body);
+                note_sender(parts, *source, &body);
             }
             handle_admitted(app, router, kind, parts, &request_id, body).await
         }
@@ -213,34 +215,36 @@ async fn handle_admitted(
     app: &Arc<AppState>,
     router: &Router,
     kind: RequestKind,
-    mut parts: Parts,
+    parts: &mut Parts,
     request_id: &HeaderValue,
     body: Bytes,
 ) -> Response {
     let metrics = &app.admission.metrics;
     let started = metrics.start_timer();
     let tracer = app.tracer.as_ref().filter(|_| kind == RequestKind::Join);
-    let span = tracer.and_then(|tracer| tracer.begin(&mut parts));
-    let (route, answered, uri): (&RouteMetrics, _, _) =
+    let span = tracer.and_then(|tracer| tracer.begin(parts));
+    let (route, answered): (&RouteMetrics, _) =
         match match_fast_path(&parts.method, parts.uri.path()) {
             Some(FastPath::Join(concert)) => {
-                let answer = join::api::handle_join(app, concert, &parts, body);
-                (&metrics.join, AssertUnwindSafe(answer).catch_unwind().await, parts.uri)
+                let answer = join::api::handle_join(app, concert, parts, body);
+                (&metrics.join, AssertUnwindSafe(answer).catch_unwind().await)
             }
             Some(FastPath::Status(id)) => {
-                let answer = reservation::api::handle_poll(app, id, &parts);
-                (&metrics.status, AssertUnwindSafe(answer).catch_unwind().await, parts.uri)
+                let answer = reservation::api::handle_poll(app, id, parts);
+                (&metrics.status, AssertUnwindSafe(answer).catch_unwind().await)
             }
             Some(FastPath::Progress { region, concert }) => {
-                let answer = queue_progress::api::handle_progress(app, region, concert, &parts);
-                (&metrics.other, AssertUnwindSafe(answer).catch_unwind().await, parts.uri)
+                let answer = queue_progress::api::handle_progress(app, region, concert, parts);
+                (&metrics.other, AssertUnwindSafe(answer).catch_unwind().await)
             }
             None => {
-                let uri = parts.uri.clone();
+                // The handler takes the request, and the log still needs its path.
+                let owned = std::mem::replace(parts, Request::new(()).into_parts().0);
+                parts.uri = owned.uri.clone();
                 let answer =
-                    call_handler(app, router, parts, body).map(IntoResponse::into_response);
+                    call_handler(app, router, owned, body).map(IntoResponse::into_response);
                 let route = routed_metrics(metrics, kind);
-                (route, AssertUnwindSafe(answer).catch_unwind().await, uri)
+                (route, AssertUnwindSafe(answer).catch_unwind().await)
             }
         };
     let mut response =
@@ -254,7 +258,7 @@ async fn handle_admitted(
         tracer.end(*span, &response);
     }
     if response.status().is_server_error() {
-        app.admission.log(&mut response, uri.path(), request_id);
+        app.admission.log(&mut response, parts.uri.path(), request_id);
     }
     response
 }

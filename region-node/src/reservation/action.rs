@@ -35,7 +35,7 @@ pub(crate) async fn look_up_or_reclaim(
     let reclaimed = app.reclaimer.reclaim(&app.services, view.concert_id(), request).await;
     app.status_reader.invalidate(view.concert_id(), id.entry);
     reclaimed.map_err(write_error)?;
-    reservation_lookup::look_up_uncached(app, view, id).await
+    Box::pin(reservation_lookup::look_up_uncached(app, view, id)).await
 }
 
 /// Counts a poll, and refuses one beyond the limit. A queued reservation is then voided; holds and
