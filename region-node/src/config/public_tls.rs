@@ -31,7 +31,7 @@ pub struct PublicTlsConfig {
     /// Private key of the certificate; may be the same file. P-256 costs least.
     pub key_file: PathBuf,
     /// How long a connection waits for its next request. Below the longest pause between two polls,
-    /// each poll costs a handshake.
+    /// each poll costs a handshake. Default: 90000.
     #[serde(default = "tls_idle_timeout_ms")]
     pub idle_timeout_ms: u64,
     /// Address for plain HTTP that redirects to https, such as `[::]:80`.
