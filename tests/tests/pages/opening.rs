@@ -79,7 +79,8 @@ pub(crate) async fn join_at_the_opening(shop: &TestShop, phone: &mut WebPhone) {
     phone.evaluate(DOUBLE_CLICK, vec![]).await;
     phone.wait_for_heading("2 tickets are yours until").await;
     assert_eq!(read(phone, "network.posts").await, json!([201, 422, 200, 200]));
-    assert_eq!(read(phone, "network.lost").await, phone.address().await.path());
+    let address = read(phone, "location.pathname + location.search").await;
+    assert_eq!(read(phone, "network.lost").await, address);
 
     phone.reload_until_heading("2 tickets are yours until").await;
     phone.go_back().await;
