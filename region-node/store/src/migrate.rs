@@ -42,6 +42,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ("V19__settings_compatible", include_str!("../../../migrations/V19__settings_compatible.sql")),
     ("V20__owed_tickets", include_str!("../../../migrations/V20__owed_tickets.sql")),
     ("V21__invoice_files", include_str!("../../../migrations/V21__invoice_files.sql")),
+    ("V22__back_office", include_str!("../../../migrations/V22__back_office.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.
