@@ -69,6 +69,12 @@ impl AllocatedConcert {
         self.concert.definition.tiers.iter().any(|tier| tier.price.amount > 0)
     }
 
+    /// Whether new buyers change nothing: there are no tickets, and the arbiters know of the
+    /// demand. A gate gets its admissions with time instead.
+    pub(super) fn awaits_tickets(&self) -> bool {
+        self.no_stock && self.notified_arbiters && self.concert.definition.gate.is_none()
+    }
+
     /// Whether every entry that was read is decided.
     pub(super) fn is_idle(&self) -> bool {
         self.next.is_none() && self.merged_queue.is_empty()

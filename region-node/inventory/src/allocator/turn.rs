@@ -132,8 +132,11 @@ impl ScheduledConcert {
     }
 
     pub(super) fn needs_turn(&self) -> bool {
+        // With work, the scheduler reads the stamp in every round, which shows returned tickets.
+        let is_blocked = self.has_work && self.state.as_ref().is_some_and(|it| it.awaits_tickets());
+        let has_new_buyers = self.has_fresh_mark() && !is_blocked;
         self.paused_until <= Instant::now()
-            && (self.needs_batch || self.has_fresh_mark() || self.needs_housekeeping())
+            && (self.needs_batch || has_new_buyers || self.needs_housekeeping())
     }
 
     /// Runs at most `batches_max` batches. After an error the concert pauses, and then begins again
