@@ -128,6 +128,7 @@ async function postForm(form, body) {
     import(script.getAttribute('src') ?? '');
   }
   showPage(page);
+  if (!answer.headers.has('cache-status')) document.dispatchEvent(new Event('live:uncached'));
 }
 
 /** @param {HTMLFormElement} form @param {boolean} isJoin false if it only uses a code */

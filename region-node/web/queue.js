@@ -163,6 +163,14 @@ export class QueueWatch {
     this.timer = undefined;
   }
 
+  /** Leaves out the early read, which would come during the rush, unless a hold can come soon. */
+  expectNoCache() {
+    const place = readPlace();
+    if (!place || place.hasChance || (place.shownWaitMs ?? Infinity) < 2 * place.pollMs) return;
+    this.misses = MISSES_MAX;
+    this.schedule();
+  }
+
   /** Whether the poll that is due can be left out. */
   async replacesPoll() {
     clearTimeout(this.timer);

@@ -117,6 +117,18 @@ test('without a cache only those read between polls whose hold can come soon', a
   }
 });
 
+test('after a join without a cache, only those read early whose hold can come soon', async () => {
+  for (const [pauseMs, page] of [[undefined, {}], [5200, { soon: '' }], [5200, { wait: '9000' }]]) {
+    const buyer = waitingBuyer();
+    Object.assign(buyer.page, page);
+    buyer.watch.expectNoCache();
+    assert.equal(await buyer.tick(), pauseMs);
+    await buyer.watch.replacesPoll();
+    buyer.watch.schedule();
+    assert.equal(await buyer.tick(), 5200, 'the first poll still finds a cache');
+  }
+});
+
 test('the number of people falls with the queue, and never rises', async () => {
   const buyer = waitingBuyer();
   for (const [waiting, shown] of [[99000, '50,000'], [83000, '41,000'], [86000, '41,000']]) {

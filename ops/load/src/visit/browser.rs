@@ -100,6 +100,9 @@ impl SimulatedBrowser {
 
         let mut script = WaitingScript::new(settings.random);
         script.show_page(&html)?;
+        if !is_navigation && !self.client.has_cache {
+            script.expect_no_cache();
+        }
         self.script = Some(script);
         Ok(())
     }

@@ -71,6 +71,8 @@ pub(super) struct BrowserClient {
     pub(super) counts: VisitCounts,
     /// Path of the page that the browser shows.
     pub(super) page_path: String,
+    /// Whether that page has passed a cache.
+    pub(super) has_cache: bool,
     source: Ipv4Addr,
     server: SocketAddr,
     origin: String,
@@ -87,6 +89,7 @@ impl BrowserClient {
         Self {
             counts: VisitCounts::default(),
             page_path: String::new(),
+            has_cache: false,
             source,
             server,
             origin: format!("https://{server}"),
@@ -103,6 +106,7 @@ impl BrowserClient {
             if answer.status().is_success() {
                 let named = read_header(&answer, CONTENT_LOCATION);
                 self.page_path = named.map_or(request.path, str::to_owned);
+                self.has_cache = answer.headers().contains_key("cache-status");
                 return read_text(answer);
             }
 

@@ -133,6 +133,15 @@ impl WaitingScript {
         Ok(())
     }
 
+    /// Leaves out the early read, unless a hold can come soon.
+    pub(super) fn expect_no_cache(&mut self) {
+        let (Some(place), Some(poll_pause)) = (&self.place, self.poll_pause) else { return };
+        let soon_ms = 2.0 * poll_pause.as_millis() as f64;
+        if !place.has_chance && place.shown_wait_ms.is_none_or(|wait_ms| wait_ms >= soon_ms) {
+            (self.misses, self.read_at) = (MISSES_MAX, Duration::MAX);
+        }
+    }
+
     /// Time until the next request, if there is one.
     pub(super) fn next_pause(&self) -> Option<Duration> {
         self.poll_pause.map(|_| self.poll_at.min(self.read_at).saturating_sub(self.page_age))
