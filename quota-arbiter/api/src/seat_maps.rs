@@ -92,6 +92,11 @@ impl SeatMaps {
         self.0.get(id).map(|stored| &stored.map)
     }
 
+    /// All maps, in the order of their ids.
+    pub fn iter(&self) -> impl Iterator<Item = &SeatMap> {
+        self.0.values().map(|stored| &stored.map)
+    }
+
     /// The map of a concert.
     pub fn of(&self, definition: &ConcertDefinition) -> Option<&SeatMap> {
         self.get(definition.seat_map.as_ref()?)

@@ -24,6 +24,7 @@ pub mod names;
 pub mod order_link;
 mod order_number;
 pub mod payment_provider;
+pub mod picture;
 pub mod postgres_replication;
 mod provider_amounts;
 pub mod redis_replication;
@@ -60,6 +61,7 @@ pub use names::{
     ConcertName, Entry, IdentityHash, NameError, RegionName, TierName, TierNo, UserHash,
 };
 pub use order_number::{OrderNumber, OrderNumberError};
+pub use picture::{PictureId, PictureSize};
 pub use reservation_id::{ReservationId, ReservationIdError, TierPreferences};
 pub use revocation::{Revocation, SignIns};
 pub use scanned_code::ScannedCode;

@@ -193,3 +193,5 @@ pub const SKETCH_MAX_BYTES: usize = 4_000;
 pub const SEAT_RUNS_PER_CONCERT_MAX: usize = 40_000;
 /// A definition with the most runs of seats, or a move of as many.
 pub const SEATED_DEFINITION_MAX_BYTES: usize = 1 << 20;
+/// An uploaded picture: a photo as a phone saves it.
+pub const PICTURE_UPLOAD_MAX_BYTES: usize = 10 << 20;

@@ -5,6 +5,7 @@
 
 mod drawing;
 mod id;
+mod list;
 mod map;
 mod name_words;
 mod plan;
@@ -12,6 +13,7 @@ mod ticket_seat;
 
 pub use drawing::{HallSketch, MapProjection, PictureArea};
 pub use id::{SeatMapId, SeatMapIdError};
+pub use list::{ListedSeatMap, SeatMapList};
 pub use map::{Seat, SeatMap, SeatMapSummary};
 #[doc(hidden)]
 pub use name_words::SeatNamePart;
