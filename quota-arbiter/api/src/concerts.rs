@@ -121,6 +121,12 @@ impl ConcertOrder {
         archived.or(settled).or(self.settling_since.map(|_| SettlementStage::Settling))
     }
 
+    /// Whether it was deleted, that is, archived without a file. Lists leave it out.
+    #[doc(hidden)]
+    pub fn is_deleted(&self) -> bool {
+        self.archived_at.is_some() && self.archive_sha256.is_none()
+    }
+
     /// How far it is on its way to the archive.
     pub fn stage(&self, now: Timestamp) -> SettlementStage {
         match self.final_stage() {
@@ -156,9 +162,10 @@ impl Checked for ChangeConcertRequest {
     }
 }
 
-/// Whether a sale has opened or opens so soon that its pools are needed.
+/// Whether a sale has opened or opens so soon that its pools are needed. A draft needs none.
 pub fn needs_pools(definition: &ConcertDefinition, now: Timestamp) -> bool {
-    definition.sale_opens_at.ms() <= now.ms() + crate::limits::POOLS_BEFORE_SALE_MS
+    !definition.draft
+        && definition.sale_opens_at.ms() <= now.ms() + crate::limits::POOLS_BEFORE_SALE_MS
 }
 
 /// The pools of a definition's tiers, each with its total. In a definition that passed its checks,

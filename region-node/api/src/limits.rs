@@ -42,6 +42,10 @@ pub const SHARDS_MAX: u16 = 1_024;
 pub const HOLD_MS_MIN: u64 = 1_000;
 /// Longest hold: a day.
 pub const HOLD_MS_MAX: u64 = 86_400_000;
+/// Shortest time between a reminder and the start of its concert.
+pub(crate) const REMINDER_MS_MIN: u64 = 1000;
+/// Longest time between them. Regions keep a message for 30 days.
+pub(crate) const REMINDER_MS_MAX: u64 = 30 * 24 * 3_600_000;
 /// Hold when the definition names none: ten minutes.
 pub const HOLD_MS_DEFAULT: u64 = 600_000;
 /// Tickets per order and per person when the definition names none.

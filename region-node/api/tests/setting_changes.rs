@@ -46,12 +46,14 @@ fn values_of(kind: SettingKind) -> Vec<Value> {
         SettingKind::Line => vec![json!("Quay 1, Köln")],
         SettingKind::Text => vec![json!("One.\n\n二")],
         SettingKind::Url => vec![json!("https://pictures.example/a.jpg")],
+        SettingKind::Picture => vec![json!("5e".repeat(32))],
         // With the clocks of Berlin, so that no local time changes.
         SettingKind::Zone => vec![json!("Europe/Paris")],
         SettingKind::Time => vec![
             json!("2031-07-01T10:00:00Z"),
             json!("2031-04-01T10:00:00Z"),
             json!("2031-06-12T17:00:00Z"),
+            json!("2031-02-01T10:00:00Z"),
         ],
         SettingKind::Duration(least, most) => vec![json!(most), json!(least)],
         SettingKind::Count(least, most) => vec![json!(most), json!(least)],

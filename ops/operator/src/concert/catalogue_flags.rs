@@ -2,8 +2,8 @@
 //! `change` share. A setting without a flag keeps its value.
 
 use super::catalogue_parsers::{
-    CategoryOption, Setting, TypedCategory, parse_category, parse_code, parse_fee, parse_hidden,
-    parse_rate_or_none, parse_time_or_none, parse_url_or_none,
+    CategoryOption, Setting, TypedCategory, parse_category, parse_code, parse_duration_or_none,
+    parse_fee, parse_hidden, parse_rate_or_none, parse_time_or_none, parse_url_or_none,
 };
 use crate::typed_price::TypedPrice;
 use region_api::body::Checked as _;
@@ -46,6 +46,24 @@ pub(super) struct CatalogueFlags {
     /// The exemption that invoices with --vat-rate 0 name; "" removes it
     #[arg(long, value_name = "TEXT")]
     vat_exemption: Option<TitleText>,
+    /// Poster as a JPEG, PNG or WebP file, the SHA-256 of an uploaded one, or none
+    #[arg(long, value_name = "FILE", value_parser = parse_url_or_none)]
+    pub(super) picture: Option<Setting<String>>,
+    /// Hide the concert and sell nothing, until `concert publish`
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    draft: Option<bool>,
+    /// Hide the concert until this time, which is not after the opening; or none
+    #[arg(long, value_name = "TIME", value_parser = parse_time_or_none)]
+    pub(super) announce_at: Option<Setting<TypedTime>>,
+    /// Sell, but leave the concert out of public lists; --unlisted=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    unlisted: Option<bool>,
+    /// Let doors find tickets by name in all regions; --door-search=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    door_search: Option<bool>,
+    /// Mail a reminder to all buyers this long before the start, such as 24h, or none
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration_or_none)]
+    remind_before: Option<Setting<u64>>,
     /// The part of a tier's price that is a fee, such as A=2.50EUR, or A=none. May be repeated
     #[arg(long = "fee", value_name = "TIER=AMOUNT", value_parser = parse_fee)]
     fees: Vec<(TierName, Setting<TypedPrice>)>,
@@ -110,6 +128,13 @@ impl CatalogueFlags {
         if let Some(url) = self.picture_url {
             d.picture_url = url.value();
         }
+        if let Some(sha256) = self.picture {
+            d.picture = sha256.value();
+        }
+        d.draft = self.draft.unwrap_or(d.draft);
+        d.unlisted = self.unlisted.unwrap_or(d.unlisted);
+        d.door_search = self.door_search.unwrap_or(d.door_search);
+        d.remind_before_ms = self.remind_before.map_or(d.remind_before_ms, Setting::value);
         d.vat_rate = self.vat_rate.map_or(d.vat_rate, Setting::value);
         d.transferable = self.transferable.unwrap_or(d.transferable);
 

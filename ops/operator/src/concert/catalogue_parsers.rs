@@ -1,7 +1,7 @@
 //! Parses the short forms of a fee, a hidden tier, a price category and a code, and the word `none`
 //! that removes a setting.
 
-use super::value_parsers::parse_time;
+use super::value_parsers::{parse_duration_ms, parse_time};
 use crate::typed_price::TypedPrice;
 use anyhow::{Context as _, Result, bail};
 use region_api::search_text::fold;
@@ -36,6 +36,10 @@ impl<T> Setting<T> {
 
 pub(super) fn parse_time_or_none(text: &str) -> Result<Setting<TypedTime>> {
     Setting::parse(text, parse_time)
+}
+
+pub(super) fn parse_duration_or_none(text: &str) -> Result<Setting<u64>> {
+    Setting::parse(text, parse_duration_ms)
 }
 
 pub(super) fn parse_url_or_none(text: &str) -> Result<Setting<String>> {

@@ -190,7 +190,7 @@ impl ChangedSettings {
     ) -> Result<ConcertDefinition> {
         let (draw, gate) = (self.draw_flags(), self.gate_flags());
         let Self { time_zone, starts, ends, doors_open, opens, closes, .. } = self;
-        let CatalogueFlags { public_opens, refundable_until, .. } = *catalogue;
+        let CatalogueFlags { public_opens, refundable_until, announce_at, .. } = *catalogue;
         TypedDates {
             time_zone,
             starts,
@@ -200,6 +200,7 @@ impl ChangedSettings {
             closes,
             public_opens,
             refundable_until,
+            announce_at,
             draw,
         }
         .apply(&mut before, is_sale_over)

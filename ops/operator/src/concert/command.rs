@@ -421,7 +421,7 @@ pub(super) fn definition_of(
         keep_fields(&mut definition, stored, |_, _| false);
     }
 
-    let CatalogueFlags { public_opens, refundable_until, .. } = create.catalogue;
+    let CatalogueFlags { public_opens, refundable_until, announce_at, .. } = create.catalogue;
     let CreateArgs { starts, ends, doors_open, closes, .. } = *create;
     let (time_zone, opens) = (create.time_zone.clone(), Some(create.opens));
     TypedDates {
@@ -433,6 +433,7 @@ pub(super) fn definition_of(
         closes,
         public_opens,
         refundable_until,
+        announce_at,
         draw: create.draw.clone(),
     }
     .apply(&mut definition, false)

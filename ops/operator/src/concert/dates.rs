@@ -22,6 +22,7 @@ pub(super) struct TypedDates {
     pub(super) closes: Option<TypedTime>,
     pub(super) public_opens: Option<Setting<TypedTime>>,
     pub(super) refundable_until: Option<Setting<TypedTime>>,
+    pub(super) announce_at: Option<Setting<TypedTime>>,
     pub(super) draw: DrawFlags,
 }
 
@@ -57,6 +58,9 @@ impl TypedDates {
         }
         if let Some(time) = self.refundable_until {
             d.refundable_until = instant("--refundable-until", time.value())?;
+        }
+        if let Some(time) = self.announce_at {
+            d.announce_at = instant("--announce-at", time.value())?;
         }
         d.draw = self.draw.apply(d.draw.clone(), instant)?;
 
@@ -133,6 +137,7 @@ pub(super) fn with_flags(error: InvalidField) -> InvalidField {
         ("sale_closes_at", "--closes"),
         ("public_opens_at", "--public-opens"),
         ("refundable_until", "--refundable-until"),
+        ("announce_at", "--announce-at"),
         ("vat_rate", "--vat-rate"),
         ("vat_exemption", "--vat-exemption"),
         ("draw.entry_opens_at", "--entry-opens"),

@@ -35,6 +35,24 @@ pub struct Concert {
     /// Address of a picture. Pages show it if its host is in `seller.picture_hosts`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture_url: Option<String>,
+    /// SHA-256 of an uploaded picture, `/pictures/HASH.jpg`. Takes precedence over `picture_url`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<String>,
+    /// Whether only operators see the concert. A draft sells nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub draft: bool,
+    /// Until this time only operators see the concert; not after the sale or the entry opens.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub announce_at: Option<Timestamp>,
+    /// Whether public lists leave the concert out. Its own page sells as usual.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unlisted: bool,
+    /// Whether doors may find tickets by a name, in all regions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub door_search: bool,
+    /// How long before `starts_at` buyers get a reminder: 1 s to 30 days. Without it, none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub remind_before_ms: Option<u64>,
     /// When the concert starts; null if not defined.
     pub starts_at: Option<Timestamp>,
     /// When the concert ends, if that is defined; after `starts_at`.
@@ -134,6 +152,12 @@ impl Concert {
             address: definition.address.clone(),
             description: definition.description.clone(),
             picture_url: definition.picture_url.clone(),
+            picture: definition.picture.clone(),
+            draft: definition.draft,
+            announce_at: definition.announce_at,
+            unlisted: definition.unlisted,
+            door_search: definition.door_search,
+            remind_before_ms: definition.remind_before_ms,
             starts_at: definition.starts_at,
             ends_at: definition.ends_at,
             doors_open_at: definition.doors_open_at,

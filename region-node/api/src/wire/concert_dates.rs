@@ -29,6 +29,10 @@ impl ConcertDefinition {
             let message = "must be after sale_opens_at, unless sale_closes_at is set";
             return Err(InvalidField::new("starts_at", message));
         }
+        if self.announce_at.is_some_and(|at| at > self.joins_open_at()) {
+            let opening = if self.draw.is_some() { "draw.entry_opens_at" } else { "sale_opens_at" };
+            return Err(InvalidField::new("announce_at", format!("must not be after {opening}")));
+        }
 
         let (field, message) = match (self.doors_open_at, self.starts_at, self.ends_at) {
             (_, None, Some(_)) => ("ends_at", "needs starts_at"),

@@ -3,7 +3,9 @@
 
 use super::setting::ChangePeriod::{Always, InSale, OutsideDraw};
 use super::setting::FormSection::{Dates, Limits, Returns, Rules, Texts, Tickets};
-use super::setting::SettingKind::{Count, Duration, Flag, Line, Rate, Text, Time, Url, Zone};
+use super::setting::SettingKind::{
+    Count, Duration, Flag, Line, Picture, Rate, Text, Time, Url, Zone,
+};
 use super::setting::{ConcertSetting, latest_format, setting};
 use super::{AccessCode, DrawDefinition, GateDefinition, PriceCategory, VatRate};
 use crate::body::{object, objects};
@@ -36,6 +38,25 @@ pub struct ConcertDefinition {
     /// Address of a picture. Pages show it if its host is in `seller.picture_hosts`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture_url: Option<String>,
+    /// SHA-256 of an uploaded picture, `/pictures/HASH.jpg`. Takes precedence over `picture_url`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<String>,
+    /// Whether only operators see the concert. A draft sells nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub draft: bool,
+    /// Until this time only operators see the concert; not after the sale or the entry opens.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub announce_at: Option<Timestamp>,
+    /// Whether public lists leave the concert out. Its own page sells as usual.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unlisted: bool,
+    /// Whether doors may find tickets by a name, in all regions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub door_search: bool,
+    /// How long before `starts_at` buyers get a reminder: 1 s to 30 days. Without it, none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = 1000, maximum = 2592000000_u64)]
+    pub remind_before_ms: Option<u64>,
     /// When the concert starts.
     #[serde(default)]
     pub starts_at: Option<Timestamp>,
@@ -222,6 +243,29 @@ pub static CONCERT_SETTINGS: &[ConcertSetting] = &[
         .only_with_tickets()
         .form(Tickets, 3, "Reason for 0 % VAT")
         .hint("Invoices without VAT must name the exemption."),
+    setting!(picture, Picture, Always).since_format(8).form(Texts, 6, "Poster"),
+    setting!(draft, Flag, Always)
+        .since_format(8)
+        .form(Rules, 3, "Keep as a draft")
+        .hint("Nobody sees or buys it until you publish it."),
+    setting!(announce_at, Time, Always)
+        .since_format(8)
+        .form(Dates, 8, "Announcement")
+        .hint("Optional. The shop hides the concert until then."),
+    setting!(unlisted, Flag, Always)
+        .since_format(8)
+        .form(Rules, 4, "Leave out of the shop's lists")
+        .hint("Everybody with its link can buy."),
+    setting!(door_search, Flag, Always)
+        .since_format(8)
+        .only_with_tickets()
+        .form(Rules, 5, "Door staff may search by name")
+        .hint("Names then leave the region in which they were given."),
+    setting!(remind_before_ms, Duration(limits::REMINDER_MS_MIN, limits::REMINDER_MS_MAX), Always)
+        .since_format(8)
+        .only_with_tickets()
+        .form(Rules, 6, "Reminder before the start")
+        .hint("Optional, such as 24h. Every buyer gets one mail."),
 ];
 
 /// A tier as an operator defines it.
@@ -301,6 +345,12 @@ impl ConcertDefinition {
             address: String::new(),
             description: String::new(),
             picture_url: None,
+            picture: None,
+            draft: false,
+            announce_at: None,
+            unlisted: false,
+            door_search: false,
+            remind_before_ms: None,
             starts_at: None,
             ends_at: None,
             doors_open_at: None,
@@ -335,6 +385,19 @@ impl ConcertDefinition {
     /// When the sale closes by itself.
     pub fn sale_ends_at(&self) -> Option<Timestamp> {
         self.sale_closes_at.or(self.starts_at)
+    }
+
+    /// Whether buyers can see the concert: it is no draft, and its announcement is not ahead.
+    #[doc(hidden)]
+    pub fn is_public(&self, now: Timestamp) -> bool {
+        !self.draft && self.announce_at.is_none_or(|at| at <= now)
+    }
+
+    /// When the first buyers can join: at the opening of the draw's entry, or of the sale.
+    #[doc(hidden)]
+    pub fn joins_open_at(&self) -> Timestamp {
+        let entry = self.draw.as_ref().map(|draw| draw.entry_opens_at);
+        entry.map_or(self.sale_opens_at, |entry| entry.min(self.sale_opens_at))
     }
 
     /// The latest format that this program reads.

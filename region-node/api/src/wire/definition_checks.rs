@@ -169,11 +169,20 @@ impl ConcertSetting {
             SettingKind::Line => check_line(name, text),
             SettingKind::Text => check_paragraphs(name, text),
             SettingKind::Url => check_web_address(name, text),
+            SettingKind::Picture => check_picture(name, text),
             SettingKind::Duration(least, most) => check_range(name, number, least, most),
             SettingKind::Count(least, most) => check_range(name, number, least.into(), most.into()),
             SettingKind::Zone | SettingKind::Time | SettingKind::Flag | SettingKind::Rate => Ok(()),
         }
     }
+}
+
+fn check_picture(field: &str, sha256: &str) -> Result<(), InvalidField> {
+    if super::settlement::is_sha256(sha256) {
+        return Ok(());
+    }
+    let message = "must be the SHA-256 of an uploaded picture, in lower-case hexadecimal";
+    Err(InvalidField::new(field, message))
 }
 
 /// Cleans a line that has control characters. Another one is stored as it was sent.

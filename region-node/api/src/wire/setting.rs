@@ -26,6 +26,8 @@ pub enum SettingKind {
     Text,
     /// A `String` with a web address.
     Url,
+    /// A `String` with the SHA-256 of an uploaded picture.
+    Picture,
     /// The zone of all times. Only `time_zone` has this kind.
     Zone,
     /// A [`Timestamp`].

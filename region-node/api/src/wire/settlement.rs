@@ -57,10 +57,7 @@ impl Checked for SettlementRequest {
         if self.stage < SettlementStage::Settling {
             return Err(InvalidField::new("stage", "must be settling, settled or archived"));
         }
-        let is_sha256 = |text: &String| {
-            text.len() == 64 && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
-        };
-        let has_archive = |concert| self.archives.get(concert).is_some_and(is_sha256);
+        let has_archive = |concert| self.archives.get(concert).is_some_and(|it| is_sha256(it));
         if self.stage == SettlementStage::Archived && !self.concerts.iter().all(has_archive) {
             let problem = "needs the SHA-256 of each concert's archive, in lower-case \
                            hexadecimal; `ops concert archive` writes the archives and sends it";
@@ -68,6 +65,10 @@ impl Checked for SettlementRequest {
         }
         Ok(())
     }
+}
+
+pub(super) fn is_sha256(text: &str) -> bool {
+    text.len() == 64 && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
 }
 
 fn check_count(concerts: &[ConcertName]) -> Result<(), InvalidField> {

@@ -283,7 +283,9 @@ impl ConcertReader<'_> {
         let value = match setting.kind {
             SettingKind::Line => json!(self.value(column, parse_title)?),
             SettingKind::Text => json!(self.value(column, paragraphs)?),
-            SettingKind::Url => json!(self.value(column, str::parse::<String>)?),
+            SettingKind::Url | SettingKind::Picture => {
+                json!(self.value(column, str::parse::<String>)?)
+            }
             SettingKind::Zone => json!(self.value(column, str::parse::<VenueZone>)?),
             SettingKind::Time => json!(self.value(column, time)?),
             SettingKind::Duration(..) => json!(self.value(column, duration)?),

@@ -293,7 +293,7 @@ impl FormLayout<'_> {
             SettingKind::Line if setting.name == "title" => WideLine,
             SettingKind::Line | SettingKind::Duration(..) => Line,
             SettingKind::Text => Paragraphs,
-            SettingKind::Url => WideLine,
+            SettingKind::Url | SettingKind::Picture => WideLine,
             SettingKind::Count(..) => Number,
             SettingKind::Flag => Tick,
             SettingKind::Rate => Amount,

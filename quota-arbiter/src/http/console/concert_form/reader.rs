@@ -87,7 +87,9 @@ impl<'a> FormReader<'a> {
             SettingKind::Line => {
                 json!(self.parse(field, str::parse::<TitleText>).map(String::from))
             }
-            SettingKind::Text | SettingKind::Url => json!(self.parse(field, str::parse::<String>)),
+            SettingKind::Text | SettingKind::Url | SettingKind::Picture => {
+                json!(self.parse(field, str::parse::<String>))
+            }
             SettingKind::Duration(least, most) => {
                 self.require_unless_optional(setting, "enter a time such as 10m");
                 json!(self.parse(field, |text| parse_duration_ms(text, least, most)))
