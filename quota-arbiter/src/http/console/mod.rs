@@ -6,6 +6,7 @@
 
 mod checks;
 mod concert_form;
+mod concert_head;
 mod concerts_page;
 pub(super) mod contents;
 mod controls;
@@ -15,6 +16,7 @@ mod draw_tests;
 mod export;
 #[cfg(test)]
 mod gate_tests;
+mod navigation;
 mod order_search;
 mod overview;
 mod overview_page;
@@ -84,9 +86,11 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/regions/{region}/resume", post(region_page::resume_region))
         .route("/console/regions/{region}/write-off", post(region_page::write_off_region))
         .route_layer(middleware::from_fn_with_state(context.clone(), roles::require_role))
+        .route_layer(middleware::from_fn_with_state(context.clone(), navigation::complete_page))
         .route_layer(middleware::from_fn_with_state(context, refer_to_leader))
         .route("/console/console.css", get(get_style))
         .route("/console/console.js", get(get_script))
+        .route("/console/cover.svg", get(get_cover))
         .route("/console/icon.svg", get(get_icon))
 }
 
@@ -119,6 +123,12 @@ async fn get_script() -> Response {
     let headers =
         [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
     (headers, include_str!("../../../web/console.js")).into_response()
+}
+
+/// The poster of concerts that have no picture.
+async fn get_cover() -> Response {
+    let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, max-age=86400")];
+    (headers, include_str!("../../../web/cover.svg")).into_response()
 }
 
 async fn get_icon() -> Response {

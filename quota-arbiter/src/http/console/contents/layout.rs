@@ -9,7 +9,8 @@ use http::{
         X_CONTENT_TYPE_OPTIONS,
     },
 };
-use region_api::Timestamp;
+use jiff::tz::TimeZone;
+use region_api::{Timestamp, VenueZone, venue_zone::venue_time};
 
 /// Nothing from other sites, and no scripts inside a page.
 const POLICY: &str = "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self'; \
@@ -26,6 +27,23 @@ pub(crate) struct MessagePage {
     pub(crate) text: String,
     /// Seconds until the page loads the console.
     pub(crate) reload_s: Option<u64>,
+}
+
+/// A question before an action that cannot be undone, with its consequences.
+#[derive(askama::Template)]
+#[template(path = "confirm.html")]
+pub(crate) struct ConfirmPage {
+    pub(crate) heading: String,
+    pub(crate) lines: Vec<String>,
+    /// Subject and text of the mail that the action sends.
+    pub(crate) mail: Option<(String, String)>,
+    /// The path to which the form is posted.
+    pub(crate) action: String,
+    /// Names and values of the hidden fields.
+    pub(crate) fields: Vec<(String, String)>,
+    pub(crate) button: String,
+    /// The path for leaving without the action.
+    pub(crate) back: String,
 }
 
 /// Renders a page. It is never stored, so that the back button shows the current state.
@@ -56,6 +74,22 @@ pub(crate) fn grouped(number: u64) -> String {
         text.push(digit);
     }
     text
+}
+
+/// A number with a noun whose plural ends in "s": `1 order`, `1,200 orders`.
+pub(crate) fn count_text(count: u64, noun: &str) -> String {
+    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
+}
+
+/// The day at a venue: `Sat 20 Mar 2027`.
+pub(crate) fn day_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
+    venue_time(zone, &TimeZone::UTC, at).strftime("%a %-d %b %Y").to_string()
+}
+
+/// The time of day at a venue: `20:00`, or `20:00 UTC` if it has no zone.
+pub(crate) fn hour_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
+    let format = if zone.is_some() { "%H:%M" } else { "%H:%M UTC" };
+    venue_time(zone, &TimeZone::UTC, at).strftime(format).to_string()
 }
 
 /// A time span in its largest unit.
@@ -126,5 +160,9 @@ mod tests {
             (clock_text(at), date_text(at)),
             ("09:03:20 UTC".to_owned(), "2027-01-15 09:03 UTC".to_owned())
         );
+        let zone: VenueZone = "Pacific/Honolulu".parse().unwrap();
+        let texts = [day_text(Some(&zone), at), hour_text(Some(&zone), at), hour_text(None, at)];
+        assert_eq!(texts, ["Thu 14 Jan 2027", "23:03", "09:03 UTC"]);
+        assert_eq!([1, 1_200].map(|it| count_text(it, "order")), ["1 order", "1,200 orders"]);
     }
 }

@@ -1,0 +1,116 @@
+//! The top of each page of a concert: poster, title, state and tabs.
+
+use arbiter_api::ConcertOrder;
+use quota_protocol::ConcertId;
+use region_api::Timestamp;
+
+use super::{
+    contents::{
+        concert_state::{ConcertBadge, SoldTickets},
+        layout::{day_text, hour_text},
+    },
+    roles::ConsoleRole,
+};
+use crate::{
+    http::{ApiContext, Refusal},
+    node::ReadConsistency,
+};
+
+/// Each tab's path below the concert, and its name.
+const TABS: [(&str, &str); 10] = [
+    ("/overview", "Overview"),
+    ("/orders", "Orders"),
+    ("/box-office", "Box office"),
+    ("/revenue", "Revenue"),
+    ("/seats", "Seats"),
+    ("/messages", "Messages"),
+    ("/door", "Door"),
+    ("/report", "Report"),
+    ("/readiness", "Readiness"),
+    ("", "Live"),
+];
+
+/// A concert, as the heading of a page.
+#[derive(askama::Template)]
+#[template(path = "concert_head.html")]
+pub(super) struct ConcertHead {
+    pub(super) order: ConcertOrder,
+    pub(super) now: Timestamp,
+    pub(super) role: ConsoleRole,
+    pub(super) tickets: SoldTickets,
+    /// The last segment of the page's path; empty for "Live".
+    tab: &'static str,
+}
+
+impl ConcertHead {
+    /// A heading whose tickets are not counted.
+    pub(super) fn new(
+        order: ConcertOrder,
+        now: Timestamp,
+        role: ConsoleRole,
+        tab: &'static str,
+    ) -> Self {
+        Self { order, now, role, tickets: SoldTickets::default(), tab }
+    }
+
+    /// Reads a concert at the leader.
+    pub(super) async fn read(
+        context: &ApiContext,
+        concert: ConcertId,
+        role: ConsoleRole,
+        tab: &'static str,
+    ) -> Result<Self, Refusal> {
+        let read = context.node.read(ReadConsistency::Leader, move |view| {
+            let order = view.state().concert(&concert)?;
+            let tickets = SoldTickets::of(view.state(), order);
+            Some(Self { tickets, ..Self::new(order.clone(), view.meta().as_of, role, tab) })
+        });
+        read.await?.ok_or_else(|| Refusal::not_found("concert"))
+    }
+
+    pub(super) fn state(&self) -> ConcertBadge {
+        ConcertBadge::new(&self.order, self.tickets, self.now)
+    }
+
+    fn poster(&self) -> String {
+        poster_path(&self.order)
+    }
+
+    fn date_and_venue(&self) -> String {
+        let definition = &self.order.definition;
+        let zone = definition.time_zone.as_ref();
+        let date = |at| format!("{}, {}", day_text(zone, at), hour_text(zone, at));
+        let venue = Some(definition.venue.clone()).filter(|venue| !venue.is_empty());
+        definition.starts_at.map(date).into_iter().chain(venue).collect::<Vec<_>>().join(" · ")
+    }
+
+    fn tabs(&self) -> Vec<(&'static str, &'static str)> {
+        TABS.into_iter().filter(|(path, _)| self.offers(path)).collect()
+    }
+
+    /// Whether the concert has this tab, and the role may open it.
+    pub(super) fn offers(&self, path: &str) -> bool {
+        let definition = &self.order.definition;
+        let exists = match path {
+            "/overview" | "/report" | "" => true,
+            "/readiness" => !self.order.has_ended(self.now),
+            "/revenue" => definition.gate.is_none(),
+            _ if self.order.archived_at.is_some() => false,
+            "/seats" => definition.seat_map.is_some(),
+            _ => definition.gate.is_none(),
+        };
+        exists && self.role.may(&format!("GET /console/concerts/{{concert}}{path}"))
+    }
+
+    fn is_current(&self, path: &str) -> bool {
+        path.trim_start_matches('/') == self.tab
+    }
+}
+
+/// The address of a concert's small picture in the console.
+pub(super) fn poster_path(order: &ConcertOrder) -> String {
+    match &order.definition.picture {
+        Some(hash) => format!("/console/pictures/{hash}-small.jpg"),
+        None => "/console/cover.svg".to_owned(),
+    }
+}
