@@ -9,6 +9,8 @@ pub mod archive_file;
 pub mod challenge;
 mod code_table;
 mod codec;
+#[doc(hidden)]
+pub mod door_token;
 pub mod draw;
 mod email_address;
 pub mod export;

@@ -78,6 +78,13 @@ pub const SALTS_PER_REQUEST_MAX: usize = 1_000;
 /// A concert has taken place this long after its end, or else its start, in milliseconds: doors
 /// admit latecomers.
 pub const ADMISSION_AFTER_START_MS: u64 = 24 * 3600 * 1000;
+/// Shortest search at a door: three Latin letters, or one Chinese character.
+pub(crate) const DOOR_SEARCH_MIN_BYTES: usize = 3;
+/// Longest search at a door: a whole name in any script.
+pub(crate) const DOOR_SEARCH_MAX_BYTES: usize = 800;
+/// Tickets that it finds: enough for a family name, and no list of all guests.
+#[doc(hidden)]
+pub const DOOR_TICKETS_MAX: usize = 20;
 /// Longest reason that an operator may give, in bytes.
 pub const REASON_MAX_BYTES: usize = 1_000;
 

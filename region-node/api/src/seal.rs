@@ -43,6 +43,7 @@ pub(crate) enum SealKind {
     Revocation = 6,
     GuestLinks = 9,
     SignInAttempt = 10,
+    DoorToken = 11,
 }
 
 /// First byte of a ticket code. Ticket codes are signed with Ed25519 and have a format of their
@@ -61,6 +62,7 @@ impl SealKind {
             | SealKind::Challenge
             | SealKind::Revocation
             | SealKind::GuestLinks
+            | SealKind::DoorToken
             | SealKind::SignInAttempt => KeyPurpose::Session,
         }
     }

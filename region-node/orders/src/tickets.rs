@@ -231,10 +231,16 @@ impl TicketService {
                 holders.extend(copied.await?);
             }
         }
-        let (unreachable, legacy_digests) = (Vec::new(), Vec::new());
-        let transferred = BTreeMap::new();
-        let mut list =
-            DoorTicketList { concert, as_of, void, used, transferred, unreachable, legacy_digests };
+        let mut list = DoorTicketList {
+            concert,
+            as_of,
+            void,
+            used,
+            transferred: BTreeMap::new(),
+            unreachable: Vec::new(),
+            legacy_digests: Vec::new(),
+            about: None,
+        };
         list.add_transferred(holders);
         Ok(list)
     }

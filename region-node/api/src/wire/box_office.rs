@@ -164,6 +164,20 @@ impl Checked for IssueRequest {
     }
 }
 
+/// Answer to `POST /v1/concerts/{concert}/issue?format=json`.
+#[doc(hidden)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct IssueReceipt {
+    /// Order number.
+    pub order: String,
+    /// Ids of the tickets.
+    pub tickets: Vec<Uuid>,
+    /// Price of all tickets.
+    pub amount: Money,
+    /// Names of their seats, in a tier with seats.
+    pub seats: Option<String>,
+}
+
 /// Tickets of a box office's order that a cancellation has voided. Staff pay their price back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct HandRefund {

@@ -15,6 +15,8 @@ pub mod contact;
 pub mod definition;
 mod definition_checks;
 pub mod diagnosis;
+#[doc(hidden)]
+pub mod door;
 pub mod draw;
 mod draw_definition;
 mod gate;
@@ -54,6 +56,8 @@ pub use admin::{
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TicketSums,
     TierDemand,
 };
+#[doc(hidden)]
+pub use box_office::IssueReceipt;
 pub use box_office::{HandRefund, IssueRequest, PaidBy, UnknownPaidBy};
 pub use buyer_tickets::{
     BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsMessage, BuyerTicketsRequest,

@@ -6,6 +6,7 @@ use crate::scanned_code::ScannedCode;
 use crate::seat_map::TicketSeat;
 use crate::ticket_code::TicketCode;
 use crate::units::Timestamp;
+use crate::wire::door::DoorConcert;
 use crate::wire::reservation::{Reservation, check_identity};
 use crate::wire::transfer::{CurrentHolder, TicketTransfer};
 use crate::wire::{CategoryName, OrderLine};
@@ -185,6 +186,9 @@ pub struct DoorTicketList {
     /// of its text, in base64url. Absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub legacy_digests: Vec<String>,
+    /// Titles and rules of the concert.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub about: Option<DoorConcert>,
 }
 
 impl DoorTicketList {
