@@ -96,6 +96,33 @@ pub const EXPORT_FILE_MAX_BYTES: usize = 64 * 1024 * 1024;
 /// Exports in memory at once: the tickets and the invoices of one concert.
 pub const EXPORTS_AT_ONCE_MAX: usize = 2;
 
+/// Open calls of the console to the regions: ten people who each ask six regions.
+pub(crate) const OPEN_CALLS_MAX: usize = 64;
+
+/// Path and JSON of one call. All open calls fit into one answer to a node, also when escaped.
+pub(crate) const CALL_JSON_MAX_BYTES: usize = 64 * 1024;
+
+/// How long a call waits for a node: nodes find a new leader within this time.
+pub(crate) const CALL_TAKEN_TIMEOUT: Duration = Duration::from_millis(NODES_FIND_LEADER_MS);
+
+/// How long a list or a sum waits for a region, before it shows the others.
+pub(crate) const LIST_CALL_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// How long a call to one region may take: as long as that of a command.
+pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The same for a call that sends or makes a file.
+pub(crate) const SLOW_CALL_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// How long a file waits for the console's thread: the work for several large ones.
+pub(crate) const FILE_THREAD_WAIT: Duration = Duration::from_secs(30);
+
+/// A form with a file: the largest hall, and the other fields.
+pub(crate) const CONSOLE_UPLOAD_MAX_BYTES: usize = 17 * 1024 * 1024;
+
+/// Time for such a form: a phone's photo at 1 Mbit/s.
+pub(crate) const CONSOLE_UPLOAD_TIMEOUT: Duration = Duration::from_secs(120);
+
 /// Plans that an arbiter keeps, each of a few kilobytes at most. A further one replaces the oldest.
 pub const PLANS_KEPT_MAX: usize = 1_000;
 

@@ -263,6 +263,10 @@ pub const DRAW_METRICS_KEPT_MS: u64 = 86_400_000;
 pub const BEACON_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Age of the round that such a call asks for, so that every relay has it: three periods.
 pub const BEACON_CHECK_AGE_MS: u64 = 10_000;
+/// Running calls of the console at which a node leaves further ones to other nodes.
+pub(crate) const RELAYED_CALLS_MAX: usize = 16;
+/// Time limit of such a call: twice the console's longest wait.
+pub(crate) const RELAYED_CALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Pause after vitals that no arbiter took: about an election.
 pub const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// Time limit of a query for the console. Vitals must arrive also while the database hangs.

@@ -5,6 +5,7 @@
 
 mod draw_vitals;
 mod public_ports;
+mod relayed_calls;
 mod start_and_stop;
 mod vitals;
 
@@ -463,6 +464,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
             shards: app.config.intake.shards,
         };
         spawn(Box::pin(quota::run(parts, stop())));
+        spawn(Box::pin(relayed_calls::answer_calls(app.clone(), arbiter.clone())));
         spawn(Box::pin(vitals::report_vitals(app.clone(), arbiter.clone())));
     }
     if app.config.has_role(NodeRole::Allocator) {

@@ -7,6 +7,7 @@
 mod accept_books;
 #[doc(hidden)]
 pub mod alarms;
+mod all_regions;
 pub mod arbiter;
 pub mod backup;
 mod box_office;

@@ -7,6 +7,8 @@
 #[doc(hidden)]
 pub mod advice;
 pub mod audit;
+#[doc(hidden)]
+pub mod calls;
 pub mod changes;
 pub mod channels;
 pub mod checks;

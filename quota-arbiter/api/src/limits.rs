@@ -39,6 +39,11 @@ pub const MEMBER_ID_MAX: u64 = (1 << 53) - 1;
 /// How long the leader keeps a node's vitals before it answers, which is also their interval.
 pub const VITALS_WAIT_MS: u64 = 2_000;
 
+/// How long a node waits for calls of the console before it asks again. A node that freezes
+/// meanwhile loses the calls that it is given.
+#[doc(hidden)]
+pub const CALLS_WAIT_MS: u64 = 2_000;
+
 /// Queues in a node's vitals. The console shows only the busiest concerts.
 pub const REPORTED_QUEUES_MAX: usize = 50;
 

@@ -43,11 +43,11 @@ pub(super) fn too_large(max_bytes: usize) -> Refusal {
     Refusal::new(Code::TooLarge, format!("body: at most {max_bytes} bytes"))
 }
 
-fn too_slow() -> Refusal {
+pub(super) fn too_slow() -> Refusal {
     Refusal::new(Code::InvalidRequest, "body: did not arrive in time")
 }
 
-fn cut_off() -> Refusal {
+pub(super) fn cut_off() -> Refusal {
     Refusal::new(Code::InvalidRequest, "body: was cut off or not well framed")
 }
 

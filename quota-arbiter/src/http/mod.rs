@@ -18,6 +18,7 @@ mod operator_commands;
 mod problem;
 mod raft;
 mod region;
+mod region_calls;
 mod revoked_keys;
 mod route_roles;
 mod router;

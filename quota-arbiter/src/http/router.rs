@@ -19,7 +19,7 @@ use region_api::{
 use super::{
     ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts, connection::ApiPort, console,
     leader_redirect::redirect_to_leader, log, members, operator_actions, operator_commands, raft,
-    region, revoked_keys, seats, settlement, views,
+    region, region_calls, revoked_keys, seats, settlement, views,
 };
 use crate::{
     channel_tokens::ChannelTokens, node::NodeHandle, operator_tokens::OperatorTokens,
@@ -59,6 +59,9 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
             .route("/v1/regions/{region}/register", post(region::register))
             .route("/v1/regions/{region}/sync", post(region::sync))
             .route("/v1/regions/{region}/vitals", post(console::receive_vitals))
+            .route("/v1/regions/{region}/calls", post(region_calls::take_calls))
+            .route("/v1/regions/{region}/calls/{id}", get(region_calls::get_upload))
+            .route("/v1/regions/{region}/calls/{id}/{status}", put(region_calls::put_answer))
             .route("/raft", post(raft::receive_messages));
     }
     let authenticate = middleware::from_fn_with_state(context.clone(), auth::authenticate);

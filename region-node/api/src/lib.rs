@@ -23,6 +23,8 @@ pub mod legacy;
 pub mod limits;
 mod master_keys;
 pub mod names;
+#[doc(hidden)]
+pub mod operator_token;
 pub mod order_link;
 mod order_number;
 pub mod payment_provider;

@@ -30,6 +30,7 @@ use std::sync::atomic::Ordering;
 use store::holder::RegionHolderState;
 use store::{concerts, ledger};
 
+use super::route_roles::FromConsole;
 use crate::app::AppState;
 use crate::concerts::lookup::{find_concert, parse_concert_name};
 use crate::health::readiness_response;
@@ -61,6 +62,10 @@ pub(crate) async fn authorize_request(
             super::route_roles::check_role(role, &request)?;
             request.extensions_mut().insert(role);
             request.extensions_mut().insert(operator);
+        }
+        // Without the delay for guessers, which the console would report as an outage.
+        _ if request.extensions().get::<FromConsole>().is_some() => {
+            return Err(Refusal::new(Code::Unauthenticated, "an operator's token is required"));
         }
         Some(TokenRole::Reader) if reads => {}
         Some(TokenRole::Reader) => {

@@ -7,7 +7,7 @@ pub(crate) mod diagnosis;
 pub(crate) mod export;
 mod ledger_snapshot;
 pub(crate) mod order_history;
-mod route_roles;
+pub(crate) mod route_roles;
 pub(crate) mod sale_changes;
 pub(crate) mod seats;
 pub(crate) mod settlement;

@@ -1,4 +1,5 @@
-//! The roles that may use each route of the operators' port.
+//! The roles that may use each route of the operators' port, and the routes that the console
+//! may call.
 
 use arbiter_api::OperatorRole::{self, BoxOffice, Finance, Programme};
 use arbiter_api::RouteRoles;
@@ -47,9 +48,47 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /v1/concerts/{concert}/issue", &[BoxOffice]),
 ]);
 
+/// Beginnings of routes that have a row, but that no page of the console needs.
+const NOT_RELAYED: [&str; 6] =
+    ["/metrics", "/v1/archived-payments", "/v1/draws", "/v1/ledger", "/v1/payments", "/v1/refunds"];
+
+/// Marks a request that the console has relayed.
+#[derive(Clone, Copy)]
+pub(crate) struct FromConsole;
+
+/// Whether the console may call a route. Routes for `admin` only are never relayed, so that a
+/// leader that was taken over cannot use an admin's login to change a region's books.
+fn is_relayed(method: &str, path: &str) -> bool {
+    ROUTE_ROLES.0.iter().any(|(route, _)| route.split_once(' ') == Some((method, path)))
+        && !NOT_RELAYED.iter().any(|beginning| path.starts_with(beginning))
+}
+
 /// Refuses a role that may not use the route of a request.
 pub(super) fn check_role(role: OperatorRole, request: &Request) -> Result<(), Refusal> {
     let path = request.extensions().get::<MatchedPath>().map_or("", MatchedPath::as_str);
+    let is_from_console = request.extensions().get::<FromConsole>().is_some();
+    if is_from_console && !is_relayed(request.method().as_str(), path) {
+        return Err(Refusal::new(Code::Forbidden, "this node has no such route for the console"));
+    }
     let checked = ROUTE_ROLES.check(role, request.method().as_str(), path);
     checked.map_err(|refused| Refusal::new(Code::Forbidden, refused.to_string()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_console_reaches_neither_the_books_nor_a_route_for_admins_only() {
+        assert!(is_relayed("POST", "/v1/concerts/{concert}/refund-order"));
+        for (method, path) in [
+            ("GET", "/v1/ledger"),
+            ("POST", "/v1/refunds/{id}/paid"),
+            ("POST", "/v1/concerts/{concert}/accept-books"),
+            ("PUT", "/v1/ticket-copies"),
+            ("GET", ""),
+        ] {
+            assert!(!is_relayed(method, path), "{method} {path}");
+        }
+    }
 }

@@ -15,7 +15,7 @@ use axum::{
 };
 use bytes::Bytes;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
-use quota_protocol::{ConcertId, RegionId, issuer::RegionState};
+use quota_protocol::{ConcertId, RegionId};
 use region_api::{
     Code, ConcertName, Timestamp,
     export::{CsvDialect, ExportFile, ExportKind, ExportQuery},
@@ -25,6 +25,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use super::{
     contents::ConsoleInbox,
     region_page::result_page,
+    relay::living_regions,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
@@ -35,7 +36,6 @@ use crate::{
 
 /// The regions that an export needs.
 struct ExportSources {
-    /// Those that are not written off and have had a database.
     regions: BTreeSet<RegionId>,
     write_offs: BTreeMap<String, Timestamp>,
 }
@@ -117,16 +117,9 @@ impl ExportSources {
     /// `None` if there is no such concert.
     fn of(view: &NodeView<'_>, concert: ConcertId) -> Option<Self> {
         view.state().concerts(concert..=concert).next()?;
-        let issuer = view.state().issuer();
-        let is_awaited =
-            |region: &RegionId| issuer.recovering().is_some_and(|it| it.contains(region));
-        let regions = issuer.regions().iter().filter(|(region, known)| {
-            known.state != RegionState::WrittenOff
-                && (known.identity.is_some() || is_awaited(region))
-        });
         let write_offs = view.state().write_offs().into_iter();
         Some(Self {
-            regions: regions.map(|(region, _)| *region).collect(),
+            regions: living_regions(view).into_iter().collect(),
             write_offs: write_offs.map(|(region, it)| (region.to_string(), it.at)).collect(),
         })
     }

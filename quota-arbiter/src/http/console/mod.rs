@@ -25,6 +25,7 @@ mod readiness_page;
 #[cfg(test)]
 mod readiness_tests;
 mod region_page;
+pub(super) mod relay;
 #[cfg(test)]
 mod render_tests;
 mod report_page;

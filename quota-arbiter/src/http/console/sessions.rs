@@ -7,25 +7,33 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
-use arbiter_api::limits::OPERATOR_BODY_MAX_BYTES;
+use arbiter_api::{OperatorRole, limits::OPERATOR_BODY_MAX_BYTES};
 use axum::{
-    extract::{FromRequest, FromRequestParts, Request, State},
+    extract::{
+        DefaultBodyLimit, FromRequest, FromRequestParts, Multipart, Request, State,
+        multipart::MultipartError,
+    },
     response::{IntoResponse as _, Redirect, Response},
 };
+use bytes::Bytes;
 use http::{
     HeaderMap, HeaderName, StatusCode, Uri,
-    header::{COOKIE, HOST, ORIGIN, SET_COOKIE},
+    header::{CONTENT_TYPE, COOKIE, HOST, ORIGIN, SET_COOKIE},
     request::Parts,
 };
 use parking_lot::Mutex;
 use region_api::Code;
 use sha2::{Digest as _, Sha256};
+use tokio::time::timeout;
 use uuid::Uuid;
 
 use super::contents::layout::page;
 use crate::{
     http::{ApiContext, Refusal, body, connection::ClientConnection},
-    limits::{CONSOLE_FORM_MAX_BYTES, CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX},
+    limits::{
+        CONSOLE_FORM_MAX_BYTES, CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX,
+        CONSOLE_UPLOAD_MAX_BYTES, CONSOLE_UPLOAD_TIMEOUT,
+    },
     operator_tokens::TokenOwner,
 };
 
@@ -36,14 +44,17 @@ const COOKIE_NAME: &str = "__Host-console";
 #[derive(Default)]
 pub struct ConsoleSessions(Mutex<BTreeMap<[u8; 32], ConsoleSession>>);
 
+#[derive(Clone)]
 struct ConsoleSession {
     operator: TokenOwner,
+    /// The tokens for the regions are derived from it. An arbiter keeps it nowhere else.
+    token: Arc<str>,
     ends_at: Instant,
 }
 
 impl ConsoleSessions {
     /// Begins a session and returns its secret, of which only the digest is kept.
-    fn begin(&self, operator: TokenOwner, now: Instant) -> String {
+    fn begin(&self, operator: TokenOwner, token: &str, now: Instant) -> String {
         let secret = Uuid::new_v4().simple().to_string();
         let mut sessions = self.0.lock();
         sessions.retain(|_, session| session.ends_at > now);
@@ -54,16 +65,18 @@ impl ConsoleSessions {
             }
         }
         let ends_at = now + CONSOLE_SESSION_TIME;
-        sessions.insert(digest(&secret), ConsoleSession { operator, ends_at });
+        sessions.insert(digest(&secret), ConsoleSession { operator, token: token.into(), ends_at });
         secret
     }
 
     /// The operator whose session a request belongs to.
     pub(super) fn operator(&self, headers: &HeaderMap, now: Instant) -> Option<TokenOwner> {
+        self.find(headers, now).map(|session| session.operator)
+    }
+
+    fn find(&self, headers: &HeaderMap, now: Instant) -> Option<ConsoleSession> {
         let digest = digest(session_secret(headers)?);
-        let sessions = self.0.lock();
-        let session = sessions.get(&digest).filter(|session| session.ends_at > now)?;
-        Some(session.operator.clone())
+        self.0.lock().get(&digest).filter(|session| session.ends_at > now).cloned()
     }
 
     fn end(&self, headers: &HeaderMap) {
@@ -85,8 +98,22 @@ fn session_secret(headers: &HeaderMap) -> Option<&str> {
 
 /// The owner of a request's session, or else the way to the login page.
 pub(super) fn session_owner(parts: &Parts, context: &ApiContext) -> Result<TokenOwner, Redirect> {
-    let owner = context.console_sessions.operator(&parts.headers, Instant::now());
-    owner.ok_or_else(|| Redirect::to("/console/login"))
+    use_session(parts, context).map(|session| session.operator)
+}
+
+/// The token that began a request's session, or else the way to the login page.
+pub(super) fn session_token(parts: &Parts, context: &ApiContext) -> Result<Arc<str>, Redirect> {
+    use_session(parts, context).map(|session| session.token)
+}
+
+/// Also protects the connection, because its client is known.
+fn use_session(parts: &Parts, context: &ApiContext) -> Result<ConsoleSession, Redirect> {
+    let session = context.console_sessions.find(&parts.headers, Instant::now());
+    let session = session.ok_or_else(|| Redirect::to("/console/login"))?;
+    if let Some(client) = parts.extensions.get::<ClientConnection>() {
+        client.protect();
+    }
+    Ok(session)
 }
 
 /// The operator who uses the console. Others are sent to the login page.
@@ -99,32 +126,69 @@ impl FromRequestParts<Arc<ApiContext>> for ConsoleOperator {
         parts: &mut Parts,
         context: &Arc<ApiContext>,
     ) -> Result<Self, Redirect> {
-        let operator = session_owner(parts, context)?;
-        if let Some(client) = parts.extensions.get::<ClientConnection>() {
-            client.protect();
-        }
-        Ok(Self(operator.name))
+        session_owner(parts, context).map(|operator| Self(operator.name))
     }
 }
 
 /// A form that was sent by a page of the console.
-pub(super) struct ConsoleForm(BTreeMap<String, String>);
+#[derive(Default)]
+pub(super) struct ConsoleForm {
+    fields: BTreeMap<String, String>,
+    files: BTreeMap<String, UploadedFile>,
+}
+
+/// A file in a form.
+pub(super) struct UploadedFile {
+    /// Its name on the operator's machine.
+    pub(super) name: String,
+    pub(super) bytes: Bytes,
+}
 
 impl ConsoleForm {
     /// The text in a field; empty if there is no such field.
     pub(super) fn text(&self, name: &str) -> &str {
-        self.0.get(name).map(|text| text.trim()).unwrap_or_default()
+        self.fields.get(name).map(|text| text.trim()).unwrap_or_default()
     }
 
     #[cfg(test)]
     pub(super) fn of(fields: &[(&str, &str)]) -> Self {
         let fields = fields.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned()));
-        Self(fields.collect())
+        Self { fields: fields.collect(), ..Self::default() }
     }
 
     /// Names of all fields.
     pub(super) fn names(&self) -> impl Iterator<Item = &str> {
-        self.0.keys().map(String::as_str)
+        self.fields.keys().map(String::as_str)
+    }
+
+    /// The file in a field, if the operator has chosen one.
+    pub(super) fn file(&self, name: &str) -> Option<&UploadedFile> {
+        self.files.get(name)
+    }
+
+    async fn read_multipart(mut request: Request) -> Result<Self, Refusal> {
+        let refusal = |error: MultipartError| match error.status() {
+            StatusCode::PAYLOAD_TOO_LARGE => {
+                Refusal::new(Code::TooLarge, "the file is too large: go back and choose another")
+            }
+            _ => body::cut_off(),
+        };
+        DefaultBodyLimit::max(CONSOLE_UPLOAD_MAX_BYTES).apply(&mut request);
+        let mut parts = Multipart::from_request(request, &()).await.map_err(|_| body::cut_off())?;
+
+        let mut form = Self::default();
+        while let Some(part) = parts.next_field().await.map_err(refusal)? {
+            let field = part.name().unwrap_or_default().to_owned();
+            let file_name = part.file_name().map(str::to_owned);
+            let bytes = part.bytes().await.map_err(refusal)?;
+            match file_name {
+                // Browsers send a field in which no file was chosen without a file name.
+                Some(name) if name.is_empty() => {}
+                Some(name) => drop(form.files.insert(field, UploadedFile { name, bytes })),
+                None => drop(form.fields.insert(field, String::from_utf8_lossy(&bytes).into())),
+            }
+        }
+        Ok(form)
     }
 }
 
@@ -136,14 +200,23 @@ impl FromRequest<Arc<ApiContext>> for ConsoleForm {
             let detail = "the form was not sent by a page of this console: open /console again";
             return Err(Refusal::new(Code::Forbidden, detail));
         }
-        let size_max_bytes =
-            match context.console_sessions.operator(request.headers(), Instant::now()) {
-                Some(_) => CONSOLE_FORM_MAX_BYTES,
-                None => OPERATOR_BODY_MAX_BYTES,
-            };
+        let operator = context.console_sessions.operator(request.headers(), Instant::now());
+        let size_max_bytes = match operator.map(|operator| operator.role) {
+            Some(OperatorRole::Admin | OperatorRole::Programme) if has_files(request.headers()) => {
+                let form = timeout(CONSOLE_UPLOAD_TIMEOUT, Self::read_multipart(request)).await;
+                return form.map_err(|_| body::too_slow())?;
+            }
+            Some(_) => CONSOLE_FORM_MAX_BYTES,
+            None => OPERATOR_BODY_MAX_BYTES,
+        };
         let body = body::read(request.into_body(), size_max_bytes).await?;
-        Ok(Self(url::form_urlencoded::parse(&body).into_owned().collect()))
+        let fields = url::form_urlencoded::parse(&body).into_owned().collect();
+        Ok(Self { fields, ..Self::default() })
     }
+}
+
+fn has_files(headers: &HeaderMap) -> bool {
+    headers.get(CONTENT_TYPE).is_some_and(|it| it.as_bytes().starts_with(b"multipart/form-data"))
 }
 
 /// Whether the origin of a form is this port of this host. Browsers always name it.
@@ -179,13 +252,14 @@ pub(super) async fn show_login(
 
 /// `POST /console/login`
 pub(super) async fn log_in(State(context): State<Arc<ApiContext>>, form: ConsoleForm) -> Response {
-    let Some(operator) = context.operator_tokens.operator(form.text("token").as_bytes()) else {
+    let token = form.text("token");
+    let Some(operator) = context.operator_tokens.operator(token.as_bytes()) else {
         tracing::warn!("console.login_refused");
         let refused = LoginPage { is_refused: true, must_retry: false };
         return page(StatusCode::FORBIDDEN, &refused);
     };
     tracing::info!(operator = operator.name, role = %operator.role, "console.login_accepted");
-    let secret = context.console_sessions.begin(operator.clone(), Instant::now());
+    let secret = context.console_sessions.begin(operator.clone(), token, Instant::now());
     let lifetime_s = CONSOLE_SESSION_TIME.as_secs();
     let cookie = session_cookie(&secret, lifetime_s);
     ([(SET_COOKIE, cookie)], Redirect::to("/console")).into_response()
@@ -221,8 +295,8 @@ mod tests {
     fn a_session_lasts_until_its_end_and_belongs_to_one_operator() {
         let (sessions, now) = (ConsoleSessions::default(), Instant::now());
         let owner = |name: &str| TokenOwner { name: name.to_owned(), role: Default::default() };
-        let ann = sessions.begin(owner("ann"), now);
-        let bea = sessions.begin(owner("bea"), now);
+        let ann = sessions.begin(owner("ann"), "a", now);
+        let bea = sessions.begin(owner("bea"), "b", now);
         let cookie = |secret: &str| headers("cookie", &format!("a=b; {COOKIE_NAME}={secret}"));
         assert_eq!(sessions.operator(&cookie(&ann), now), Some(owner("ann")));
         assert_eq!(sessions.operator(&cookie(&ann), now + CONSOLE_SESSION_TIME), None);
@@ -232,6 +306,28 @@ mod tests {
         for foreign in ["", "x"] {
             assert_eq!(sessions.operator(&cookie(foreign), now), None, "{foreign:?}");
         }
+    }
+
+    #[tokio::test]
+    async fn a_form_with_files_is_read_whole_or_refused() {
+        let read = |file: &str, end: &str| {
+            let part = "--b\r\nContent-Disposition: form-data; name=";
+            let body = format!(
+                "{part}\"title\"\r\n\r\nFête\r\n{part}\"hall\"; filename=\"\"\r\n\r\n\r\n\
+                 {part}\"picture\"; filename=\"a.png\"\r\n\r\n{file}\r\n{end}"
+            );
+            let mut request = Request::new(axum::body::Body::from(body));
+            *request.headers_mut() = headers("content-type", "multipart/form-data; boundary=b");
+            ConsoleForm::read_multipart(request)
+        };
+        let form = read("PNG", "--b--").await.unwrap();
+        let UploadedFile { name, bytes } = form.file("picture").unwrap();
+        assert_eq!((form.text("title"), name.as_str(), bytes.len()), ("Fête", "a.png", 3));
+        assert!(form.file("hall").is_none());
+
+        assert_eq!(read("PNG", "").await.err().map(|it| it.code()), Some(Code::InvalidRequest));
+        let huge = read(&"x".repeat(CONSOLE_UPLOAD_MAX_BYTES), "--b--").await;
+        assert_eq!(huge.err().map(|it| it.code()), Some(Code::TooLarge));
     }
 
     #[test]

@@ -5,7 +5,8 @@
 //! certificate files are loaded without a restart, and invalid ones are ignored. Accepts only
 //! servers whose certificate the configured authority signed, and limits the size of responses.
 
-use arbiter_api::limits::{REGION_BODY_MAX_BYTES, VITALS_WAIT_MS};
+use arbiter_api::calls::RelayedCall;
+use arbiter_api::limits::{CALLS_WAIT_MS, REGION_BODY_MAX_BYTES, VITALS_WAIT_MS};
 use arbiter_api::vitals::{VitalsBody, VitalsReply};
 use arbiter_api::{RegisterReply, SyncBody, SyncReply};
 use axum::body::{Body, to_bytes};
@@ -54,7 +55,7 @@ struct CertificateFiles {
     identity: Vec<u8>,
 }
 
-/// Sends one request at a time. The sync task and the vitals task each own one.
+/// Sends one request at a time. Each task that talks to the arbiters owns one.
 #[derive(Clone)]
 pub struct ArbiterClient {
     config: ArbiterClientConfig,
@@ -125,6 +126,36 @@ impl ArbiterClient {
     ) -> Result<VitalsReply, ArbiterClientError> {
         self.post("vitals", body, Duration::from_millis(VITALS_WAIT_MS) + limits::RESPONSE_TIMEOUT)
             .await
+    }
+
+    /// Waits for calls of the console.
+    #[doc(hidden)]
+    pub async fn wait_for_calls(&mut self) -> Result<Vec<RelayedCall>, ArbiterClientError> {
+        let path = format!("/v1/regions/{}/calls", self.region);
+        let timeout = Duration::from_millis(CALLS_WAIT_MS) + limits::RESPONSE_TIMEOUT;
+        let request = ArbiterRequest { method: Method::POST, path, body: Bytes::new(), timeout };
+        self.send(&request, |body| serde_json::from_slice(&body)).await
+    }
+
+    /// Fetches the file of a call.
+    #[doc(hidden)]
+    pub async fn fetch_upload(&mut self, call: u64) -> Result<Bytes, ArbiterClientError> {
+        let path = format!("/v1/regions/{}/calls/{call}", self.region);
+        let (body, timeout) = (Bytes::new(), limits::CALL_BODY_TIMEOUT);
+        self.send(&ArbiterRequest { method: Method::GET, path, body, timeout }, Ok).await
+    }
+
+    /// Sends the answer to a call.
+    #[doc(hidden)]
+    pub async fn answer_call(
+        &mut self,
+        call: u64,
+        status: StatusCode,
+        body: Bytes,
+    ) -> Result<(), ArbiterClientError> {
+        let path = format!("/v1/regions/{}/calls/{call}/{}", self.region, status.as_u16());
+        let timeout = limits::CALL_BODY_TIMEOUT;
+        self.send(&ArbiterRequest { method: Method::PUT, path, body, timeout }, Ok).await.map(drop)
     }
 
     /// Registers this database.

@@ -75,3 +75,6 @@ pub(super) const SWEPT_CONCERTS_MAX: usize = 8;
 /// Wait after which a buyer also asks for the tiers after the first. Free tickets of the first tier
 /// arrive from other regions within a few heartbeats.
 pub(super) const LATER_TIERS_AFTER_MS: u64 = 3_000;
+
+/// Time for the file or the answer of a console's call: a picture of 10 MiB at 5 Mbit/s.
+pub(super) const CALL_BODY_TIMEOUT: Duration = Duration::from_secs(20);

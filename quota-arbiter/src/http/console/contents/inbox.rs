@@ -8,8 +8,8 @@ use region_api::wire::OrderHistory;
 use tokio::sync::MutexGuard;
 
 use super::{
-    export_pages, node_reports, plan_check, region_questions::RegionQuestions, reported_checks,
-    sale_facts,
+    export_pages, file_thread, node_reports, open_calls, plan_check,
+    region_questions::RegionQuestions, reported_checks, sale_facts,
 };
 
 /// Everything that reaches the console beside the log and the heartbeats. Only in memory.
@@ -19,6 +19,8 @@ pub struct ConsoleInbox {
     pub(crate) searches: RegionQuestions<String, Vec<OrderHistory>>,
     pub(crate) taken_seats: RegionQuestions<ConcertId, TakenSeats>,
     pub(crate) exports: export_pages::ExportPages,
+    pub(crate) calls: open_calls::OpenCalls,
+    pub(crate) file_thread: file_thread::FileThread,
     pub(crate) checks: reported_checks::ReportedChecks,
     pub(crate) plans: plan_check::ReportedPlans,
     /// The latest version of log entries that each other arbiter reads.

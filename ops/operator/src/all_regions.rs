@@ -1,0 +1,88 @@
+//! Sends one request to all living regions at once, for lists and sums that show what they can get.
+
+use crate::failure::CommandFailure;
+use crate::{living_regions, output};
+use anyhow::Result;
+use cluster::client::{AdminClient, ErrorAnswer};
+use cluster::{ClusterError, ClusterFile, RegionAccess};
+use futures::future::join_all;
+use region_api::RegionName;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use std::time::Duration;
+
+/// Time for a region's answer, as in the console.
+const TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The answers, in the order of the profile.
+pub(crate) struct RegionAnswers<T> {
+    pub(crate) answers: Vec<(RegionName, T)>,
+    /// Regions that are silent, or whose servers fail.
+    pub(crate) missing_regions: Vec<RegionName>,
+}
+
+/// Sends `GET`. Fails if a region refuses the request.
+pub(crate) async fn get<T: DeserializeOwned>(
+    cluster: &ClusterFile,
+    path: &str,
+) -> Result<RegionAnswers<T>> {
+    ask_all(cluster, path, None).await
+}
+
+/// Sends `POST`. Fails if a region refuses the request.
+pub(crate) async fn post<T: DeserializeOwned>(
+    cluster: &ClusterFile,
+    path: &str,
+    body: &impl Serialize,
+) -> Result<RegionAnswers<T>> {
+    let body = serde_json::to_value(body)?;
+    ask_all(cluster, path, Some(&body)).await
+}
+
+/// Ends a command with exit code 3 if its result is incomplete. `things` is a plural.
+pub(crate) fn fail_if_missing(missing_regions: &[RegionName], things: &str) -> Result<()> {
+    if missing_regions.is_empty() {
+        return Ok(());
+    }
+    let notice = |region| format!("{region} does not answer: its {things} are missing");
+    let notices: Vec<_> = missing_regions.iter().map(notice).collect();
+    Err(CommandFailure::Unreachable(notices.join("; ")).into())
+}
+
+async fn ask_all<T: DeserializeOwned>(
+    cluster: &ClusterFile,
+    path: &str,
+    body: Option<&Value>,
+) -> Result<RegionAnswers<T>> {
+    let regions = living_regions::fetch(cluster).await;
+    let asked = join_all(regions.iter().map(|region| ask(region, path, body)));
+    let results = asked.await;
+
+    let (mut answers, mut missing_regions) = (Vec::new(), Vec::new());
+    for (RegionAccess { region, .. }, result) in regions.into_iter().zip(results) {
+        match result {
+            Ok(answer) => answers.push((region.clone(), serde_json::from_value(answer)?)),
+            Err(error) if is_outage(&error) => {
+                output::note(format_args!("{region}: {error:#}"));
+                missing_regions.push(region.clone());
+            }
+            Err(error) => return Err(error.context(format!("region {region}"))),
+        }
+    }
+    Ok(RegionAnswers { answers, missing_regions })
+}
+
+async fn ask(region: &RegionAccess, path: &str, body: Option<&Value>) -> Result<Value> {
+    let client = AdminClient::of(region)?;
+    let answer = match body {
+        Some(body) => tokio::time::timeout(TIMEOUT, client.post::<Value>(path, body)).await,
+        None => tokio::time::timeout(TIMEOUT, client.get::<Value>(path)).await,
+    };
+    answer.map_err(|_| ClusterError::Unreachable(format!("no answer within {TIMEOUT:?}")))?
+}
+
+fn is_outage(error: &anyhow::Error) -> bool {
+    matches!(error.downcast_ref::<ClusterError>(), Some(ClusterError::Unreachable(_)))
+        || error.downcast_ref::<ErrorAnswer>().is_some_and(|it| it.status.is_server_error())
+}
