@@ -27,6 +27,7 @@ use inventory::peers::peer_tls::PeerTls;
 use inventory::peers::peer_watch::{self, PeerWatch};
 use inventory::quota;
 use nix::sys::prctl;
+use orders::notifications::messages::MessageSender;
 use orders::notifications::{self, BuyerMailer, SellerWebhookSender};
 use orders::payments::{PaymentService, PaymentsConfig};
 use orders::prices::discount::DiscountWriter;
@@ -440,6 +441,16 @@ fn draw_context(app: &AppState) -> reqwest::Result<inventory::draws::DrawContext
     })
 }
 
+fn message_sender(app: &AppState) -> MessageSender {
+    MessageSender {
+        db: app.db.clone(),
+        keys: app.keys.clone(),
+        region: app.config.region.clone(),
+        peers: app.peers.clients().cloned().collect(),
+        backups: app.backups.clone(),
+    }
+}
+
 /// Starts the background tasks of this node's roles.
 fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     // One type for all tasks, because tokio's task code is compiled for each type.
@@ -487,6 +498,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         if let Some(mailer) = &app.mailer {
             spawn(Box::pin(notifications::run(app.db.clone(), mailer.clone(), stop())));
             spawn(Box::pin(notifications::announce_moves(app.db.clone(), stop())));
+            spawn(Box::pin(message_sender(app).run(stop())));
         }
         if let Some(webhook) = &app.seller_webhook {
             spawn(Box::pin(notifications::run(app.db.clone(), webhook.clone(), stop())));

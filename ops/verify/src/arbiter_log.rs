@@ -234,6 +234,14 @@ pub enum LoggedOrder {
         /// The message; `None` removes it.
         notice: Option<String>,
     },
+    /// Has the regions mail all buyers.
+    #[doc(hidden)]
+    SendMessage {
+        /// Concert name.
+        concert: ConcertId,
+        /// The message.
+        mail: region_api::wire::messages::MailText,
+    },
     /// Pauses or resumes the sale; changes no quota.
     PauseConcert {
         /// Concert name.

@@ -250,6 +250,7 @@ impl LogReplay {
             LoggedOrder::Move { .. }
             | LoggedOrder::CloseConcert { .. }
             | LoggedOrder::SetNotice { .. }
+            | LoggedOrder::SendMessage { .. }
             | LoggedOrder::PauseConcert { .. }
             | LoggedOrder::Rebalance { .. }
             | LoggedOrder::Transfer { .. }

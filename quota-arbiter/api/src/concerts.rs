@@ -7,7 +7,7 @@ use region_api::keys::{FIRST_KEY, KeyId};
 use region_api::{
     InvalidField, Timestamp,
     body::Checked,
-    wire::{ConcertDefinition, settlement::SettlementStage},
+    wire::{ConcertDefinition, messages::BuyerMessage, settlement::SettlementStage},
 };
 use serde::{Deserialize, Serialize};
 
@@ -63,6 +63,10 @@ pub struct ConcertOrder {
     /// Message to everybody who waits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<String>,
+    /// The recent messages to its buyers, oldest first.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub messages: Vec<BuyerMessage>,
 }
 
 fn first_key() -> KeyId {
@@ -101,12 +105,19 @@ impl ConcertOrder {
             reopened_at: None,
             cancelled_at: None,
             notice: None,
+            messages: Vec::new(),
             settling_since: None,
             settled_at: None,
             archived_at: None,
             archive_sha256: None,
             archived_tickets: None,
         }
+    }
+
+    /// The size of its messages.
+    #[doc(hidden)]
+    pub fn messages_size_bytes(&self) -> usize {
+        self.messages.iter().map(BuyerMessage::size_bytes).sum()
     }
 
     /// The pools of the concert's tiers, each with its total.

@@ -92,6 +92,13 @@ pub(super) async fn cancel_concert(request: CommandRequest) -> CommandResponse {
     request.execute(OperatorCommand::CancelConcert { concert }).await
 }
 
+/// `POST /v1/concerts/{concert}/messages`
+pub(super) async fn send_message(mut request: CommandRequest) -> CommandResponse {
+    let concert = request.path.get(0, "concert")?;
+    let mail = request.body().await?;
+    request.execute(OperatorCommand::SendMessage { concert, mail }).await
+}
+
 /// `PUT /v1/concerts/{concert}/notice`
 pub(super) async fn set_notice(mut request: CommandRequest) -> CommandResponse {
     let concert = request.path.get(0, "concert")?;

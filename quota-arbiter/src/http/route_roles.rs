@@ -25,6 +25,7 @@ pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("PUT /v1/concerts/{concert}", &[Programme]),
     ("POST /v1/concerts/{concert}/change", &[Programme]),
     ("POST /v1/concerts/{concert}/close", &[Programme]),
+    ("POST /v1/concerts/{concert}/messages", &[Programme]),
     ("PUT /v1/concerts/{concert}/notice", &[Programme]),
     ("POST /v1/concerts/{concert}/pause", &[Programme]),
     ("POST /v1/concerts/{concert}/reopen", &[Programme]),

@@ -72,6 +72,9 @@ fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
         LogFeature::SeatMap => !state.seat_maps().is_empty(),
         // An arbiter may be lost with the database, and the sale must not wait for it.
         LogFeature::Continuation => true,
+        // Buyers may need a message most while a region is away. An older server that returns
+        // follows again once it is upgraded.
+        LogFeature::Message => true,
         LogFeature::NewerSetting(format) => {
             state.concerts(..).any(|order| order.definition.format_version() >= format)
         }

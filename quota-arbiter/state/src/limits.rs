@@ -28,6 +28,18 @@ pub const COMMANDS_PER_ENTRY_MAX: usize = 1_000;
 /// several entries below it.
 pub const ENTRY_SIZE_MAX_BYTES: usize = 1024 * 1024;
 
+/// All messages to buyers together. Every snapshot has them.
+pub(crate) const MESSAGES_SIZE_MAX_BYTES: usize = 8 * 1024 * 1024;
+
+/// Messages of one concert. Regions get all of them with each change of it.
+pub(crate) const MESSAGES_PER_CONCERT_MAX: usize = 50;
+
+/// Messages in one page of changed concerts. More than one concert can have.
+pub(crate) const MESSAGES_PER_PAGE_MAX_BYTES: usize = 1024 * 1024;
+
+/// How long a message waits for a region that is away.
+pub(crate) const MESSAGES_KEPT_MS: u64 = 30 * 24 * 3_600_000;
+
 /// Rows in one entry that raises floors. With about 300 bytes each they stay below
 /// [`ENTRY_SIZE_MAX_BYTES`].
 pub const FLOORS_PER_ENTRY_MAX: usize = 2_000;

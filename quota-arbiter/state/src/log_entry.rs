@@ -14,7 +14,10 @@ use quota_protocol::{ChannelId, ConcertId, PoolId, QuotaCommand, RegionId, Ticke
 use region_api::keys::KeyId;
 use region_api::{
     SeatMap, Timestamp,
-    wire::{ConcertDefinition, SeatMove, setting::ConcertSetting, settlement::SettlementRequest},
+    wire::{
+        ConcertDefinition, SeatMove, messages::MailText, setting::ConcertSetting,
+        settlement::SettlementRequest,
+    },
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use thiserror::Error;
@@ -50,6 +53,9 @@ pub enum LogFeature {
     /// A continuation or an accepted loss. No node has to read these.
     #[doc(hidden)]
     Continuation,
+    /// A message to the buyers of a concert.
+    #[doc(hidden)]
+    Message,
     /// A definition with a setting of this format, which is later than all others here.
     #[doc(hidden)]
     NewerSetting(u32),
@@ -74,6 +80,7 @@ impl LogFeature {
             Self::Catalogue => 5,
             Self::Seats | Self::SeatMap => 6,
             Self::Continuation => 7,
+            Self::Message => 8,
             Self::NewerSetting(format) => format,
         }
     }
@@ -93,6 +100,7 @@ impl LogFeature {
             Self::Seats => "numbered seat",
             Self::SeatMap => "seat map",
             Self::Continuation => "recovery command",
+            Self::Message => "message",
             Self::NewerSetting(_) => "newer setting",
         }
     }
@@ -102,6 +110,7 @@ impl LogFeature {
         match self {
             Self::Draw | Self::Gate | Self::Channel | Self::Seats | Self::SeatMap => "",
             Self::Continuation => ". These are `region continue` and `region accept-loss`",
+            Self::Message => ". These are mails to all buyers of a concert",
             Self::NewerSetting(_) => NEWER_SETTINGS.as_str(),
             Self::Catalogue => {
                 ". Catalogue fields are description, address, picture_url, public_opens_at, codes, \
@@ -164,6 +173,7 @@ impl OperatorRequest {
             OperatorCommand::SetChannel(_) | OperatorCommand::ConfirmChannel { .. } => {
                 Some(LogFeature::Channel)
             }
+            OperatorCommand::SendMessage { .. } => Some(LogFeature::Message),
             OperatorCommand::PutSeatMap { .. } => Some(LogFeature::SeatMap),
             OperatorCommand::Quota(
                 QuotaCommand::Continue { .. } | QuotaCommand::AcceptLoss { .. },
@@ -294,6 +304,14 @@ pub enum OperatorCommand {
         concert: ConcertId,
         /// The message; `None` removes it.
         notice: Option<String>,
+    },
+    /// Has the regions mail all buyers. Since version 8.
+    #[doc(hidden)]
+    SendMessage {
+        /// The concert.
+        concert: ConcertId,
+        /// The message, which the leader has checked.
+        mail: MailText,
     },
     /// Pauses or resumes the sale of a concert in all regions.
     PauseConcert {

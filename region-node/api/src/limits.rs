@@ -45,7 +45,8 @@ pub const HOLD_MS_MAX: u64 = 86_400_000;
 /// Shortest time between a reminder and the start of its concert.
 pub(crate) const REMINDER_MS_MIN: u64 = 1000;
 /// Longest time between them. Regions keep a message for 30 days.
-pub(crate) const REMINDER_MS_MAX: u64 = 30 * 24 * 3_600_000;
+#[doc(hidden)]
+pub const REMINDER_MS_MAX: u64 = 30 * 24 * 3_600_000;
 /// Hold when the definition names none: ten minutes.
 pub const HOLD_MS_DEFAULT: u64 = 600_000;
 /// Tickets per order and per person when the definition names none.
@@ -69,6 +70,17 @@ pub const DIFFICULTY_BITS_MAX: u8 = 32;
 pub const RETURN_URL_MAX_BYTES: usize = 2_000;
 /// A request body, in bytes.
 pub const BODY_MAX_BYTES: usize = 16 * 1024;
+
+/// Longest text of a message to all buyers: about a page. The arbiters' snapshots hold it.
+#[doc(hidden)]
+pub const MESSAGE_TEXT_MAX_BYTES: usize = 4_000;
+
+/// The same message within this time is taken for a repeated request.
+pub(crate) const MESSAGE_REPEAT_MS: u64 = 10 * 60_000;
+
+/// Mails of messages that wait at once in a region, so that other mails never wait long.
+#[doc(hidden)]
+pub const MESSAGE_MAILS_PER_BATCH: usize = 64;
 /// A message to waiting buyers, in characters: a few lines on a phone, and sent with every poll.
 pub const NOTICE_MAX_CHARS: usize = 300;
 /// Concerts in one request to settle or archive: with their digests they fit into a request body.

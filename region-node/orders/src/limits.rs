@@ -138,6 +138,12 @@ pub(crate) const LINK_MAILS_PER_ORDER: BurstAndRate =
 pub(crate) const LINK_MAILS_PER_REQUEST_MAX: i64 = 20;
 /// Mails about a new date or venue that are stored at once: few, because others wait behind them.
 pub(crate) const MOVE_MAILS_PER_BATCH: usize = 64;
+
+/// Contacts that one statement reads for a message. A stadium's take a quarter of a minute.
+pub(crate) const MESSAGE_CONTACTS_PER_BATCH: usize = 1_000;
+
+/// How long a message waits for another region. After that, a buyer of both may get it twice.
+pub(crate) const MESSAGE_PEER_WAIT: Duration = Duration::from_secs(600);
 /// Names and e-mail addresses are removed so many days after the concert.
 pub const CONTACT_DAYS: i32 = 30;
 /// Payment ids of an archived concert are kept this long: card networks allow disputes for up to

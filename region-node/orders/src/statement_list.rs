@@ -28,6 +28,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("notifications::delivery", crate::notifications::sql::delivery::STATEMENTS),
     ("notifications::draw_entry", crate::notifications::sql::draw_entry::STATEMENTS),
     ("notifications::lost_order", crate::notifications::lost_order_mail::STATEMENTS),
+    ("notifications::messages", crate::notifications::messages::sql::STATEMENTS),
     ("notifications::order", crate::notifications::sql::order::STATEMENTS),
     ("notifications::moved_concerts", crate::notifications::sql::moved_concerts::STATEMENTS),
     ("notifications::order_links", crate::notifications::sql::order_links::STATEMENTS),

@@ -57,6 +57,7 @@ const LARGE_TABLES: &[&str] = &[
     "invoice_due",
     "invoice_recipient",
     "notification",
+    "message_recipient",
     "ticket_copy",
     "card_charge",
     "draw_entry",

@@ -5,8 +5,8 @@ use super::openapi;
 use crate::app::AppState;
 use crate::invoices;
 use crate::operators::{
-    admin, continuation, diagnosis, export, order_history, sale_changes, seats, settlement,
-    webhook_messages,
+    admin, continuation, diagnosis, export, messages, order_history, sale_changes, seats,
+    settlement, webhook_messages,
 };
 use crate::payment::{self, webhook};
 use crate::prices;
@@ -86,6 +86,7 @@ pub(super) fn peer_router(app: Arc<AppState>) -> Router {
         .route("/v1/revocations", post(sessions::api::store_peer_revocations))
         .route("/v1/limits/tickets", post(buyer_limits::get_buyer_tickets))
         .route("/v1/limits/concerts", post(buyer_limits::get_buyer_tickets_of_concerts))
+        .route("/v1/messages/recipients", post(messages::find_recipients))
         .route("/v1/tickets/inherited", post(ticket_copies::get_inherited_tickets))
         .route("/v1/tickets/changes", post(ticket_changes::get_ticket_changes))
         .route("/v1/tickets/invoices", post(ticket_changes::get_new_invoices))
@@ -108,6 +109,11 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/close", post(sale_changes::close_concert))
         .route("/v1/concerts/{concert}/reopen", post(sale_changes::reopen_sale))
         .route("/v1/concerts/{concert}/cancel", post(sale_changes::cancel_concert))
+        .route("/v1/concerts/{concert}/mail-preview", post(messages::preview_mails))
+        .route(
+            "/v1/concerts/{concert}/messages",
+            get(messages::list_messages).post(messages::send_message),
+        )
         .route("/v1/concerts/{concert}/notice", put(sale_changes::set_notice))
         .route("/v1/concerts/{concert}/pause", post(sale_changes::pause_sale))
         .route("/v1/concerts/{concert}/resume", post(sale_changes::resume_sale))

@@ -6,6 +6,7 @@ pub(crate) mod continuation;
 pub(crate) mod diagnosis;
 pub(crate) mod export;
 mod ledger_snapshot;
+pub(crate) mod messages;
 pub(crate) mod order_history;
 pub(crate) mod route_roles;
 pub(crate) mod sale_changes;

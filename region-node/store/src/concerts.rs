@@ -12,6 +12,8 @@ pub(crate) mod concert_columns;
 pub mod concert_list;
 pub mod concert_lock;
 pub mod draws;
+#[doc(hidden)]
+pub mod messages;
 mod sale_changes;
 pub(crate) mod seated_quota;
 mod seating;

@@ -11,7 +11,7 @@ use arbiter_api::{
 use quota_protocol::{ConcertId, Incarnation, page_size::PageSize};
 
 use super::{ChangeSet, ReplicatedState, draws::DrawIndex};
-use crate::limits::ACTIONS_PER_PAGE_MAX_BYTES;
+use crate::limits::{ACTIONS_PER_PAGE_MAX_BYTES, MESSAGES_PER_PAGE_MAX_BYTES};
 
 /// One page of the changes that a region does not have.
 #[derive(Debug)]
@@ -52,10 +52,13 @@ impl ReplicatedState {
     }
 
     fn concerts_page(&self, version: u64) -> Vec<ConcertOrder> {
-        let (mut tiers, mut size) = (0, PageSize::default());
+        let (mut tiers, mut message_bytes, mut size) = (0, 0, PageSize::default());
         let page = self.concerts_after(version).take(CONCERTS_PER_PAGE_MAX).take_while(|order| {
             tiers += order.definition.tiers.len();
-            tiers <= POOLS_PER_PAGE_MAX && page_admits(&mut size, &order.definition)
+            message_bytes += order.messages_size_bytes();
+            tiers <= POOLS_PER_PAGE_MAX
+                && message_bytes <= MESSAGES_PER_PAGE_MAX_BYTES
+                && page_admits(&mut size, &order.definition)
         });
         page.cloned().collect()
     }

@@ -17,6 +17,7 @@ mod draw_tests;
 mod draws;
 #[doc(hidden)]
 pub mod legacy;
+mod messages;
 mod operator_actions;
 mod operator_commands;
 mod pools;

@@ -204,6 +204,9 @@ impl ReplicatedState {
             OperatorCommand::CancelConcert { concert } => {
                 self.cancel_concert(concert, now, changes)
             }
+            OperatorCommand::SendMessage { concert, mail } => {
+                self.send_message(concert, mail, now, changes)
+            }
             OperatorCommand::SetNotice { concert, notice } => {
                 self.set_notice(concert, notice.as_deref(), changes)
             }

@@ -283,6 +283,7 @@ impl ReplicatedState {
     /// The state in the earliest version that can hold it, for arbiters that are not upgraded yet.
     fn versioned(&self) -> VersionedSnapshot<&Self> {
         let least = match self.kept_backup_plan {
+            _ if self.has_messages() => LogFeature::Message.version(),
             _ if !self.issuer.accepted_losses().is_empty() => LogFeature::Continuation.version(),
             _ if self.has_seat_data() => LogFeature::SeatMap.version(),
             _ if self.has_channel_data() => LogFeature::Channel.version(),

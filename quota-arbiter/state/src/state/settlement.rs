@@ -139,6 +139,7 @@ fn archive(order: &mut ConcertOrder, sha256: Option<&String>, now: Timestamp) {
     order.archived_at = Some(now);
     order.archive_sha256 = sha256.cloned();
     order.notice = None;
+    order.messages = Vec::new();
     let definition = &mut order.definition;
     (definition.tiers, definition.venue, definition.weights) = Default::default();
     definition.seat_map = None;

@@ -25,6 +25,8 @@ pub mod invoice;
 pub mod invoice_copies;
 mod invoice_correction;
 pub mod ledger;
+#[doc(hidden)]
+pub mod messages;
 pub mod order_history;
 pub mod payment;
 pub mod people;

@@ -128,7 +128,10 @@ async fn apply_order(
         if order.reopened_at.is_some() {
             settlement::abandon(db, concert).await?;
         }
-        apply_sale(db, shards, concert, order, operator).await?;
+        // A refused definition does not hold a message back.
+        let applied = apply_sale(db, shards, concert, order, operator).await;
+        concerts::messages::follow_arbiters(db, concert, &order.messages).await?;
+        applied?;
     }
     if let Some(stage) = order.final_stage() {
         let sha256 = order.archive_sha256.as_deref();

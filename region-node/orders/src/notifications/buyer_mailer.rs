@@ -9,6 +9,7 @@ use super::draw_mail;
 use super::invoice_files::{self, PdfAttachment};
 use super::lost_order_mail;
 use super::mail_config::{MailConfig, mails_per_s};
+use super::messages::mail::MessageMail;
 use super::smtp_relay::SmtpRelay;
 use super::sql::delivery::{ClaimedNotification, DeliveryResult};
 use super::sql::draw_entry;
@@ -291,7 +292,13 @@ impl NotificationSender for BuyerMailer {
         }
         let link = self.link(&order.signed_id, "", &order.contact.email);
         let state = order_state::load(&self.db, &order.tickets).await?;
-        let mail = buyer_mail::write_mail(*event, &order, &state, &link, &self.time_zone);
+        let shop_zone = &self.time_zone;
+        let mail = if *event == NotificationEvent::ConcertMessage {
+            let message = MessageMail { order: &order, state: &state, link: &link, shop_zone };
+            message.load(&self.db, *notification_id).await?
+        } else {
+            buyer_mail::write_mail(*event, &order, &state, &link, shop_zone)
+        };
         let Some(mut mail) = mail else {
             return Ok(DeliveryResult::Obsolete);
         };

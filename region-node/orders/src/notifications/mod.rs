@@ -11,6 +11,8 @@ mod invoice_files;
 pub(crate) mod lost_order_mail;
 pub mod mail_config;
 mod mail_pace;
+#[doc(hidden)]
+pub mod messages;
 mod order_prices;
 mod seller_webhook;
 pub mod seller_webhook_config;

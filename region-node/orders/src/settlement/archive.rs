@@ -103,6 +103,7 @@ SELECT count(*) FROM batch");
     DRAW_WISHES finds ["draw_wish_pkey(concert_id)"] = delete_batch!("draw_wish");
     DRAW_PLACES finds ["draw_place_entry(concert_id)"] = delete_batch!("draw_place");
     REJECTED_RANGES finds [] = delete_batch!("rejected_range");
+    MESSAGES finds [] = delete_batch!("message");
     GENERATIONS finds [] = delete_batch!("queue_generation");
     GLOBAL_STOCK finds [] = delete_batch!("global_stock");
     FORMER_LIMITS finds [] = delete_batch!("former_limits");
@@ -135,6 +136,7 @@ const DELETIONS: &[SaleStatement] = &[
     JOIN_DISCOUNTS,
     TRACES,
     NOTIFICATIONS,
+    MESSAGES,
     OUTBOX,
     WAITLIST,
     RESERVATIONS,

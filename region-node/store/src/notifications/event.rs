@@ -54,13 +54,17 @@ pub enum NotificationEvent {
     /// Money goes back because its order was lost, in a restore or with a region.
     #[doc(hidden)]
     OrderLost,
+    /// A message to all buyers, or a reminder.
+    #[doc(hidden)]
+    ConcertMessage,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 14] = [
+    const ALL: [Self; 15] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::ConcertMoved,
+        Self::ConcertMessage,
         Self::LinkRequested,
         Self::OrderRefunded,
         Self::TicketsRefunded,
@@ -80,6 +84,7 @@ impl NotificationEvent {
             Self::TicketsHeld => "tickets.held",
             Self::OrderPaid => "order.paid",
             Self::ConcertMoved => "concert.moved",
+            Self::ConcertMessage => "concert.message",
             Self::LinkRequested => "link.requested",
             Self::OrderRefunded => "order.refunded",
             Self::TicketsRefunded => "tickets.refunded",
@@ -109,7 +114,7 @@ impl NotificationEvent {
             Self::TicketsHeld | Self::PaymentReturned | Self::RefundFailed => (true, false),
             Self::DrawLost | Self::DrawReserve | Self::CardRefused => (true, false),
             Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
-            Self::OrderLost => (true, false),
+            Self::OrderLost | Self::ConcertMessage => (true, false),
             Self::TicketCheckedIn => (false, true),
         };
         let mail = (enabled.mail && by_mail).then_some(NotificationChannel::Mail);

@@ -1,0 +1,14 @@
+//! Messages to all buyers of a concert, and reminders.
+//!
+//! A region first lists its recipients, then turns them into notifications, a batch at a time. Each
+//! batch commits with its position, so any node continues after a crash. An address that has
+//! tickets in several regions gets the mail from the one whose name comes first.
+
+pub(super) mod mail;
+mod preview;
+mod sender;
+pub(crate) mod sql;
+
+pub use preview::preview_mails;
+pub use sender::MessageSender;
+pub use sql::{find_recipients, load_progress};
