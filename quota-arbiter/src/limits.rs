@@ -30,7 +30,17 @@ pub const CHART_POINTS_MAX: u64 = 120;
 /// shorter one would jump.
 pub const SALES_RATE_PERIOD_S: u64 = 10;
 
-/// Concerts on the console's main screen.
+/// Concerts on a page of the console's list. Each region reports their revenue in one call.
+pub(crate) const CONCERTS_PER_CONSOLE_PAGE: usize = 50;
+
+/// Changed concerts that the node's thread copies for the console's search at a time.
+pub(crate) const INDEXED_PER_READ_MAX: usize = 1_000;
+
+/// A concert without an end is listed as upcoming for this long after its start, so that box
+/// office and door find it.
+pub(crate) const CONCERT_LENGTH_ASSUMED_MS: u64 = 12 * 3_600_000;
+
+/// Concerts on the console's live screen.
 pub const LISTED_CONCERTS_MAX: usize = 10;
 
 /// How long all viewers get the same overview: half of the interval of its page.

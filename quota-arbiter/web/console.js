@@ -5,6 +5,7 @@ const main = document.querySelector('main');
 
 // Replaces only nodes that differ, so that focus and a screen reader's position survive.
 function patch(current, next) {
+  if (current instanceof HTMLDetailsElement) next.open = current.open;
   if (current.isEqualNode(next)) return;
   const children = [...next.childNodes];
   const sameTag = current.cloneNode().isEqualNode(next.cloneNode());

@@ -37,6 +37,8 @@ pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /console", OperatorRole::ALL),
     ("GET /console/concerts", OperatorRole::ALL),
     ("GET /console/concerts/{concert}", OperatorRole::ALL),
+    ("GET /console/box-office", &[BoxOffice]),
+    ("GET /console/concerts/{concert}/overview", OperatorRole::ALL),
     ("GET /console/concerts/{concert}/readiness", OperatorRole::ALL),
     ("GET /console/concerts/{concert}/report", OperatorRole::ALL),
     ("GET /console/concerts/{concert}/seats", OperatorRole::ALL),

@@ -64,7 +64,7 @@ async fn operators_log_in_to_see_the_regions_and_to_drain_one() {
     let foreign = browser.send("https://evil.example", "/console/login", &[("token", token)]).await;
     assert_eq!(foreign.status(), 403);
     let accepted = browser.send(&own_origin, "/console/login", &[("token", token)]).await;
-    assert_eq!((accepted.status().as_u16(), location(&accepted)), (303, "/console"));
+    assert_eq!((accepted.status().as_u16(), location(&accepted)), (303, "/console/concerts"));
     let cookie = accepted.headers()["set-cookie"].to_str().unwrap();
     for attribute in ["Secure", "HttpOnly", "SameSite=Strict"] {
         assert!(cookie.contains(attribute), "{cookie}");
@@ -86,7 +86,7 @@ async fn operators_log_in_to_see_the_regions_and_to_drain_one() {
     assert_eq!(browser.send(&own_origin, "/console/concerts/demo/pause", &[]).await.status(), 200);
     assert_eq!(cluster.get("/v1/concerts").await["concerts"][0]["paused"], true);
     let concerts = browser.open("/console/concerts").await.text().await.unwrap();
-    assert!(concerts.contains("cargo ops concert resume demo"), "{concerts}");
+    assert!(concerts.contains(">Paused<"), "{concerts}");
 
     let needs = json!({"nodes": 2, "node_processors": 4, "redis_shards": 1, "databases": 1});
     let plan = json!({"concert": "demo", "buyers": 9000, "regions": {"east": needs, "far": needs}});
@@ -171,7 +171,8 @@ async fn the_form_replaces_no_concert_and_no_change_of_another_editor() {
     let (status, taken) =
         browser.save(new, &empty, &[&texts[..], &[("venue", "X")]].concat()).await;
     assert!(status == 400 && taken.contains("There is a concert demo already."), "{taken}");
-    assert!(browser.page("/console/concerts").await.contains(edit), "long before its sale");
+    let found = browser.page("/console/concerts?name=DEM").await;
+    assert!(found.contains("/console/concerts/demo/overview"), "{found}");
 
     assert!(empty.contains(&format!("action=\"{new}\"")), "{empty}");
     let named_new = [&texts[..], &[("concert", "new")]].concat();

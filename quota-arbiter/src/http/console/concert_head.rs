@@ -61,14 +61,14 @@ impl ConcertHead {
         tab: &'static str,
     ) -> Result<Self, Refusal> {
         let read = context.node.read(ReadConsistency::Leader, move |view| {
-            let order = view.state().concert(&concert)?;
+            let order = view.state().concert(&concert).filter(|order| !order.is_deleted())?;
             let tickets = SoldTickets::of(view.state(), order);
             Some(Self { tickets, ..Self::new(order.clone(), view.meta().as_of, role, tab) })
         });
         read.await?.ok_or_else(|| Refusal::not_found("concert"))
     }
 
-    pub(super) fn state(&self) -> ConcertBadge {
+    fn state(&self) -> ConcertBadge {
         ConcertBadge::new(&self.order, self.tickets, self.now)
     }
 

@@ -1,133 +1,182 @@
-//! `/console/concerts`: finds a concert, and pauses and resumes sales, each with one press.
+//! `/console/concerts`, the first page after the login: the concerts with their sales.
+//! `/console/box-office` is the same list, and leads to a concert's box office.
 
-use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
-use arbiter_api::ConcertOrder;
+use arbiter_api::{ConcertOrder, limits::TEXT_MAX_CHARS};
 use axum::{extract::State, response::Response};
 use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
-use region_api::{Timestamp, search_text::fold};
+use region_api::{Timestamp, revenue::RevenueGrouping};
+use url::form_urlencoded;
 
 use super::{
+    concert_head::poster_path,
     contents::{
-        draw_facts::concerts_before_draw,
-        layout::page,
-        sale_facts::{concerts_with_pools, is_on_sale},
+        concert_index::{ConcertFilter, ConcertGroup, FoundConcerts},
+        concert_state::{ConcertBadge, SoldTickets},
+        layout::{day_text, grouped, hour_text, page},
     },
-    controls::ConcertControls,
+    relay::Relay,
     roles::ConsoleRole,
     sessions::ConsoleOperator,
+    takings::{ConcertTakings, CurrencySums},
 };
 use crate::{
     http::{ApiContext, Refusal},
-    node::{NodeView, ReadConsistency},
-    state::draw_of,
+    node::ReadConsistency,
 };
 
-/// Concerts on the page, so that it stays short.
-const CONCERTS_MAX: usize = 100;
-/// The concerts of this many latest changes are listed long before their sale, so that an editor
-/// finds them again. They leave room for those on sale.
-const RECENT_CHANGES_MAX: u64 = 50;
+/// The tabs, with their names in the query.
+const GROUPS: [(ConcertGroup, &str); 3] = [
+    (ConcertGroup::Upcoming, "upcoming"),
+    (ConcertGroup::Drafts, "drafts"),
+    (ConcertGroup::Past, "past"),
+];
 
 #[derive(askama::Template)]
 #[template(path = "concerts.html")]
 struct ConcertsPage {
     role: ConsoleRole,
-    /// The beginning of the names. Empty: concerts around their sale are listed, and
-    /// those that were changed last.
-    search: String,
+    is_box_office: bool,
     /// Whether the form for a concert has led here.
     is_saved: bool,
-    /// Paused ones first, then those on sale, those that opened last first.
+    filter: ConcertFilter,
+    found: FoundConcerts,
     concerts: Vec<ListedConcert>,
-    /// Whether there are further ones.
-    has_more: bool,
+    takings: ConcertTakings,
+    /// The sums of the listed concerts.
+    tickets: SoldTickets,
+    all: CurrencySums,
+    today: CurrencySums,
 }
 
 struct ListedConcert {
+    name: ConcertId,
     title: String,
-    state: String,
-    /// The page that matters most at the moment, below the concert's address.
-    page: &'static str,
-    controls: ConcertControls,
+    venue: String,
+    poster: String,
+    /// Day and time of day.
+    start: Option<(String, String)>,
+    state: ConcertBadge,
+    /// `None` for a gate.
+    tickets: Option<SoldTickets>,
+    revenue: String,
+    sold_today: u64,
 }
 
-impl ConcertsPage {
-    fn of(view: &NodeView<'_>, search: String, role: ConsoleRole) -> Self {
-        let now = view.meta().as_of;
-        let mut orders: Vec<&ConcertOrder> = match search.parse::<ConcertId>() {
-            Ok(first) => {
-                let orders = view.state().concerts(first..);
-                let found = orders.take_while(|order| order.concert.as_str().starts_with(&search));
-                found.take(CONCERTS_MAX + 1).collect()
-            }
-            Err(_) if search.is_empty() => {
-                let state = view.state();
-                let recent = state.concerts_version().saturating_sub(RECENT_CHANGES_MAX);
-                let changed = state.concerts_after(recent).filter(|order| !order.has_ended(now));
-                let announced = concerts_before_draw(state, now).chain(changed);
-                let announced = announced.filter(|order| !state.has_pools(&order.concert));
-                let announced: BTreeMap<_, _> = announced.map(|it| (it.concert, it)).collect();
-                concerts_with_pools(view).chain(announced.into_values()).collect()
-            }
-            Err(_) => Vec::new(),
-        };
-        orders.sort_by_key(|order| {
-            (!is_on_sale(order, now), !order.paused, Reverse(order.definition.sale_opens_at))
-        });
-        let listed = orders.iter().take(CONCERTS_MAX).map(|order| ListedConcert::new(order, now));
-        let has_more = orders.len() > CONCERTS_MAX;
-        Self { role, search, is_saved: false, concerts: listed.collect(), has_more }
-    }
+struct GroupTab {
+    name: &'static str,
+    link: String,
+    count: String,
+    is_current: bool,
 }
 
 impl ListedConcert {
-    fn new(order: &ConcertOrder, now: Timestamp) -> Self {
-        let controls = ConcertControls::new(order, now);
-        let (state, page) = if order.has_ended(now) && controls.is_gate {
-            ("The gate is closed".to_owned(), "/report")
-        } else if order.has_ended(now) {
-            ("The sale is over".to_owned(), "/report")
-        } else if let Some(draw) = draw_of(order).filter(|it| now < it.entry_closes_at) {
-            let time = |at| order.definition.time_text(at);
-            match now < draw.entry_opens_at {
-                true => (format!("Its draw opens on {}", time(draw.entry_opens_at)), "/readiness"),
-                false => {
-                    (format!("Its draw takes entries until {}", time(draw.entry_closes_at)), "")
-                }
-            }
-        } else if !is_on_sale(order, now) {
-            let opens = order.definition.time_text(order.definition.sale_opens_at);
-            let has_presale = order.definition.public_opens_at.is_some();
-            let subject = if has_presale { "Its presale opens" } else { "Opens" };
-            (format!("{subject} on {opens}"), "/readiness")
-        } else if order.paused {
-            (format!("The {} is paused", controls.subject()), "")
-        } else if controls.is_gate {
-            ("Admits visitors".to_owned(), "")
-        } else if let Some(at) = order.definition.public_opens_at.filter(|at| now < *at) {
-            (format!("In presale until {}", order.definition.time_text(at)), "")
-        } else {
-            ("On sale".to_owned(), "")
-        };
-        Self { title: order.definition.title.clone(), state, page, controls }
+    fn new(order: &ConcertOrder, tickets: SoldTickets, now: Timestamp) -> Self {
+        let (definition, zone) = (&order.definition, order.definition.time_zone.as_ref());
+        Self {
+            name: order.concert,
+            title: definition.title.clone(),
+            venue: definition.venue.clone(),
+            poster: poster_path(order),
+            start: definition.starts_at.map(|at| (day_text(zone, at), hour_text(zone, at))),
+            state: ConcertBadge::new(order, tickets, now),
+            tickets: definition.gate.is_none().then_some(tickets),
+            revenue: String::new(),
+            sold_today: 0,
+        }
     }
 }
 
-/// `GET /console/concerts`
+impl ConcertsPage {
+    fn tabs(&self) -> [GroupTab; 3] {
+        GROUPS.map(|(group, name)| GroupTab {
+            name,
+            link: self.link(Some(group), 0),
+            count: grouped(self.found.counts[group as usize]),
+            is_current: self.filter.group == Some(group),
+        })
+    }
+
+    fn previous_page(&self) -> Option<String> {
+        self.filter.page.checked_sub(1).map(|page| self.link(self.filter.group, page))
+    }
+
+    fn next_page(&self) -> Option<String> {
+        self.found.has_more.then(|| self.link(self.filter.group, self.filter.page + 1))
+    }
+
+    fn link(&self, group: Option<ConcertGroup>, page: usize) -> String {
+        let search: String =
+            form_urlencoded::byte_serialize(self.filter.search.as_bytes()).collect();
+        let show = group.map_or("", |group| GROUPS[group as usize].1);
+        format!("?name={search}&show={show}&page={page}")
+    }
+}
+
+/// A search looks in all groups, unless a tab is chosen.
+fn read_filter(query: &BTreeMap<String, String>, is_box_office: bool) -> ConcertFilter {
+    let text = |key: &str| query.get(key).map_or("", |text| text.trim());
+    let search: String = text("name").chars().take(TEXT_MAX_CHARS).collect();
+    let chosen = GROUPS.iter().find(|(_, name)| *name == text("show")).map(|(group, _)| *group);
+    let group = chosen.or((search.is_empty() || is_box_office).then_some(ConcertGroup::Upcoming));
+    let page = text("page").parse().unwrap_or_default();
+    ConcertFilter { search, group, without_gates: is_box_office, page }
+}
+
+async fn search(context: &ApiContext, filter: ConcertFilter) -> Result<FoundConcerts, Refusal> {
+    let mut index = context.console.concert_index.clone().lock_owned().await;
+    let now = index.update(&context.node).await?;
+    tokio::task::spawn_blocking(move || index.find(&filter, now)).await.map_err(Refusal::internal)
+}
+
+/// `GET /console/concerts` and `GET /console/box-office`
 pub(super) async fn show_concerts(
     State(context): State<Arc<ApiContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
+    relay: Relay,
     uri: Uri,
 ) -> Result<Response, Refusal> {
-    let mut query = url::form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
-    let search = query.find(|(key, _)| key == "name").map(|(_, name)| fold(&name));
-    let search = search.unwrap_or_default();
-    let read = context
-        .node
-        .read(ReadConsistency::Leader, move |view| ConcertsPage::of(view, search, role));
-    let is_saved = query.any(|(key, _)| key == "saved");
-    Ok(page(StatusCode::OK, &ConcertsPage { is_saved, ..read.await? }))
+    let query: BTreeMap<String, String> =
+        form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes()).into_owned().collect();
+    let is_box_office = uri.path() == "/console/box-office";
+    let filter = read_filter(&query, is_box_office);
+    let found = search(&context, filter.clone()).await?;
+
+    let names = found.names.clone();
+    let read = context.node.read(ReadConsistency::Leader, move |view| {
+        let (state, now) = (view.state(), view.meta().as_of);
+        let orders = names.iter().filter_map(|name| state.concert(name));
+        orders.map(|it| ListedConcert::new(it, SoldTickets::of(state, it), now)).collect::<Vec<_>>()
+    });
+    let mut concerts = read.await?;
+
+    let names: Vec<&str> = found.names.iter().map(|name| name.as_str()).collect();
+    let takings = match is_box_office {
+        true => ConcertTakings::default(),
+        false => ConcertTakings::ask(&relay, role, RevenueGrouping::Today, &names).await,
+    };
+    let mut tickets = SoldTickets::default();
+    for listed in &mut concerts {
+        let name = listed.name.as_str();
+        listed.revenue = takings.sum(|row| row.concert == name).revenue();
+        listed.sold_today = takings.sum(|row| row.concert == name && row.key == "today").tickets();
+        tickets = tickets.plus(listed.tickets.unwrap_or_default());
+    }
+
+    let shown = ConcertsPage {
+        role,
+        is_box_office,
+        is_saved: query.contains_key("saved"),
+        filter,
+        found,
+        concerts,
+        tickets,
+        all: takings.sum(|_| true),
+        today: takings.sum(|row| row.key == "today"),
+        takings,
+    };
+    Ok(page(StatusCode::OK, &shown))
 }

@@ -29,7 +29,6 @@ use crate::{
 pub(super) struct ConcertControls {
     pub(super) concert: ConcertId,
     pub(super) is_gate: bool,
-    pub(super) has_seats: bool,
     pub(super) is_paused: bool,
     pub(super) has_ended: bool,
     pub(super) is_cancelled: bool,
@@ -48,7 +47,6 @@ impl ConcertControls {
         Self {
             concert: order.concert,
             is_gate: order.definition.gate.is_some(),
-            has_seats: order.definition.seat_map.is_some(),
             is_paused: order.paused,
             has_ended: order.has_ended(now),
             is_cancelled: order.cancelled_at.is_some(),
@@ -67,6 +65,11 @@ impl ConcertControls {
     /// The thing that the controls pause and close.
     pub(super) fn subject(&self) -> &'static str {
         if self.is_gate { "gate" } else { "sale" }
+    }
+
+    /// The control that begins or ends a pause.
+    pub(super) fn pause_action(&self) -> &'static str {
+        if self.is_paused { "resume" } else { "pause" }
     }
 
     /// Changes whenever the page needs other forms.
@@ -88,11 +91,13 @@ pub(super) async fn run_control(
         Ok(command) => execute(&context, operator, new_id(), command).await,
         Err(refusal) => Err(refusal),
     };
-    // After the harmless controls, the operator goes on watching the sale.
-    if result.is_ok() && form.text("then") == "watch" {
-        return Ok(Redirect::to(&format!("/console/concerts/{concert}")).into_response());
-    }
-    Ok(result_page(result))
+    // A form may name the page that shows its effect.
+    let next = match form.text("then") {
+        "watch" if result.is_ok() => String::new(),
+        tab @ ("overview" | "cancellation") if result.is_ok() => format!("/{tab}"),
+        _ => return Ok(result_page(result)),
+    };
+    Ok(Redirect::to(&format!("/console/concerts/{concert}{next}")).into_response())
 }
 
 fn command(

@@ -93,14 +93,14 @@ fn a_gate_has_visitors_instead_of_sales_and_its_queue_raises_no_alarm() {
         let all = describe(&facts(None), None);
         assert_eq!((all.stock.total, all.stock.held, all.in_channels), (470, 0, Some(30)));
         assert_eq!((all.alarms.len(), all.concerts.len(), all.gates[0].visitors), (0, 1, 40));
-        let page = OverviewPage::new(&all, None, "ann", true).render().unwrap();
+        let page = OverviewPage::new(&all, None, true).render().unwrap();
         assert!(page.contains("470 tickets on sale, and 30 more in channels"), "{page}");
 
         let sale = facts(Some("door"));
         let (gate, order) = (describe(&sale, None), sale.only.as_ref().unwrap());
         assert_eq!((gate.activity, &gate.alarms[..]), (SalesActivity::Selling, &[][..]));
         let controls = Some(ConcertControls::new(order, sale.meta.as_of));
-        let page = OverviewPage::new(&gate, controls, "ann", true).render().unwrap();
+        let page = OverviewPage::new(&gate, controls, true).render().unwrap();
         for words in ["40 visitors are admitted", "40 of at most 100", "at most 20", "/?a&#38;b"] {
             assert!(page.contains(words), "{words}: {page}");
         }

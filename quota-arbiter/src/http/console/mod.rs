@@ -4,9 +4,11 @@
 //! Only the leader has the regions' reports, so other arbiters send browsers there. Each arbiter
 //! has its own sessions.
 
+mod cancellation_page;
 mod checks;
 mod concert_form;
 mod concert_head;
+mod concert_page;
 mod concerts_page;
 pub(super) mod contents;
 mod controls;
@@ -34,6 +36,7 @@ mod roles;
 mod scale_tests;
 mod seats_page;
 mod sessions;
+mod takings;
 mod vitals;
 
 use std::sync::Arc;
@@ -66,6 +69,12 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/login", get(sessions::show_login).post(sessions::log_in))
         .route("/console/logout", post(sessions::log_out))
         .route("/console/concerts", get(concerts_page::show_concerts))
+        .route("/console/box-office", get(concerts_page::show_concerts))
+        .route("/console/concerts/{concert}/overview", get(concert_page::show_summary))
+        .route(
+            "/console/concerts/{concert}/cancellation",
+            get(cancellation_page::show_cancellation),
+        )
         .route("/console/new-concert", get(concert_form::show_new).post(concert_form::save_new))
         .route(
             "/console/concerts/{concert}/copy",

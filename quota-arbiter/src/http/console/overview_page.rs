@@ -18,8 +18,10 @@ use http::{StatusCode, Uri};
 use quota_protocol::{ConcertId, RegionId};
 
 use super::{
+    concert_head::ConcertHead,
     contents::{
         charts::{BarPart, SalesChart, stock_bar},
+        concert_state::SoldTickets,
         layout::{
             MessagePage, clock_text, duration_text, grouped, list_text, page, rate_text,
             second_text,
@@ -47,7 +49,8 @@ const ROW_HEIGHT: usize = 88;
 #[template(path = "console.html")]
 pub(super) struct OverviewPage<'a> {
     overview: &'a SalesOverview,
-    operator: &'a str,
+    /// Set on the tab of a concert.
+    head: Option<ConcertHead>,
     role: ConsoleRole,
     is_updating: bool,
     /// Set if the page is about one concert.
@@ -101,28 +104,27 @@ struct RegionRow {
 /// `GET /console`
 pub(super) async fn show_overview(
     State(context): State<Arc<ApiContext>>,
-    ConsoleOperator(operator): ConsoleOperator,
+    _: ConsoleOperator,
     role: ConsoleRole,
     uri: Uri,
 ) -> Response {
-    show(&context, None, &operator, role, &uri).await
+    show(&context, None, role, &uri).await
 }
 
 /// `GET /console/concerts/{concert}`
 pub(super) async fn show_concert(
     State(context): State<Arc<ApiContext>>,
-    ConsoleOperator(operator): ConsoleOperator,
+    _: ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
     uri: Uri,
 ) -> Result<Response, Refusal> {
-    Ok(show(&context, Some(path.get(0, "concert")?), &operator, role, &uri).await)
+    Ok(show(&context, Some(path.get(0, "concert")?), role, &uri).await)
 }
 
 async fn show(
     context: &ApiContext,
     concert: Option<ConcertId>,
-    operator: &str,
     role: ConsoleRole,
     uri: &Uri,
 ) -> Response {
@@ -134,8 +136,13 @@ async fn show(
     let overview = describe(&facts, context.provider_calls_per_s);
     let controls = facts.only.as_ref().map(|order| ConcertControls::new(order, facts.meta.as_of));
     let is_updating = uri.query() != Some("updates=off");
-    let shown = OverviewPage::new(&overview, controls, operator, is_updating);
-    page(StatusCode::OK, &OverviewPage { role, ..shown })
+    let shown = OverviewPage::new(&overview, controls, is_updating);
+    let head = concert.and(facts.only.clone()).map(|order| {
+        let mut head = ConcertHead::new(order, facts.meta.as_of, role, "");
+        head.tickets = SoldTickets { sold: facts.sold(), total: facts.total };
+        head
+    });
+    page(StatusCode::OK, &OverviewPage { head, role, ..shown })
 }
 
 fn unavailable_page(error: &NodeUnavailable) -> MessagePage {
@@ -155,7 +162,6 @@ impl<'a> OverviewPage<'a> {
     pub(super) fn new(
         overview: &'a SalesOverview,
         controls: Option<ConcertControls>,
-        operator: &'a str,
         is_updating: bool,
     ) -> Self {
         let is_urgent = overview.alarms.iter().any(|alarm| alarm.is_urgent);
@@ -167,7 +173,7 @@ impl<'a> OverviewPage<'a> {
         };
         Self {
             overview,
-            operator,
+            head: None,
             role: ConsoleRole(OperatorRole::Admin),
             is_updating,
             controls,
@@ -180,7 +186,7 @@ impl<'a> OverviewPage<'a> {
             },
             last_sale: match overview.last_sale_age_ms {
                 Some(age_ms) => format!("The last ticket was sold {} ago.", duration_text(age_ms)),
-                None => "This arbiter has seen no sale.".to_owned(),
+                None => "No recent sale is known.".to_owned(),
             },
             chart: SalesChart::new(&overview.history),
             alarms_heading: match overview.alarms.len() {

@@ -4,15 +4,16 @@ use std::{sync::Arc, time::Instant};
 
 use axum::{extract::State, response::Response};
 use http::{StatusCode, Uri};
-use quota_protocol::ConcertId;
 use region_api::Timestamp;
 
 use super::{
+    concert_head::ConcertHead,
     contents::{
         layout::{clock_text, duration_text, page},
         readiness::{CheckOutcome, ReadinessFacts, ReadinessFix},
     },
     overview::read_facts,
+    roles::ConsoleRole,
     sessions::ConsoleOperator,
 };
 use crate::http::{ApiContext, Refusal, body::PathSegments};
@@ -20,8 +21,7 @@ use crate::http::{ApiContext, Refusal, body::PathSegments};
 #[derive(askama::Template)]
 #[template(path = "readiness.html")]
 struct ReadinessPage {
-    concert: ConcertId,
-    title: String,
+    head: ConcertHead,
     is_updating: bool,
     clock: String,
     heading: String,
@@ -38,10 +38,12 @@ struct ReadinessPage {
 pub(super) async fn show_readiness(
     State(context): State<Arc<ApiContext>>,
     _: ConsoleOperator,
+    role: ConsoleRole,
     path: PathSegments,
     uri: Uri,
 ) -> Result<Response, Refusal> {
-    let sale = read_facts(&context, Some(path.get(0, "concert")?)).await?;
+    let head = ConcertHead::read(&context, path.get(0, "concert")?, role, "readiness").await?;
+    let sale = read_facts(&context, Some(head.order.concert)).await?;
     let sale = sale.ok_or_else(|| Refusal::not_found("concert"))?;
     let order = sale.only.as_ref().ok_or_else(|| Refusal::not_found("concert"))?;
     let identity = context.certificates.load_full();
@@ -73,8 +75,7 @@ pub(super) async fn show_readiness(
         _ => ("sale", order.definition.sale_opens_at),
     };
     let shown = ReadinessPage {
-        concert: order.concert,
-        title: order.definition.title.clone(),
+        head,
         is_updating: uri.query() != Some("updates=off"),
         clock: clock_text(now),
         heading: match open.len() {

@@ -87,7 +87,7 @@ pub(super) fn selling() -> SaleFacts {
 }
 
 pub(super) fn html(facts: &SaleFacts, is_updating: bool) -> String {
-    OverviewPage::new(&describe(facts, Some(25)), None, "ann", is_updating).render().unwrap()
+    OverviewPage::new(&describe(facts, Some(25)), None, is_updating).render().unwrap()
 }
 
 /// The page as text: without tags, and with single spaces.

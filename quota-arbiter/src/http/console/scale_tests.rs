@@ -93,7 +93,7 @@ impl LargeSale {
         let (sales, heard_at) = (SalesHistory::default(), BTreeMap::new());
         let view = NodeView::of(&self.driver, &leader, &sales, &heard_at);
         let overview = describe(&SaleFacts::of(&view, None, self.vitals.clone()).unwrap(), None);
-        OverviewPage::new(&overview, None, "ann", true).render().unwrap()
+        OverviewPage::new(&overview, None, true).render().unwrap()
     }
 }
 

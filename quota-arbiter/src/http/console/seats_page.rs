@@ -9,10 +9,12 @@ use quota_protocol::{ConcertId, RegionId, issuer::RegionState};
 use region_api::{SeatMap, SeatSet, Timestamp, wire::ConcertDefinition};
 
 use super::{
+    concert_head::ConcertHead,
     contents::{
         layout::{list_text, page, second_text},
         seat_chart::{RegionSeats, SeatChart, SeatState, SeatStates},
     },
+    roles::ConsoleRole,
     sessions::ConsoleOperator,
 };
 use crate::{
@@ -24,8 +26,7 @@ use crate::{
 #[derive(askama::Template)]
 #[template(path = "seats.html")]
 struct SeatsPage {
-    concert: ConcertId,
-    title: String,
+    head: ConcertHead,
     as_of: Timestamp,
     /// Regions with seats that did not answer.
     missing: String,
@@ -65,9 +66,11 @@ impl SeatedConcert {
 pub(super) async fn show_seats(
     State(context): State<Arc<ApiContext>>,
     _: ConsoleOperator,
+    role: ConsoleRole,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
+    let head = ConcertHead::read(&context, concert, role, "seats").await?;
     let read =
         context.node.read(ReadConsistency::Leader, move |view| SeatedConcert::of(view, concert));
     let SeatedConcert { definition, map, mut slices, as_of } =
@@ -88,8 +91,8 @@ pub(super) async fn show_seats(
             chart.counts[*state as usize] > 0 || matches!(state, SeatState::Sold | SeatState::Free)
         };
         let states = SeatState::ALL.into_iter().filter(is_shown).collect();
-        let (title, missing) = (definition.title, list_text(slices.into_keys()));
-        page(StatusCode::OK, &SeatsPage { concert, title, as_of, missing, states, chart })
+        let missing = list_text(slices.into_keys());
+        page(StatusCode::OK, &SeatsPage { head, as_of, missing, states, chart })
     };
     tokio::task::spawn_blocking(draw).await.map_err(Refusal::internal)
 }

@@ -241,7 +241,7 @@ pub(super) async fn show_login(
     headers: HeaderMap,
 ) -> Response {
     if context.console_sessions.operator(&headers, Instant::now()).is_some() {
-        return Redirect::to("/console").into_response();
+        return Redirect::to("/console/concerts").into_response();
     }
     // Browsers keep the cookie back when another arbiter has sent them here. They send it when this
     // page asks again. The query prevents an endless loop.
@@ -262,7 +262,7 @@ pub(super) async fn log_in(State(context): State<Arc<ApiContext>>, form: Console
     let secret = context.console_sessions.begin(operator.clone(), token, Instant::now());
     let lifetime_s = CONSOLE_SESSION_TIME.as_secs();
     let cookie = session_cookie(&secret, lifetime_s);
-    ([(SET_COOKIE, cookie)], Redirect::to("/console")).into_response()
+    ([(SET_COOKIE, cookie)], Redirect::to("/console/concerts")).into_response()
 }
 
 /// `POST /console/logout`

@@ -8,7 +8,7 @@ use region_api::wire::OrderHistory;
 use tokio::sync::MutexGuard;
 
 use super::{
-    export_pages, file_thread, node_reports, open_calls, plan_check,
+    concert_index::ConcertIndex, export_pages, file_thread, node_reports, open_calls, plan_check,
     region_questions::RegionQuestions, reported_checks, sale_facts,
 };
 
@@ -23,6 +23,7 @@ pub struct ConsoleInbox {
     pub(crate) file_thread: file_thread::FileThread,
     pub(crate) checks: reported_checks::ReportedChecks,
     pub(crate) plans: plan_check::ReportedPlans,
+    pub(crate) concert_index: Arc<tokio::sync::Mutex<ConcertIndex>>,
     /// The latest version of log entries that each other arbiter reads.
     pub(crate) log_versions: parking_lot::Mutex<BTreeMap<u64, u32>>,
     /// Held from the check of a command about a draw, a gate or a channel until its commit.

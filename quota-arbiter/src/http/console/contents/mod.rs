@@ -3,6 +3,7 @@
 
 mod alarms;
 pub(crate) mod charts;
+pub(crate) mod concert_index;
 pub(crate) mod concert_state;
 mod draw_alarms;
 mod draw_checks;

@@ -1,0 +1,61 @@
+//! `/console/concerts/{concert}/cancellation`: the orders and the money that a cancellation
+//! concerns, before and after it.
+
+use std::sync::Arc;
+
+use axum::{extract::State, response::Response};
+use http::StatusCode;
+use quota_protocol::ConcertId;
+use region_api::revenue::RevenueGrouping;
+
+use super::{
+    concert_head::ConcertHead,
+    contents::layout::{count_text, page},
+    relay::Relay,
+    roles::ConsoleRole,
+    sessions::ConsoleOperator,
+    takings::{ConcertTakings, CurrencySums},
+};
+use crate::http::{ApiContext, Refusal, body::PathSegments};
+
+#[derive(askama::Template)]
+#[template(path = "cancellation.html")]
+struct CancellationPage {
+    head: ConcertHead,
+    /// `None` if no region has answered.
+    account: Option<String>,
+    missing: Vec<String>,
+}
+
+fn account_text(sums: &CurrencySums) -> String {
+    let orders = sums.count(|it| it.orders);
+    if orders == 0 {
+        return "No orders, so no money goes back.".to_owned();
+    }
+    let mut text =
+        format!("{}, {} goes back.", count_text(orders, "order"), sums.money(|it| it.paid));
+    if sums.count(|it| it.refunded) > 0 {
+        text += &format!(" Of this, {} is refunded already.", sums.money(|it| it.refunded));
+    }
+    text
+}
+
+/// `GET /console/concerts/{concert}/cancellation`
+pub(super) async fn show_cancellation(
+    State(context): State<Arc<ApiContext>>,
+    _: ConsoleOperator,
+    role: ConsoleRole,
+    relay: Relay,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let concert: ConcertId = path.get(0, "concert")?;
+    let head = ConcertHead::read(&context, concert, role, "cancellation").await?;
+    let takings =
+        ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &[concert.as_str()]).await;
+
+    let account = takings.report.is_some().then(|| account_text(&takings.sum(|_| true)));
+    let is_behind = takings.is_behind();
+    let mut missing = takings.missing;
+    missing.extend(is_behind.then(|| "The latest sales and refunds are not counted yet.".into()));
+    Ok(page(StatusCode::OK, &CancellationPage { head, account, missing }))
+}

@@ -1,0 +1,155 @@
+//! `/console/concerts/{concert}/overview`: a concert's sales, money and controls for a promoter.
+//! Tickets come from the log, and money from the regions' books.
+
+use std::sync::Arc;
+
+use axum::{extract::State, response::Response};
+use http::{StatusCode, Uri};
+use quota_protocol::ConcertId;
+use region_api::{
+    Money,
+    revenue::{RevenueGrouping, RevenueSums},
+    wire::TierDefinition,
+};
+
+use super::{
+    concert_head::ConcertHead,
+    contents::{
+        concert_state::SoldTickets,
+        layout::{count_text, day_text, grouped, hour_text, page},
+        sale_facts::pools_of,
+    },
+    controls::ConcertControls,
+    day_chart::DayChart,
+    relay::Relay,
+    roles::ConsoleRole,
+    sessions::ConsoleOperator,
+    takings::{ConcertTakings, CurrencySums},
+};
+use crate::{
+    http::{ApiContext, Refusal, body::PathSegments},
+    node::ReadConsistency,
+};
+
+#[derive(askama::Template)]
+#[template(path = "concert.html")]
+struct ConcertSummaryPage {
+    head: ConcertHead,
+    role: ConsoleRole,
+    controls: ConcertControls,
+    /// Whether the form for a concert has led here.
+    is_saved: bool,
+    takings: ConcertTakings,
+    tickets: SoldTickets,
+    all: CurrencySums,
+    today: CurrencySums,
+    chart: Option<DayChart>,
+    tiers: Vec<TierSummary>,
+}
+
+struct TierSummary {
+    name: String,
+    title: String,
+    prices: String,
+    tickets: SoldTickets,
+    revenue: String,
+}
+
+impl TierSummary {
+    fn new(tier: &TierDefinition, tickets: SoldTickets) -> Self {
+        let mut prices = vec![tier.price.to_string()];
+        for other in &tier.prices {
+            prices.push(format!(
+                "{} {}",
+                other.title(),
+                Money { amount: other.amount, ..tier.price }
+            ));
+        }
+        prices.extend(tier.hidden.then(|| "hidden".to_owned()));
+        let (name, title) = (tier.tier.to_string(), tier.title().to_owned());
+        Self { name, title, prices: prices.join(", "), tickets, revenue: String::new() }
+    }
+}
+
+impl ConcertSummaryPage {
+    /// Class, label and amount of each line; none before the first sale.
+    fn money_rows(&self) -> Vec<(&'static str, String, String)> {
+        let all = &self.all;
+        if all.count(|it| it.tickets) == 0 {
+            return Vec::new();
+        }
+        let refunded = count_text(all.count(|it| it.refunded_tickets), "ticket");
+        vec![
+            ("", "Paid by buyers".to_owned(), all.money(|it| it.paid)),
+            ("", format!("Refunded, {refunded}"), all.money(|it| -it.going_back())),
+            ("sum", "Revenue".to_owned(), all.revenue()),
+            ("", "Includes VAT".to_owned(), all.money(RevenueSums::kept_tax)),
+        ]
+    }
+
+    fn dates(&self) -> Vec<(&'static str, String)> {
+        let (order, definition) = (&self.head.order, &self.head.order.definition);
+        let (opens_at, zone) = (definition.sale_opens_at, definition.time_zone.as_ref());
+        let dates = [
+            ("Announcement", definition.announce_at),
+            ("Presale", definition.public_opens_at.map(|_| opens_at)),
+            ("Opening", definition.public_opens_at.or(Some(opens_at))),
+            ("Close", order.closed_at.or(definition.sale_ends_at())),
+            ("Doors", definition.doors_open_at),
+        ];
+        let text = |at| format!("{}, {}", day_text(zone, at), hour_text(zone, at));
+        dates.into_iter().filter_map(|(name, at)| Some((name, text(at?)))).collect()
+    }
+}
+
+async fn read_tiers(context: &ApiContext, concert: ConcertId) -> Result<Vec<TierSummary>, Refusal> {
+    let read = context.node.read(ReadConsistency::Leader, move |view| {
+        let Some(order) = view.state().concert(&concert) else { return Vec::new() };
+        let tiers = pools_of(view.state(), order).zip(&order.definition.tiers);
+        tiers.map(|((_, pool), tier)| TierSummary::new(tier, SoldTickets::in_pool(&pool))).collect()
+    });
+    Ok(read.await?)
+}
+
+/// `GET /console/concerts/{concert}/overview`
+pub(super) async fn show_summary(
+    State(context): State<Arc<ApiContext>>,
+    _: ConsoleOperator,
+    role: ConsoleRole,
+    relay: Relay,
+    path: PathSegments,
+    uri: Uri,
+) -> Result<Response, Refusal> {
+    let concert: ConcertId = path.get(0, "concert")?;
+    let head = ConcertHead::read(&context, concert, role, "overview").await?;
+    let mut tiers = read_tiers(&context, concert).await?;
+
+    let definition = &head.order.definition;
+    let has_books = definition.gate.is_none() && !definition.draft;
+    let names = if has_books { vec![concert.as_str()] } else { Vec::new() };
+    let (mut takings, by_tier, by_day) = tokio::join!(
+        ConcertTakings::ask(&relay, role, RevenueGrouping::Today, &names),
+        ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names),
+        ConcertTakings::ask(&relay, role, RevenueGrouping::Day, &names),
+    );
+    for tier in &mut tiers {
+        tier.revenue = by_tier.sum(|row| row.key == tier.name).revenue();
+    }
+    takings.missing.extend(by_tier.missing.into_iter().chain(by_day.missing));
+    takings.missing.sort();
+    takings.missing.dedup();
+
+    let shown = ConcertSummaryPage {
+        role,
+        controls: ConcertControls::new(&head.order, head.now),
+        is_saved: uri.query() == Some("saved"),
+        tickets: head.tickets,
+        all: takings.sum(|_| true),
+        today: takings.sum(|row| row.key == "today"),
+        chart: by_day.report.and_then(|report| DayChart::of(&report, definition, head.now)),
+        takings,
+        tiers,
+        head,
+    };
+    Ok(page(StatusCode::OK, &shown))
+}
