@@ -210,7 +210,7 @@ pub const READ_WAIT_MAX_MS: u64 = 3_000;
 pub const HANDSHAKES_MAX: usize = 2_048;
 
 /// Open connections of one role, for instance of all nodes of one region. A node needs a few.
-pub const CONNECTIONS_PER_ROLE_MAX: usize = 256;
+pub const CONNECTIONS_PER_ROLE_MAX: usize = 512;
 
 /// Open connections at one port whose clients have no certificate with a role. Those without a
 /// valid token are evicted when there are more.

@@ -4,7 +4,7 @@ use clap::{Arg, Command};
 
 /// Headings with their commands. A test checks that no command is missing.
 const COMMAND_GROUPS: [(&str, &str); 4] = [
-    ("Install", "plan init serve doctor edge keys certificate upgrade completions"),
+    ("Install", "plan init serve doctor edge keys certificate token upgrade completions"),
     (
         "Sell",
         "concert seats draw ticket invoice refund status dashboard quota channel mail webhook \

@@ -172,7 +172,7 @@ fn report(all: &Installation<'_>, steps: Vec<InstallationStep>) -> Result<Instal
         copy_commands: steps::copy_commands(all, &steps),
         steps,
         consoles: arbiters.map(|site| file.url(site, PortPurpose::Console) + "/console").collect(),
-        console_token_file: all.secrets.arbiter_token.clone(),
+        console_token_file: all.owner()?.file(all.home),
         webhook_urls: shops.map(|shop| format!("{shop}/v1/webhooks/stripe")).collect(),
         certificates_end: end.context("the authority has no certificate")?.date().to_string(),
     })

@@ -8,9 +8,10 @@ use crate::record::InstallationRecord;
 use crate::settings::merge;
 use crate::source::SourceText;
 use anyhow::{Context as _, Result, ensure};
-use arbiter_api::CertificateRole;
+use arbiter_api::{CertificateRole, OperatorRole};
 use cluster::certificates::{CertificateAuthority, CertificateFiles, CertificateRequest};
 use cluster::home::ClusterHome;
+use cluster::persons::PersonToken;
 use cluster::secrets::{SecretFiles, server_password, write_if_changed};
 use cluster::{PostgresAccess, RedisAccess, read_secret};
 use common::secret_versions::SecretVersions;
@@ -75,6 +76,18 @@ impl<'a> Installation<'a> {
         let record = InstallationRecord::default().after(file);
         let secrets = SecretFiles::ensure(home, &record.regions)?;
         Ok(Self { home, source, file, record, secrets, authority, is_rehearsal: true })
+    }
+
+    /// The first admin, who is added if missing. The arbiters' shared token is on their disks, so
+    /// no node accepts it.
+    pub(crate) fn owner(&self) -> Result<PersonToken> {
+        PersonToken::ensure(self.home, "owner", OperatorRole::Admin)
+    }
+
+    /// The owner, and the people of `token add`.
+    pub(crate) fn persons(&self) -> Result<Vec<PersonToken>> {
+        self.owner()?;
+        PersonToken::read_all(self.home)
     }
 
     /// A certificate for these hosts. An existing one keeps its key.

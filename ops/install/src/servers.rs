@@ -10,7 +10,7 @@ use crate::description::{
     ZoneDescription,
 };
 use crate::host::LOOPBACK;
-use crate::settings::{file_keys, merge, to_toml};
+use crate::settings::{file_keys, merge, to_toml, with_entries};
 use anyhow::{Context as _, Result};
 use arbiter_api::CertificateRole;
 use cluster::arbiter_config::ArbiterConfig;
@@ -39,8 +39,11 @@ pub(crate) type ServerFolders = BTreeMap<&'static str, FolderTexts>;
 pub(crate) fn of_site(all: &Installation<'_>, site: &SiteDescription) -> Result<ServerFolders> {
     let (file, mut folders) = (all.file, ServerFolders::new());
     let writer = SiteConfigurator { all, file, site };
+    let persons = all.persons()?;
     if let Some(region) = file.region_of(site) {
-        folders.insert("node", writer.pack(writer.node(region)?, json!(region.node))?);
+        let entries = persons.iter().map(|it| json!(it.node_entry(region.name()))).collect();
+        let further = with_entries(json!(region.node), "admin", "operators", entries);
+        folders.insert("node", writer.pack(writer.node(region)?, further)?);
         if !region.has_tls_in_node() {
             let further = json!({ "haproxy": region.haproxy });
             folders.insert("proxy", writer.pack(writer.proxy(region), further)?);
@@ -53,7 +56,9 @@ pub(crate) fn of_site(all: &Installation<'_>, site: &SiteDescription) -> Result<
         }
     }
     if let Some(member) = all.record.arbiters.get(site.name()) {
-        folders.insert("arbiter", writer.pack(writer.arbiter(member.id)?, json!(file.arbiters))?);
+        let entries = persons.iter().map(|it| json!(it.arbiter_entry())).collect();
+        let further = with_entries(json!(file.arbiters), "operators", "tokens", entries);
+        folders.insert("arbiter", writer.pack(writer.arbiter(member.id)?, further)?);
     }
     if let (Some(address), Some(dns)) = (site.edge, &file.dns) {
         folders.insert("edge", writer.pack(writer.edge(address, dns)?, json!(dns.edge))?);

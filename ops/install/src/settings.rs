@@ -21,6 +21,28 @@ pub(crate) fn merge(settings: &mut Value, patch: Value) {
     }
 }
 
+/// Appends to the list `table.key` the entries whose `name` it lacks. A value of another type
+/// stays, so that the server's check names it.
+pub(crate) fn with_entries(
+    mut settings: Value,
+    table: &str,
+    key: &str,
+    mut entries: Vec<Value>,
+) -> Value {
+    let table = &mut settings[table];
+    if table.is_null() || table.is_object() {
+        match &mut table[key] {
+            Value::Array(list) => {
+                entries.retain(|entry| list.iter().all(|known| known["name"] != entry["name"]));
+                list.extend(entries);
+            }
+            absent if absent.is_null() => *absent = Value::Array(entries),
+            _ => {}
+        }
+    }
+    settings
+}
+
 /// The values of all keys that end with `_file`, with names such as `mail-password_file`.
 pub(crate) fn file_keys(settings: &mut Value) -> Vec<(String, &mut String)> {
     let children: Vec<(String, &mut Value)> = match settings {

@@ -5,14 +5,15 @@
 //! here. The same plan always gives the same text: `up` restarts a node whose text has changed.
 
 use anyhow::{Context as _, Result};
-use arbiter_api::CertificateRole;
+use arbiter_api::{CertificateRole, OperatorRole};
 use cluster::arbiter_config::ArbiterConfig;
 use cluster::certificates::{CertificateAuthority, CertificateFiles};
 use cluster::home::ClusterHome;
 use cluster::node_config::{
     ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection, RegionCapacity,
 };
-use cluster::secrets::SecretFiles;
+use cluster::persons::{PersonToken, SHARED_CONSOLE_NAME};
+use cluster::secrets::{SecretFiles, read_secret};
 use cluster::{
     ArbiterAccess, ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess,
 };
@@ -196,6 +197,10 @@ impl ClusterPlan {
         let role = CertificateRole::Arbiter(arbiter.member.id);
         let file = self.home.channel_tokens();
         let channels = if file.exists() { std::fs::read_to_string(file)? } else { String::new() };
+        let mut persons = String::new();
+        for person in PersonToken::read_all(&self.home)? {
+            persons += &person.arbiter_entry().to_toml("operators.tokens")?;
+        }
         ArbiterConfig {
             id: arbiter.member.id,
             data_dir: &arbiter.member.data_dir,
@@ -210,7 +215,7 @@ impl ClusterPlan {
             heartbeat_ms: self.settings.heartbeat_ms,
         }
         .text()
-        .map(|text| text + &channels)
+        .map(|text| text.replace("[cluster]\n", &(persons + "[cluster]\n")) + &channels)
     }
 
     /// Returns a node's configuration, and issues the certificate that it names.
@@ -251,8 +256,21 @@ impl ClusterPlan {
             capacity: settings.capacity,
         }
         .text_with_redis_timeout(settings.redis_timeout_ms)?;
+        let text = text.replace("[postgres]\n", &(self.operators(&region.name)? + "[postgres]\n"));
         let payments = format!("[payments]\n{}", settings.payment_keys);
         Ok(text.replace("[payments]\n", &payments) + &settings.extra_config)
+    }
+
+    /// `[[admin.operators]]` of a region. Unlike in an installation, the arbiters' shared token is
+    /// among them, so that a trial needs no further one.
+    fn operators(&self, region: &RegionName) -> Result<String> {
+        let mut persons = PersonToken::read_all(&self.home)?;
+        if !self.arbiters.is_empty() && !self.settings.omits_new_sections {
+            let (name, role) = (SHARED_CONSOLE_NAME.to_owned(), OperatorRole::Admin);
+            let token = read_secret(&self.secrets.arbiter_token)?;
+            persons.push(PersonToken { name, role, token });
+        }
+        persons.iter().map(|it| it.node_entry(region).to_toml("admin.operators")).collect()
     }
 
     /// Creates an arbiter's folders and its configuration file, whose path it returns.

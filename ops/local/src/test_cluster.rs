@@ -17,11 +17,12 @@ use crate::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, postgres_copies, testing,
 };
 use anyhow::{Context as _, Result};
-use arbiter_api::{ClusterView, CommandReply, QuotaView};
+use arbiter_api::{ClusterView, CommandReply, OperatorRole, QuotaView};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::certificates::CertificateFiles;
 use cluster::home::ClusterHome;
 use cluster::node_config::TEST_REDIS_TIMEOUT_MS;
+use cluster::persons::PersonToken;
 use cluster::{ArbiterAccess, ClusterFile, client, read_secret};
 use region_api::RegionName;
 use region_api::wire::NodeStatus;
@@ -170,6 +171,12 @@ impl TestCluster {
             omits_new_sections: programs.is_some(),
             ..Default::default()
         };
+        // Programs of another build may not know roles.
+        if programs.is_none() {
+            for role in OperatorRole::ALL {
+                PersonToken::ensure(&plan.home, &role.to_string(), *role)?;
+            }
+        }
         let mut cluster = TestCluster {
             regions: Vec::new(),
             arbiters: Vec::new(),
@@ -349,6 +356,16 @@ impl TestCluster {
     /// Client with the operator's certificate.
     pub fn operator(&self) -> Result<ArbiterClient> {
         ArbiterClient::new(&self.operator, &self.members())
+    }
+
+    /// A person's token for the console. Each role has a person of its name; that of `admin` has
+    /// the shared token.
+    #[doc(hidden)]
+    pub fn person_token(&self, name: &str) -> Result<String> {
+        if name == "admin" {
+            return read_secret(&self.plan.secrets.arbiter_token);
+        }
+        Ok(PersonToken::find(&self.plan.home, name)?.context("no such person")?.token)
     }
 
     /// HTTP client for buyers' requests.

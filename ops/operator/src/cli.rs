@@ -43,6 +43,9 @@ pub enum OperatorCommand {
     Keys(crate::keys::KeysArgs),
     /// Issue, renew and revoke the certificates of regions, arbiters and operators
     Certificate(crate::certificate::CertificateArgs),
+    /// Give people their own tokens, with roles
+    #[doc(hidden)]
+    Token(crate::token::TokenArgs),
     /// Convert the data and keys of a stopped installation of release afaddab
     Upgrade(crate::legacy::UpgradeArgs),
     /// Compute the servers that an opening needs, and how long its sale takes
@@ -96,6 +99,7 @@ impl OperatorCommand {
             Self::Backup(args) => crate::backup::run(context, args).await,
             Self::Keys(args) => crate::keys::run(context, args).await,
             Self::Certificate(args) => crate::certificate::run(context, args).await,
+            Self::Token(args) => crate::token::run(context, args),
             Self::Upgrade(args) => crate::legacy::run(context, args).await,
             Self::Plan(args) => crate::plan::run(context, args).await,
             Self::Load(options) => crate::load_command::run(context, options).await,

@@ -58,6 +58,8 @@ pub mod ticket;
 mod ticket_copies;
 mod ticket_issue;
 pub mod ticket_refund;
+#[doc(hidden)]
+pub mod token;
 pub mod trace;
 mod typed_price;
 pub mod up;
