@@ -22,6 +22,29 @@
 
 -- Pictures.
 
+CREATE TABLE picture (
+    picture    text PRIMARY KEY,                   -- SHA-256 of `jpeg`
+    jpeg       bytea,                              -- NULL until it is fetched from another region
+    small_jpeg bytea,
+    used_at    timestamptz NOT NULL DEFAULT now(), -- renewed daily while a concert names it
+    fetch_at   timestamptz NOT NULL DEFAULT now(),
+    attempts   integer NOT NULL DEFAULT 0
+);
+CREATE INDEX picture_missing ON picture (fetch_at) WHERE jpeg IS NULL;
+
+CREATE FUNCTION note_picture() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    INSERT INTO picture (picture) VALUES (NEW.settings ->> 'picture') ON CONFLICT DO NOTHING;
+    RETURN NULL;
+END $$;
+
+CREATE TRIGGER note_picture AFTER INSERT OR UPDATE OF settings ON concert FOR EACH ROW
+    WHEN (NEW.settings ->> 'picture' IS NOT NULL) EXECUTE FUNCTION note_picture();
+
+CREATE TRIGGER revise_concert_picture BEFORE UPDATE OF settings ON concert FOR EACH ROW
+    WHEN (OLD.settings -> 'picture' IS DISTINCT FROM NEW.settings -> 'picture')
+    EXECUTE FUNCTION revise_concert();
+
 
 
 

@@ -12,6 +12,7 @@ pub(crate) mod large_documents;
 pub(crate) mod open_streams;
 pub(crate) mod page_asset;
 pub(crate) mod page_service;
+mod picture_cache;
 pub(crate) mod poll_counter;
 pub(crate) mod shop_brand;
 
@@ -57,6 +58,7 @@ use guest_stock::GuestStock;
 use large_documents::LargeDocuments;
 use open_streams::EventStreams;
 use page_service::PageService;
+use picture_cache::PictureCache;
 use poll_counter::PollCounter;
 
 /// State shared by all requests.
@@ -91,6 +93,8 @@ pub struct AppState {
     pub(crate) returns: ReturnBatcher,
     /// Settings and cache of the pages.
     pub pages: PageService,
+    /// Uploaded pictures of concerts.
+    pub(crate) pictures: PictureCache,
     /// The seller, as documents name it.
     pub seller: Seller,
     /// Payment provider and open payments.
@@ -203,7 +207,9 @@ impl AppState {
     fn picture_warning(&self) -> Option<String> {
         let views = self.catalog.views();
         let refused = views.iter().filter_map(|(name, view)| {
-            let address = view.parts().concert.definition.picture_url.as_deref()?;
+            let definition = &view.parts().concert.definition;
+            let address =
+                definition.picture_url.as_deref().filter(|_| definition.picture.is_none())?;
             self.config.seller.allowed_picture(address).is_none().then_some((name, address))
         });
         let (concert, address) = refused.min()?;

@@ -31,6 +31,7 @@ mod operators;
 mod overview;
 pub mod pages;
 mod payment;
+mod pictures;
 mod prices;
 mod problems;
 mod queue_progress;

@@ -20,6 +20,18 @@ pub const BODY_MEMORY_MAX_BYTES: usize = 64 * 1024 * 1024;
 /// Smaller bodies are not counted: they fit into the read buffer of each connection. Joins have 300
 /// bytes.
 pub const BODY_UNCOUNTED_BYTES: usize = 4 * 1024;
+/// Time for an uploaded picture: the largest one at 1 Mbit/s.
+pub(crate) const UPLOAD_TIMEOUT: Duration = Duration::from_secs(90);
+/// Wait of a picture for the conversion of others, each of which takes a few seconds at most.
+pub(crate) const CONVERSION_WAIT_MAX: Duration = Duration::from_secs(15);
+/// Pictures in memory: at least 250 posters.
+pub(crate) const CACHED_PICTURES_MAX_BYTES: usize = 64 << 20;
+/// Requests that wait for a picture from the database. Each holds a slot that pages need too.
+pub(crate) const PICTURE_READS_WAITING_MAX: usize = 256;
+/// Time for a picture from another region, or for its turn at the database.
+pub(crate) const PICTURE_TIMEOUT: Duration = Duration::from_secs(5);
+/// Pause between two looks for pictures that concerts name and the region lacks.
+pub(crate) const MISSING_PICTURES_INTERVAL: Duration = Duration::from_secs(1);
 /// Default for open connections of buyers: each takes about 10 KiB, so all take about 650 MiB.
 /// Those of `public.tls` take up to four times as much.
 pub const CONNECTIONS_MAX: usize = 65_536;

@@ -352,6 +352,7 @@ async fn build_app(
         guess_limits: Default::default(),
         draws: Default::default(),
         documents: Default::default(),
+        pictures: Default::default(),
         reclaimer: Default::default(),
         discounts: DiscountWriter::start(services.db.clone()),
         canceller: Canceller::new(services.clone()),
@@ -513,6 +514,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         let peers = app.peers.clients().cloned().collect();
         spawn(Box::pin(CopyCollector { db, backups, region, peers }.run(stop())));
         spawn(Box::pin(revocations::delete_expired(app.db.clone(), stop())));
+        spawn(Box::pin(crate::pictures::copier::run(app.clone())));
         for peer in app.peers.clients() {
             let (db, catalog, keys) = (app.db.clone(), app.catalog.clone(), app.keys.clone());
             spawn(Box::pin(revocations::send(db, catalog, keys, peer.clone(), stop())));

@@ -1,4 +1,4 @@
-//! Texts in all languages, and tickets and invoices as PDF files. Its only I/O is reading fonts.
+//! Texts in all languages, pictures, and tickets and invoices as PDF. Its only I/O is reading fonts.
 
 pub mod concert_times;
 #[doc(hidden)]
@@ -11,6 +11,8 @@ pub mod pdf_fonts;
 #[cfg(test)]
 mod pdf_reader;
 mod pdf_text;
+#[doc(hidden)]
+pub mod picture;
 pub mod price_texts;
 #[cfg(test)]
 mod sample;

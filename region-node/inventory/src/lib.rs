@@ -9,5 +9,7 @@ pub mod holds;
 pub mod limits;
 pub mod more_time;
 pub mod peers;
+#[doc(hidden)]
+pub mod pictures;
 pub mod quota;
 pub mod statement_list;

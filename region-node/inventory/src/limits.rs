@@ -203,3 +203,10 @@ pub(crate) const SLOWED_BATCH_MAX: usize = 5;
 pub(crate) const SLOWED_BATCH_PAUSE: Duration = Duration::from_secs(1);
 /// A hold of staff is sold at once. This is the time to repeat a request that was interrupted.
 pub(crate) const STAFF_HOLD: Duration = Duration::from_secs(120);
+
+/// All pictures of a region: about 20,000 posters, which are in each of its backups.
+pub(crate) const PICTURES_MAX_BYTES: i64 = 5 << 30;
+/// Days for which an unused picture is kept. Shared links and calendars still name it.
+pub(crate) const UNUSED_PICTURE_DAYS: i32 = 30;
+/// Longest pause between two searches for a missing picture, whose region may be down for days.
+pub(crate) const PICTURE_RETRY_MAX_S: i32 = 300;

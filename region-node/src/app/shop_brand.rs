@@ -1,6 +1,8 @@
 //! What `[seller]` adds to the pages: name, logo, colour and legal links. Prepared at the start.
 
 use documents::texts::{HtmlText, PageLanguage};
+use region_api::wire::Concert;
+use region_api::{PictureId, PictureSize};
 use url::Url;
 
 use super::page_asset::{ICON_URL, PageAsset};
@@ -69,9 +71,12 @@ impl ShopBrand {
         self.texts.iter().find(|texts| texts.tag == language.tag).unwrap_or(&self.texts[0])
     }
 
-    /// The address of a concert's picture, if pages may load it.
-    pub(crate) fn allowed_picture(&self, address: Option<&str>) -> Option<String> {
-        self.config.allowed_picture(address?).map(String::from)
+    /// The address of a concert's picture, if pages may load it. An uploaded one is at `site`.
+    pub(crate) fn picture_of(&self, concert: &Concert, site: &str) -> Option<String> {
+        match concert.picture.as_deref().and_then(|id| id.parse::<PictureId>().ok()) {
+            Some(id) => Some(format!("{site}{}", id.path(PictureSize::Full))),
+            None => self.config.allowed_picture(concert.picture_url.as_deref()?).map(String::from),
+        }
     }
 }
 

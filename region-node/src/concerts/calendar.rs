@@ -40,7 +40,7 @@ pub(crate) async fn get_calendar_entry(
     let shop = app.keys.load().installation_id().unwrap_or_else(|| app.public_url.clone());
     let id = entry_id(&shop, concert.concert.as_str());
     let revised_at = view.parts().concert.revised_at;
-    let picture = app.pages.brand.allowed_picture(concert.picture_url.as_deref());
+    let picture = app.pages.brand.picture_of(&concert, &app.public_url);
     let entry = calendar_entry(&concert, id, starts_at, revised_at, &app.public_url, picture);
     Ok((headers, entry).into_response())
 }

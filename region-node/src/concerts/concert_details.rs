@@ -12,6 +12,8 @@ pub(super) struct ConcertDetails {
     pub(super) paragraphs: Vec<HtmlText>,
     /// Only from a host that pages may load pictures from.
     pub(super) picture: Option<String>,
+    /// The same with its host, for the preview of a link.
+    pub(super) shared_picture: Option<String>,
     /// The beginning of the description, for the preview of a link.
     excerpt: Option<String>,
 }
@@ -25,7 +27,8 @@ impl ConcertDetails {
         };
         Self {
             paragraphs: paragraphs.iter().filter_map(to_html).collect(),
-            picture: request.brand().allowed_picture(concert.picture_url.as_deref()),
+            picture: request.brand().picture_of(concert, ""),
+            shared_picture: request.brand().picture_of(concert, request.site),
             excerpt: paragraphs.first().map(|lines| excerpt(&lines.join(" "))),
         }
     }

@@ -82,5 +82,6 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
         .route("/door-worker.js", get(door::page::get_worker))
         .route("/clock", get(server_clock::get_clock))
         .route("/assets/{file}", get(assets::get_asset))
+        .route("/pictures/{file}", get(crate::pictures::api::get_public_picture))
         .route("/favicon.ico", get(assets::get_favicon))
 }

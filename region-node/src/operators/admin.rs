@@ -85,6 +85,7 @@ pub(crate) async fn authorize_request(
         (&Method::PUT, "/v1/concerts/{concert}") | (_, "/v1/concerts/{concert}/seat-moves") => {
             region_api::limits::SEATED_DEFINITION_MAX_BYTES
         }
+        (_, "/v1/pictures") => region_api::limits::PICTURE_UPLOAD_MAX_BYTES,
         (&Method::PUT, _) => PUT_BODY_MAX_BYTES,
         _ => region_api::limits::BODY_MAX_BYTES,
     };

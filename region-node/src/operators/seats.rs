@@ -23,8 +23,14 @@ use crate::requests::handler_helpers::{PathParam, json_response};
 /// The routes, to be put behind the operators' authorization.
 pub(crate) fn routes() -> Router<Arc<AppState>> {
     Router::new()
+        .route("/v1/seat-maps", get(list_seat_maps))
         .route("/v1/seat-maps/{sha256}", get(get_seat_map).put(put_seat_map))
         .route("/v1/concerts/{concert}/seat-moves", post(move_seats))
+}
+
+async fn list_seat_maps(State(app): State<Arc<AppState>>) -> Result<Response, Refusal> {
+    let list = seat_maps::list(&app.db).await?;
+    Ok(json_response(StatusCode::OK, &list))
 }
 
 async fn put_seat_map(

@@ -101,7 +101,7 @@ pub(crate) struct PageRequest<'a> {
     time_zone: &'a TimeZone,
     brand: &'a ShopBrand,
     /// Address of this site, without a slash at the end.
-    site: &'a str,
+    pub(crate) site: &'a str,
 }
 
 impl<'a> PageRequest<'a> {

@@ -261,7 +261,9 @@ impl BodyMemory {
     {
         let mut body = PartialBody::new(body, max_bytes)?;
         if !body.receive_arrived()? {
-            Box::pin(in_time(limits::BODY_TIMEOUT, self.receive_rest(&mut body))).await?;
+            let is_upload = max_bytes >= region_api::limits::PICTURE_UPLOAD_MAX_BYTES;
+            let limit = if is_upload { limits::UPLOAD_TIMEOUT } else { limits::BODY_TIMEOUT };
+            Box::pin(in_time(limit, self.receive_rest(&mut body))).await?;
         }
         Ok(body.into_bytes())
     }

@@ -3,6 +3,7 @@
 use crate::db::{Db, DbError, ReadColumns as _};
 use crate::limits::{CACHED_SEAT_MAPS_MAX_BYTES, UNUSED_SEAT_MAP_DAYS};
 use parking_lot::Mutex;
+use region_api::seat_map::{ListedSeatMap, SeatMapList};
 use region_api::{SeatMap, SeatMapId, SeatRun, TicketSeat};
 use std::collections::BTreeSet;
 use tokio_postgres::Row;
@@ -44,6 +45,21 @@ pub async fn delete_unused(db: &Db) -> Result<u64, DbError> {
     let delete = "DELETE FROM seat_map m WHERE stored_at < now() - make_interval(days => $1)
                   AND NOT EXISTS (SELECT FROM concert c WHERE c.seat_map = m.seat_map)";
     db.execute(delete, &[&UNUSED_SEAT_MAP_DAYS]).await
+}
+
+/// All maps of this database.
+#[doc(hidden)]
+pub async fn list(db: &Db) -> Result<SeatMapList, DbError> {
+    let select = "SELECT seat_map, count(concert_id) AS concerts, coalesce(max(venue), '') AS venue
+                  FROM seat_map LEFT JOIN concert USING (seat_map) GROUP BY seat_map";
+    let mut listed = Vec::new();
+    for row in db.query(select, &[]).await? {
+        if let Some(map) = load_named(db, &row).await? {
+            let concerts = row.get::<_, i64>("concerts").unsigned_abs();
+            listed.push(ListedSeatMap::new(&map, concerts, row.get("venue")));
+        }
+    }
+    Ok(SeatMapList::new(listed))
 }
 
 /// Whether this database has a map. A concert can name only such a map.

@@ -46,6 +46,7 @@ async fn clean_up(
     *forgotten_until = deleted.until;
     archived_draws::delete_all(&services.db).await?;
     store::seat_maps::delete_unused(&services.db).await?;
+    inventory::pictures::delete_unused(&services.db).await?;
     while archive::delete_expired_payments(&services.db).await? > 0 {}
     Ok(())
 }

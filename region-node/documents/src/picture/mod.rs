@@ -1,0 +1,14 @@
+//! Turns an uploaded picture into the JPEG files that pages show. Pure, and takes up to seconds.
+//!
+//! Only pixels are written anew, so no metadata of the upload remains.
+
+mod convert;
+mod error;
+mod file_checks;
+mod limits;
+#[cfg(test)]
+mod tests;
+
+pub use convert::{JpegFile, convert};
+pub use error::PictureError;
+pub use limits::JPEG_MAX_BYTES;

@@ -1,0 +1,141 @@
+//! Pictures as phones and programs save them, and files that only look like pictures.
+
+use super::{JPEG_MAX_BYTES, JpegFile, convert};
+use image::{DynamicImage, ImageFormat, Rgb, RgbImage, RgbaImage};
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use region_api::PictureSize::{Full, Small};
+use std::io::Cursor;
+
+const FORMATS: [ImageFormat; 3] = [ImageFormat::Jpeg, ImageFormat::Png, ImageFormat::WebP];
+
+fn save(picture: DynamicImage, format: ImageFormat) -> Vec<u8> {
+    let mut file = Cursor::new(Vec::new());
+    picture.write_to(&mut file, format).unwrap();
+    file.into_inner()
+}
+
+/// Black on the left, and white on the right.
+fn halves(width: u32, height: u32, format: ImageFormat) -> Vec<u8> {
+    let pixel = |x: u32, _: u32| Rgb([if x < width / 2 { 0_u8 } else { 255 }; 3]);
+    save(RgbImage::from_fn(width, height, pixel).into(), format)
+}
+
+fn is_white(file: &JpegFile, x: u32, y: u32) -> bool {
+    image::load_from_memory(&file.bytes).unwrap().into_rgb8().get_pixel(x, y).0[0] > 240
+}
+
+fn find(file: &[u8], part: &[u8]) -> Option<usize> {
+    file.windows(part.len()).position(|found| found == part)
+}
+
+/// A photo that must be turned to the right. Its metadata has a place, and the end of a thumbnail.
+fn phone_photo() -> Vec<u8> {
+    let exif: &[u8] =
+        b"Exif\0\0MM\0*\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0GPS 52.52\xff\xd9";
+    let start: &[u8] = &[0xff, 0xd8, 0xff, 0xe1, 0, exif.len() as u8 + 2];
+    [start, exif, &halves(64, 32, ImageFormat::Jpeg)[2..]].concat()
+}
+
+#[test]
+fn a_picture_keeps_its_shape_and_is_never_enlarged() {
+    for format in FORMATS {
+        for (width, height, size, expected) in [
+            (3_000, 50, Full, (1_200, 20)),
+            (50, 1_500, Full, (40, 1_200)),
+            (1_200, 50, Small, (480, 20)),
+            (9_000, 1, Full, (1_200, 1)),
+            (1, 1, Full, (1, 1)),
+        ] {
+            let file = convert(&halves(width, height, format), size).unwrap();
+            assert_eq!((file.width, file.height), expected, "{format:?}");
+            assert!(is_white(&file, file.width - 1, 0));
+        }
+    }
+}
+
+#[test]
+fn a_photo_of_a_phone_is_upright_and_loses_its_location() {
+    let file = convert(&[phone_photo(), b"a video".to_vec()].concat(), Full).unwrap();
+    assert_eq!((file.width, file.height), (32, 64));
+    assert!(!is_white(&file, 16, 4) && is_white(&file, 16, 60));
+    for text in ["Exif", "GPS", "video"] {
+        assert_eq!(find(&file.bytes, text.as_bytes()), None, "{text}");
+    }
+}
+
+#[test]
+fn transparent_pixels_become_white() {
+    let file = save(RgbaImage::new(8, 8).into(), ImageFormat::Png);
+    assert!(is_white(&convert(&file, Full).unwrap(), 4, 4));
+}
+
+#[test]
+fn even_noise_fits_into_the_largest_file() {
+    let mut state = 1_u64;
+    let noise = RgbImage::from_fn(700, 700, |_, _| {
+        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        Rgb([63, 62, 61].map(|bit: u32| ((state >> bit) & 1) as u8 * 255))
+    });
+    let file = convert(&save(noise.into(), ImageFormat::Png), Full).unwrap();
+    assert!(file.bytes.len() <= JPEG_MAX_BYTES && file.width < 700, "{}", file.width);
+}
+
+#[test]
+fn a_refusal_names_its_cause() {
+    let cut = |file: Vec<u8>| file[..file.len() - 30].to_vec();
+    let mut huge = halves(8, 8, ImageFormat::Jpeg);
+    let frame = find(&huge, &[0xff, 0xc0]).unwrap();
+    huge[frame + 5..frame + 9].copy_from_slice(&[0x27, 0x10, 0x27, 0x10]);
+    let mut damaged = halves(64, 64, ImageFormat::Png);
+    damaged[19] += 1;
+    // A picture of one pixel, and then this chunk.
+    let webp = |chunk: &[u8]| {
+        let mut file = b"RIFF\0\0\0\0WEBPVP8X\x0a\0\0\0\0\0\0\0\0\0\0\0\0\0".to_vec();
+        file.extend_from_slice(chunk);
+        file[4] = file.len() as u8 - 8;
+        file
+    };
+
+    for (file, expected) in [
+        (Vec::new(), "is empty"),
+        (b"MZ".to_vec(), "is in an unknown format"),
+        (b" <svg onload='alert(1)'/>".to_vec(), "is an SVG file"),
+        (b"\0\0\0\x18ftypheic".to_vec(), "is a HEIC"),
+        (b"%PDF-1.7".to_vec(), "is a PDF file"),
+        (cut(phone_photo()), "is cut off"),
+        (cut(halves(64, 64, ImageFormat::Png)), "copy the file again"),
+        (cut(halves(64, 64, ImageFormat::WebP)), "is cut off"),
+        (damaged, "is damaged"),
+        (huge, "has 10000 × 10000 pixels, and may have 25 million"),
+        (webp(b"EXIF\xfe\xff\xff\xff"), "is cut off"),
+        (webp(b"VP8 \x0a\0\0\0\0\0\0\x9d\x01\x2a\xff\x3f\xff\x3f"), "has 16383 × 16383 pixels"),
+        (webp(b"ANMF\0\0\0\0"), "is an animation"),
+    ] {
+        let said = convert(&file, Full).unwrap_err().to_string();
+        assert!(said.contains(expected), "{expected}: {said}");
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
+    #[test]
+    fn a_damaged_file_is_converted_or_refused_in_one_line(
+        format in 0..FORMATS.len(),
+        at in any::<prop::sample::Index>(),
+        byte in any::<u8>(),
+        is_cut in any::<bool>(),
+    ) {
+        let mut file = halves(16, 16, FORMATS[format]);
+        let at = at.index(file.len());
+        file[at] = byte;
+        if is_cut {
+            file.truncate(at + 1);
+        }
+        match convert(&file, Small) {
+            Ok(file) => prop_assert!(image::load_from_memory(&file.bytes).is_ok()),
+            Err(error) => prop_assert!(!error.to_string().contains(char::is_control)),
+        }
+    }
+}
