@@ -33,6 +33,8 @@ pub mod postgres_replication;
 mod provider_amounts;
 pub mod redis_replication;
 pub mod reservation_id;
+#[doc(hidden)]
+pub mod revenue;
 pub mod revocation;
 mod scanned_code;
 mod seal;

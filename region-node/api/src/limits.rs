@@ -30,6 +30,8 @@ pub const DESCRIPTION_MAX_BYTES: usize = 2_000;
 pub const CATEGORIES_PER_TIER_MAX: usize = 10;
 /// Codes of a concert: a join compares its code with each.
 pub const CODES_PER_CONCERT_MAX: usize = 50;
+/// Concerts in one report of revenue: more than a page of the console lists.
+pub(crate) const REVENUE_CONCERTS_MAX: usize = 100;
 /// Letters and digits of the shortest code: fewer are guessed in spite of the limit on guesses.
 pub const CODE_MIN_CHARS: usize = 4;
 /// Characters of the longest code: people type it.
