@@ -16,6 +16,7 @@ CREATE TABLE order_summary (
     sold_at          timestamptz NOT NULL,      -- in whole milliseconds
     copied_user      uuid,                      -- of an inherited order: `ticket_copy.user_hash`
     ticket_id        uuid NOT NULL,             -- of its first ticket
+    code             text NOT NULL DEFAULT '',  -- as in `revenue`
     shares           jsonb NOT NULL,            -- the rows that it has added to `revenue`
     PRIMARY KEY (entry, concert_id, region, sold_at) -- entries repeat after a write-off
 );

@@ -32,6 +32,7 @@ use orders::notifications::{BuyerMailer, SellerWebhookSender};
 use orders::payments::PaymentService;
 use orders::payments::refunds::ReturnBatcher;
 use orders::prices::discount::DiscountWriter;
+use orders::revenue::CodeWriter;
 use orders::tickets::TicketService;
 use orders::traces::JoinTracer;
 use queue::Queue;
@@ -89,6 +90,8 @@ pub struct AppState {
     pub(crate) reclaimer: Reclaimer,
     /// Stores the discounts of joins, in batches.
     pub(crate) discounts: DiscountWriter,
+    /// Stores the codes that buyers have used, in batches.
+    pub(crate) used_codes: CodeWriter,
     /// Takes buyers' tickets back, in batches.
     pub(crate) returns: ReturnBatcher,
     /// Settings and cache of the pages.
@@ -215,6 +218,11 @@ impl AppState {
         let (concert, address) = refused.min()?;
         let host = url::Url::parse(address).ok()?.origin().ascii_serialization();
         Some(format!("seller.picture_hosts lacks {host}, so the picture of {concert} is not shown"))
+    }
+
+    /// The zone of a concert that has none.
+    pub(crate) fn shop_zone(&self) -> VenueZone {
+        VenueZone::from_stored(self.config.public.time_zone.iana_name().unwrap_or("UTC").to_owned())
     }
 
     /// The zone in which this node dates invoices.

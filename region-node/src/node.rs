@@ -32,6 +32,7 @@ use orders::notifications::{self, BuyerMailer, SellerWebhookSender};
 use orders::payments::{PaymentService, PaymentsConfig};
 use orders::prices::discount::DiscountWriter;
 use orders::provider::stripe::StripeClient;
+use orders::revenue::CodeWriter;
 use orders::tickets::TicketService;
 use orders::tickets::inherited_tickets::CopyCollector;
 use orders::tickets::ticket_copier::TicketCopier;
@@ -355,6 +356,7 @@ async fn build_app(
         pictures: Default::default(),
         reclaimer: Default::default(),
         discounts: DiscountWriter::start(services.db.clone()),
+        used_codes: CodeWriter::start(services.db.clone()),
         canceller: Canceller::new(services.clone()),
         returns: crate::refunds::action::return_batcher(&services, public.requests_max),
         poll_counter: PollCounter::default(),
@@ -462,6 +464,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     spawn(Box::pin(app.db.clone().close_idle_connections(stop())));
     spawn(Box::pin(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop())));
     spawn(Box::pin(rollback_guard::run(app.services.clone(), stop())));
+    spawn(Box::pin(orders::revenue::run(app.db.clone(), app.shop_zone(), stop())));
     spawn(Box::pin(orders::settlement::archive_cleanup::run(app.services.clone(), stop())));
     spawn(Box::pin(server_certificates::run(TlsServer::all_in(&app.config), stop())));
     for peer in app.peers.clients() {

@@ -13,6 +13,8 @@ pub mod payments;
 pub mod prices;
 pub mod provider;
 mod retry_after;
+#[doc(hidden)]
+pub mod revenue;
 pub mod settlement;
 pub mod statement_list;
 pub mod tickets;

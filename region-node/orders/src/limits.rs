@@ -62,6 +62,23 @@ pub(crate) const DISCOUNT_PAUSE: Duration = Duration::from_millis(10);
 pub(crate) const DISCOUNT_WAITERS_MAX: usize = 32;
 /// How long a join waits until its discount is stored, and the pause before another attempt.
 pub(crate) const DISCOUNT_WAIT: Duration = Duration::from_secs(1);
+/// Pause after a batch of several codes of joins: a node writes at most 2,000 in a second.
+pub(crate) const CODE_PAUSE: Duration = Duration::from_secs(1);
+
+/// Changes of orders whose summaries share a transaction of about 100 ms.
+pub(crate) const SUMMARY_BATCH_MAX: i64 = 500;
+/// Shortest time from one round over all concerts with changed orders to the next.
+pub(crate) const SUMMARY_INTERVAL: Duration = Duration::from_millis(500);
+/// The task rests this many times as long as a batch took, which leaves the database to the sale.
+pub(crate) const SUMMARY_REST_FACTOR: u32 = 9;
+/// Ends the rest after a batch that has waited for a stalled database.
+pub(crate) const SUMMARY_REST_MAX: Duration = Duration::from_secs(5);
+/// Changes of a concert that a list or a report adds itself. More mean a rush, and wait.
+pub(crate) const CATCH_UP_CHANGES_MAX: i64 = 200;
+/// After this time, a list or a report begins no further batch.
+pub(crate) const CATCH_UP_TIME_MAX: Duration = Duration::from_millis(500);
+/// Pause of a list or a report while another transaction adds the same concert's changes.
+pub(crate) const CATCH_UP_PAUSE: Duration = Duration::from_millis(25);
 /// Pause after a batch of several returns, which leaves the concert lock to the allocator, and
 /// before the return of a locked order is tried again.
 pub(crate) const RETURN_PAUSE: Duration = Duration::from_millis(50);

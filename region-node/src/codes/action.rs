@@ -7,7 +7,7 @@ use documents::texts::{HtmlText, PageLanguage};
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use queue::AcceptedJoin;
-use region_api::wire::{CategoryName, JoinRequest};
+use region_api::wire::JoinRequest;
 use region_api::{Code, CodeAccess, TierName};
 use std::time::Instant;
 
@@ -65,14 +65,14 @@ pub(crate) fn check_code<'a>(
     found.ok_or(CodeRefusal::Wrong)
 }
 
-/// Refuses a join that lacks the code for the presale or for a hidden tier. Returns the price
-/// categories that its code opens. A wrong code refuses no join that needs none.
+/// Refuses a join that lacks the code for the presale or for a hidden tier. Returns what its
+/// code opens. A wrong code refuses no join that needs none.
 pub(crate) fn check_join<'a>(
     app: &AppState,
     parts: &Parts,
     view: &'a ConcertView,
     request: &JoinRequest,
-) -> Result<&'a [CategoryName], CodeRefusal> {
+) -> Result<Option<&'a CodeAccess>, CodeRefusal> {
     let codes = &view.parts().concert.definition.codes;
     let access = match (check_access(app, view, &request.tiers, None), &request.code) {
         (Err(refusal), None) => return Err(refusal),
@@ -86,16 +86,21 @@ pub(crate) fn check_join<'a>(
         }
         (Ok(()), _) => None,
     };
-    Ok(access.map(|access| access.prices.as_slice()).unwrap_or_default())
+    Ok(access)
 }
 
-/// Keeps the categories from [`check_join`] for the buyer's hold.
-pub(crate) async fn keep_discount(
+/// Keeps a code that [`check_join`] has accepted for the revenue, and its categories for the hold.
+pub(crate) async fn keep_code(
     app: &AppState,
     view: &ConcertView,
     joined: &AcceptedJoin,
-    categories: &[CategoryName],
+    request: &JoinRequest,
+    access: Option<&CodeAccess>,
 ) {
+    let (Some(typed), Some(access)) = (&request.code, access) else { return };
+    app.used_codes.record(view.concert_id(), joined.entry, joined.item.user, typed);
+
+    let categories = &access.prices;
     if !categories.is_empty() {
         Box::pin(app.discounts.keep(view.concert_id(), joined.item.user, categories)).await;
         app.status_reader.invalidate(view.concert_id(), joined.entry);

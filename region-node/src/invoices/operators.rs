@@ -13,9 +13,9 @@ use orders::export::load_period_page;
 use orders::invoices::correction::Corrector;
 use orders::invoices::{issued, numbered_order};
 use orders::limits::EXPORT_PAGE_LINES;
+use region_api::OrderNumber;
 use region_api::export::InvoicePeriod;
 use region_api::wire::InvoiceCorrection;
-use region_api::{OrderNumber, VenueZone};
 use std::sync::Arc;
 
 use super::action;
@@ -46,8 +46,7 @@ pub(crate) async fn list_period(
     period: Result<Query<InvoicePeriod>, QueryRejection>,
 ) -> Result<Response, Refusal> {
     let Query(period) = period.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    let shop_zone = app.config.public.time_zone.iana_name().unwrap_or("UTC");
-    let (region, shop_zone) = (&app.config.region, VenueZone::from_stored(shop_zone.to_owned()));
+    let (region, shop_zone) = (&app.config.region, app.shop_zone());
     let page = load_period_page(&app.db, region, &period, &operator, shop_zone, EXPORT_PAGE_LINES);
     Ok(json_response(StatusCode::OK, &page.await?))
 }

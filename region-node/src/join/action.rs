@@ -49,8 +49,8 @@ pub(crate) async fn join_as(
             "solve a challenge first: GET /v1/challenge",
         ));
     }
-    let discount = match codes::action::check_join(app, parts, &view, &request) {
-        Ok(categories) => categories,
+    let access = match codes::action::check_join(app, parts, &view, &request) {
+        Ok(access) => access,
         Err(refusal) => {
             return Box::pin(existing_or_refuse(app, &view, user, &request, refusal.into())).await;
         }
@@ -58,7 +58,7 @@ pub(crate) async fn join_as(
     let queue_item = queue_item(app, &view, user, &request)?;
     for guest in &session.former_guests {
         if let Some(joined) = Box::pin(find_place_of_guest(app, &view, *guest, &queue_item)).await {
-            codes::action::keep_discount(app, &view, &joined, discount).await;
+            codes::action::keep_code(app, &view, &joined, &request, access).await;
             return respond_joined(app, &view, joined).await;
         }
     }
@@ -82,7 +82,7 @@ pub(crate) async fn join_as(
         true => enqueue(app, &view, &queue_item).await?,
         false => joined,
     };
-    codes::action::keep_discount(app, &view, &joined, discount).await;
+    codes::action::keep_code(app, &view, &joined, &request, access).await;
     let (status, answer) = respond_joined(app, &view, joined).await?;
     if let (Some(tracer), StatusCode::ACCEPTED) = (&app.tracer, status) {
         tracer.follow(parts, &answer.reservation);

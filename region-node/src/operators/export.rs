@@ -7,8 +7,8 @@ use axum::response::Response;
 use common::http::Refusal;
 use http::StatusCode;
 use orders::export::{self, ExportRequest};
+use region_api::ConcertName;
 use region_api::export::{ExportPage, ExportQuery};
-use region_api::{ConcertName, VenueZone};
 use std::sync::Arc;
 
 use crate::app::AppState;
@@ -35,13 +35,12 @@ pub(crate) async fn load_page(
     query: &ExportQuery,
     operator: &str,
 ) -> Result<ExportPage, Refusal> {
-    let shop_zone = app.config.public.time_zone.iana_name().unwrap_or("UTC");
     let request = ExportRequest {
         region: &app.config.region,
         concert,
         query,
         operator,
-        shop_zone: VenueZone::from_stored(shop_zone.to_owned()),
+        shop_zone: app.shop_zone(),
         lines: orders::limits::EXPORT_PAGE_LINES,
     };
     Ok(export::load_page(&app.db, request).await?)

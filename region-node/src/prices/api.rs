@@ -43,6 +43,9 @@ pub(crate) async fn put_prices(
         };
         let choice = PriceChoice { names: request.prices.as_deref(), opened };
         choose_prices(&app, &owned, entry, choice).await?;
+        if let Some(typed) = &request.code {
+            app.used_codes.record(owned.view.concert_id(), entry, owned.id.user, typed);
+        }
 
         let lookup = reservation_lookup::look_up_uncached(&app, &owned.view, &owned.id).await?;
         let shown = reservation_lookup::show(&app, &owned.view, &owned.id, text.clone(), &lookup);

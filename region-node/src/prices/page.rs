@@ -77,6 +77,9 @@ pub(crate) async fn apply_form(
             },
         }
     }
+    if is_code_accepted {
+        app.used_codes.record(owned.view.concert_id(), entry, owned.id.user, &form.code);
+    }
     if notice.has_problem() && !is_code_accepted {
         return Ok(Some(notice));
     }

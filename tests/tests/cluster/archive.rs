@@ -12,7 +12,7 @@ use tests::buyer::{Buyer, change_payment};
 use tests::{wait_until, wait_within};
 
 /// The only tables that keep rows of an archived concert.
-const KEPT: [&str; 2] = ["archived_payment", "concert"];
+const KEPT: [&str; 3] = ["archived_payment", "concert", "revenue"];
 
 fn definition() -> Value {
     json!({"title": "A concert", "sale_opens_at": "2020-01-01T00:00:00Z", "hold_ms": 600_000,

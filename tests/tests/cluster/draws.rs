@@ -356,7 +356,9 @@ async fn archive_keeps_the_draw(draw: &DrawCluster, files: BTreeSet<String>) {
 
     wait_until("the draw is deleted", async || count(&sql, "draw").await == 0).await;
     assert_eq!(count(&sql, "draw_block").await + count(&sql, "draw_list").await, 0);
-    let left = leftovers(&sql, &draw.servers.regions[EAST].redis).await;
+    let mut left = leftovers(&sql, &draw.servers.regions[EAST].redis).await;
+    // East has revenue only if the draw gave it a winner.
+    left.retain(|table| table != "revenue");
     assert_eq!(left, ["archived_payment", "concert"]);
     assert_eq!(draw.get(EAST, "").send().await.unwrap().status(), 404);
 }

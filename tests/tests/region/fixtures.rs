@@ -128,6 +128,7 @@ pub(crate) async fn stored(test_region: &TestRegion) -> StoredData {
 /// later.
 pub(crate) async fn settled(test_region: &TestRegion) -> StoredData {
     let pending = "SELECT (SELECT count(*) FROM outbox) + (SELECT count(*) FROM sale_to_roll_up)
+                   + (SELECT count(*) FROM summary_due)
                    + (SELECT count(*) FROM webhook_event WHERE processed_at IS NULL)";
     wait_until("no work is pending", async || query_number(test_region, pending).await == 0).await;
     let mut before = stored(test_region).await;

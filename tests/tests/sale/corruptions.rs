@@ -177,6 +177,10 @@ async fn every_corruption_is_found_and_named() {
     let done = run_crowd(&test_region, &options).await;
     test_region.wait_until_settled(Duration::from_secs(30)).await.unwrap();
     assert_sale_in_order(&test_region, &done, options.users).await;
+    // Every node sums up orders, which could deadlock with the restoring of the tables.
+    let (books, due) = (test_region.sql().await.unwrap(), "SELECT FROM summary_due");
+    let is_summed_up = async || books.query(due, &[]).await.unwrap().is_empty();
+    tests::wait_until("all orders are summed up", is_summed_up).await;
     // Only the node that `verify` asks keeps running, and none that writes.
     test_region.nodes[1].stop();
     let mut missed = Vec::new();

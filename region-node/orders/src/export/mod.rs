@@ -10,7 +10,7 @@ mod period;
 mod position;
 mod shares;
 pub(crate) mod sql;
-mod tickets;
+pub(crate) mod tickets;
 
 pub use pages::{ExportError, ExportRequest, load_page};
 pub use period::load_period_page;

@@ -4,20 +4,26 @@
 use store::db::statements::statements;
 
 statements! {
+    /// `$4` has the entries of further orders.
     OWN_TICKETS finds [
         "ticket_concert_id_entry_number_key(concert_id, entry)",
         "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
         "invoice_order(concert_id, entry)",
     ] = "
 WITH page AS MATERIALIZED (
-    SELECT * FROM ticket WHERE concert_id = $1 AND entry > $2
-    ORDER BY entry FETCH FIRST ($3) ROWS WITH TIES
+    (SELECT * FROM ticket WHERE concert_id = $1 AND entry > $2
+     ORDER BY entry FETCH FIRST ($3) ROWS WITH TIES)
+    UNION ALL
+    SELECT t.* FROM unnest($4::bigint[]) asked (entry) CROSS JOIN LATERAL (
+        SELECT * FROM ticket t WHERE t.concert_id = $1 AND t.entry = asked.entry OFFSET 0
+    ) t
 )
 SELECT t.entry AS position, (SELECT region FROM region) AS region, t.ticket_id, t.entry, t.number,
        t.status, t.issued_at, t.used_at, t.refund_id IS NOT NULL AS refunded,
        t.owner_hash IS NOT NULL AS transferred, r.lines -> (t.number - 1) AS line, r.amount,
        r.quantity, r.intent, r.paid_by, r.arrival_ms, NULL::text AS reservation, n.name AS tier,
-       n.price_currency AS currency, c.name, c.email, d.invoice, d.documented, t.seat
+       n.price_currency AS currency, c.name, c.email, d.invoice, d.documented, t.seat,
+       r.user_hash
 FROM page t
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = t.entry LIMIT 1
@@ -37,22 +43,31 @@ CROSS JOIN LATERAL (
 
     /// Has the columns of [`OWN_TICKETS`]. Entries repeat after a write-off, so the time of the
     /// sale is the key. No index has that order, and each page sorts the keys that are left.
+    /// `$4` has the buyers of further orders.
     INHERITED_TICKETS finds [
         "ticket_copy_not_cancelled(concert)", "ticket_copy_ended(concert)",
-        "ticket_copy_pkey(ticket_id)",
+        "ticket_copy_pkey(ticket_id)", "ticket_copy_user(user_hash)",
     ] = "
 WITH inherited AS MATERIALIZED (
     SELECT ticket_id, (extract(epoch FROM issued_at) * 1000000)::bigint AS position
     FROM written_off_ticket WHERE concert_id = $1
 ), page AS MATERIALIZED (
-    SELECT * FROM inherited WHERE inherited.position > $2
-    ORDER BY inherited.position FETCH FIRST ($3) ROWS WITH TIES
+    (SELECT * FROM inherited WHERE inherited.position > $2
+     ORDER BY inherited.position FETCH FIRST ($3) ROWS WITH TIES)
+    UNION ALL
+    SELECT ticket_id, (extract(epoch FROM issued_at) * 1000000)::bigint
+    FROM unnest($4::uuid[]) asked (buyer)
+    CROSS JOIN LATERAL (SELECT * FROM ticket_copy t WHERE t.user_hash = asked.buyer OFFSET 0) t
+    JOIN copied_write_off w USING (region)
+    WHERE issued_at <= w.written_off_at
+        AND t.concert = (SELECT c.concert FROM concert c WHERE c.concert_id = $1)
 )
 SELECT page.position, t.region, t.ticket_id, t.entry, t.number, t.status, t.issued_at, t.used_at,
        t.refunded OR t.refund_owed IS NOT NULL AS refunded,
        t.owner_hash IS NOT NULL AS transferred, t.line, t.amount, t.quantity, t.intent, t.paid_by,
        NULL::bigint AS arrival_ms, t.reservation, t.tier, t.currency, NULL::text AS name,
-       NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented, t.seat
+       NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented, t.seat,
+       t.user_hash
 FROM page
 CROSS JOIN LATERAL (SELECT * FROM ticket_copy t WHERE t.ticket_id = page.ticket_id LIMIT 1) t";
 

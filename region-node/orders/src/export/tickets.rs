@@ -14,19 +14,28 @@ use sale::payment::RefundReason;
 use std::collections::{BTreeMap, BTreeSet};
 use store::db::{DbError, ReadColumns as _, query, to_i64};
 use tokio_postgres::Row;
-use tokio_postgres::types::Json;
+use tokio_postgres::types::{Json, ToSql};
+use uuid::Uuid;
 
 /// The records of payments by the provider's ids.
 type PaymentsById = BTreeMap<String, PaymentRecords>;
 
+/// The lines of one order; at least one.
+pub(crate) struct OrderLines {
+    position: i64,
+    pub(crate) entry: i64,
+    pub(crate) user: Uuid,
+    pub(crate) lines: Vec<ExportedTicket>,
+}
+
 /// Reads the tickets of one concert from one snapshot.
-pub(super) struct TicketReader<'a> {
-    pub(super) tx: &'a Transaction<'a>,
-    pub(super) region: &'a RegionName,
-    pub(super) concert: &'a ConcertName,
-    pub(super) concert_id: i32,
-    pub(super) seat_map: Option<SeatMap>,
-    pub(super) wheelchair_tiers: Vec<String>,
+pub(crate) struct TicketReader<'a> {
+    pub(crate) tx: &'a Transaction<'a>,
+    pub(crate) region: &'a RegionName,
+    pub(crate) concert: &'a ConcertName,
+    pub(crate) concert_id: i32,
+    pub(crate) seat_map: Option<SeatMap>,
+    pub(crate) wheelchair_tiers: Vec<String>,
 }
 
 impl TicketReader<'_> {
@@ -36,7 +45,8 @@ impl TicketReader<'_> {
         after: i64,
         most: usize,
     ) -> Result<ExportPart<ExportedTicket>, DbError> {
-        self.tickets(OWN_TICKETS.sql, after, most, ExportPosition::OwnTickets).await
+        let orders = self.orders(OWN_TICKETS.sql, after, most, &Vec::<i64>::new()).await?;
+        Ok(join_orders(orders, most, ExportPosition::OwnTickets))
     }
 
     /// Loads about `most` tickets that written-off regions sold after a time.
@@ -45,30 +55,49 @@ impl TicketReader<'_> {
         after_us: i64,
         most: usize,
     ) -> Result<ExportPart<ExportedTicket>, DbError> {
-        self.tickets(INHERITED_TICKETS.sql, after_us, most, ExportPosition::InheritedTickets).await
+        let orders =
+            self.orders(INHERITED_TICKETS.sql, after_us, most, &Vec::<Uuid>::new()).await?;
+        Ok(join_orders(orders, most, ExportPosition::InheritedTickets))
     }
 
-    async fn tickets(
+    /// Loads this region's orders with these entries, which must differ.
+    pub(crate) async fn own_orders(&self, entries: &[i64]) -> Result<Vec<OrderLines>, DbError> {
+        self.orders(OWN_TICKETS.sql, 0, 0, &entries).await
+    }
+
+    /// Loads the inherited orders of these buyers, who must differ.
+    pub(crate) async fn inherited_orders(
+        &self,
+        users: &[Uuid],
+    ) -> Result<Vec<OrderLines>, DbError> {
+        self.orders(INHERITED_TICKETS.sql, 0, 0, &users).await
+    }
+
+    async fn orders(
         &self,
         sql: &str,
         after: i64,
         most: usize,
-        position: fn(i64) -> ExportPosition,
-    ) -> Result<ExportPart<ExportedTicket>, DbError> {
+        further: &(dyn ToSql + Sync),
+    ) -> Result<Vec<OrderLines>, DbError> {
         let mut rows =
-            query(self.tx, sql, &[&self.concert_id, &after, &to_i64(most as u64)]).await?;
+            query(self.tx, sql, &[&self.concert_id, &after, &to_i64(most as u64), further]).await?;
         let order_of = |row: &Row| -> (i64, String, i64) {
             (row.get("position"), row.get("region"), row.get("entry"))
         };
         rows.sort_by_cached_key(|row| (order_of(row), row.small("number")));
         let payments = self.payments_of(&rows).await?;
 
-        let mut lines = Vec::new();
+        let mut orders = Vec::new();
         for order in rows.chunk_by(|a, b| order_of(a) == order_of(b)) {
-            lines.extend(self.order_lines(order, &payments)?);
+            orders.push(OrderLines {
+                position: order[0].get("position"),
+                entry: order[0].get("entry"),
+                user: order[0].get("user_hash"),
+                lines: self.order_lines(order, &payments)?,
+            });
         }
-        let last = rows.last().filter(|_| rows.len() >= most);
-        Ok(ExportPart { lines, next: last.map(|row| position(row.get("position"))) })
+        Ok(orders)
     }
 
     /// Looks at `most` payments that bought no ticket, and loads those that the provider has not
@@ -213,6 +242,16 @@ impl TicketReader<'_> {
             payment: row.get("intent"),
         })
     }
+}
+
+fn join_orders(
+    orders: Vec<OrderLines>,
+    most: usize,
+    position: fn(i64) -> ExportPosition,
+) -> ExportPart<ExportedTicket> {
+    let last = orders.last().map(|order| position(order.position));
+    let lines: Vec<_> = orders.into_iter().flat_map(|order| order.lines).collect();
+    ExportPart { next: last.filter(|_| lines.len() >= most), lines }
 }
 
 fn payment_of(row: &Row, payments: &PaymentsById) -> Option<PaymentRecords> {

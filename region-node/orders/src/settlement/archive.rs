@@ -1,4 +1,4 @@
-//! Deletes the rows of archived concerts, but keeps their invoices, and payment ids for disputes.
+//! Deletes the rows of archived concerts, but keeps their invoices, revenue and payment ids.
 //!
 //! Every batch is a transaction of its own and can be repeated, also by several nodes at once. The
 //! concert's own row stays as its summary, and `deleted_at` there says that nothing else is left.
@@ -69,6 +69,11 @@ SELECT count(*) FROM batch");
     BILLING_ADDRESSES finds ["billing_address_pkey(concert_id)"] = delete_batch!("billing_address");
     JOIN_DISCOUNTS finds ["join_discount_pkey(concert_id)"] = delete_batch!("join_discount");
     INVOICES_DUE finds ["invoice_due_pkey(concert_id)"] = delete_batch!("invoice_due");
+    ORDER_CODES finds ["order_code_pkey(concert_id)"] = delete_batch!("order_code");
+    SUMMARIES finds ["order_summary_concert(concert_id)"] =
+        delete_batch!("order_summary", "concert_id = ANY ($1) ORDER BY concert_id, sold_at");
+    DUE_SUMMARY finds ["summary_due_pkey(concert_id)"] =
+        "SELECT FROM summary_due WHERE concert_id = ANY ($1) LIMIT 1";
     NOTIFICATIONS finds ["notification_reservation(concert_id)"] = delete_batch!("notification");
     TRACES finds [] = delete_batch!("trace", by_name!());
     /// The outbox has only the rows of the last seconds.
@@ -127,6 +132,8 @@ WHERE c.archived_at IS NOT NULL LIMIT 1";
 
 /// In the order that the foreign keys require.
 const DELETIONS: &[SaleStatement] = &[
+    SUMMARIES,
+    ORDER_CODES,
     PAYMENTS,
     REFUNDS,
     REVERSALS,

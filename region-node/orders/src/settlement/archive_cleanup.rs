@@ -5,7 +5,7 @@
 //! any node continues after a crash.
 
 use super::{archive, archived_draws};
-use crate::limits::{DELETION_DELAY, DELETION_INTERVAL};
+use crate::limits::{DELETION_DELAY, DELETION_INTERVAL, SUMMARY_INTERVAL};
 use inventory::fencing::services::{RegionServices, RegionServicesError, backoff};
 use std::sync::Arc;
 use std::time::Duration;
@@ -62,6 +62,10 @@ async fn delete_next_concerts(services: &RegionServices) -> Result<bool, RegionS
     }
     let concert_ids: Vec<i32> = due.iter().map(|concert| concert.queue.concert_id).collect();
     services.queue.remove_marks(&concert_ids, Duration::ZERO).await?;
+    // The revenue stays, so it needs the last changes of the orders.
+    while services.db.query_opt(archive::DUE_SUMMARY.sql, &[&concert_ids]).await?.is_some() {
+        tokio::time::sleep(SUMMARY_INTERVAL).await;
+    }
     let rows = archive::delete_rows(&services.db, &concert_ids).await?;
     tracing::info!(concerts = due.len(), rows, "archive.rows_deleted");
     Ok(true)

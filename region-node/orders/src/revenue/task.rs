@@ -1,0 +1,77 @@
+//! Decides when summaries are computed: slowly in the background, and a few before a read.
+
+use super::summaries::{SummaryBatch, summarise_batch};
+use crate::limits::{
+    CATCH_UP_CHANGES_MAX, CATCH_UP_PAUSE, CATCH_UP_TIME_MAX, SUMMARY_INTERVAL, SUMMARY_REST_FACTOR,
+    SUMMARY_REST_MAX,
+};
+use futures::future::BoxFuture;
+use region_api::VenueZone;
+use std::time::Instant;
+use store::db::statements::statements;
+use store::db::{Db, DbError};
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+
+statements! {
+    /// The concert of each of the first `$2` changes after the concert `$1`.
+    DUE_CONCERTS finds ["summary_due_pkey(concert_id)"] = "
+SELECT concert_id FROM summary_due WHERE concert_id > $1 ORDER BY concert_id, due_id LIMIT $2";
+}
+
+/// Runs until shutdown. `shop_zone` is the zone of a concert that has none.
+pub async fn run(db: Db, shop_zone: VenueZone, shutdown: CancellationToken) {
+    let work = async {
+        loop {
+            let next_round = sleep(SUMMARY_INTERVAL);
+            if let Err(error) = run_round(&db, &shop_zone).await {
+                tracing::warn!(%error, "revenue.postponed");
+            }
+            next_round.await;
+        }
+    };
+    shutdown.run_until_cancelled(work).await;
+}
+
+/// Gives each concert one batch, so that neither a large nor a failing one holds up the others.
+async fn run_round(db: &Db, shop_zone: &VenueZone) -> Result<(), DbError> {
+    let mut concert_id = i32::MIN;
+    while let Some(next) = load_due_concerts(db, concert_id, 1).await?.pop() {
+        concert_id = next;
+        let began = Instant::now();
+        if let Err(error) = summarise_batch(db, concert_id, shop_zone).await {
+            tracing::warn!(%error, concert_id, "revenue.postponed");
+        }
+        sleep((began.elapsed() * SUMMARY_REST_FACTOR).min(SUMMARY_REST_MAX)).await;
+    }
+    Ok(())
+}
+
+/// Adds the changes of each concert that has few, so that staff see what they have just done.
+pub fn catch_up<'a>(db: &'a Db, shop_zone: &'a VenueZone) -> BoxFuture<'a, Result<(), DbError>> {
+    Box::pin(async move {
+        let (began, mut concert_id) = (Instant::now(), i32::MIN);
+        while began.elapsed() < CATCH_UP_TIME_MAX {
+            let due = load_due_concerts(db, concert_id, CATCH_UP_CHANGES_MAX).await?;
+            let Some(&next) = due.first() else { break };
+            concert_id = next;
+            if due.len() as i64 == CATCH_UP_CHANGES_MAX && due.last() == Some(&next) {
+                continue;
+            }
+
+            while began.elapsed() < CATCH_UP_TIME_MAX {
+                match summarise_batch(db, concert_id, shop_zone).await {
+                    Ok(SummaryBatch::Busy) => sleep(CATCH_UP_PAUSE).await,
+                    // The task logs an error, and the other concerts stay readable.
+                    Ok(SummaryBatch::Done) | Err(_) => break,
+                }
+            }
+        }
+        Ok(())
+    })
+}
+
+async fn load_due_concerts(db: &Db, after: i32, changes: i64) -> Result<Vec<i32>, DbError> {
+    let rows = db.query(DUE_CONCERTS.sql, &[&after, &changes]).await?;
+    Ok(rows.iter().map(|row| row.get("concert_id")).collect())
+}
