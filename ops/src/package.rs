@@ -445,6 +445,7 @@ mod tests {
             drwxr-xr-x ./usr/share/doc/
             drwxr-xr-x ./usr/share/doc/boxoffice-quota-arbiter/
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/README.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/back-office.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/backups.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/balancers.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/box-office.md
