@@ -92,6 +92,12 @@ pub const NODES_PER_REGION_MAX: usize = 128;
 pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 /// Wait for the regions' sold seats. They arrive like the result of a search.
 pub const TAKEN_SEATS_TIMEOUT: Duration = ORDER_SEARCH_TIMEOUT;
+/// Wait for the regions before a deletion, and again after the close. Commands wait for 10 s.
+pub(crate) const DELETION_STEP_TIMEOUT: Duration = Duration::from_millis(4500);
+/// Pause before regions are asked again whether they have received a change of a concert.
+pub(crate) const CONCERT_CHANGE_POLL: Duration = Duration::from_millis(200);
+/// Such questions for the link to a concert that was just saved: for three heartbeats.
+pub(crate) const SHOP_LINK_ATTEMPTS: u32 = 15;
 
 /// How long a download waits for one page of an export: a node's pause after failed vitals, its
 /// measurements and its query.

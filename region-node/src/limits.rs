@@ -329,6 +329,10 @@ pub const DRAW_LINE_BYTES: u64 = 100;
 pub const LARGE_DOCUMENTS_MAX_BYTES: u64 = 256 * 1024 * 1024;
 /// Interval at which such a file leaves the memory if no download uses it.
 pub const LARGE_DOCUMENT_LIFE: Duration = Duration::from_secs(60);
+/// Wait for the end of a sale before its concert is deleted. Commands wait for 10 s.
+pub(crate) const DELETION_CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
+/// Pause between two looks at that sale.
+pub(crate) const DELETION_CLOSE_POLL: Duration = Duration::from_millis(100);
 /// Size of the pieces of a download, bytes. A phone reads one within the idle timeout.
 pub const DOWNLOAD_CHUNK_BYTES: usize = 256 * 1024;
 /// Public downloads at once that may take longer than the idle timeout of a connection.

@@ -170,6 +170,12 @@ impl AdminClient {
         self.access.fetch_json(self.request(reqwest::Method::GET, path)).await
     }
 
+    /// Sends `DELETE`.
+    #[doc(hidden)]
+    pub async fn delete<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
+        self.access.fetch_json(self.request(reqwest::Method::DELETE, path)).await
+    }
+
     /// Sends `PUT` with a JSON body.
     pub async fn put<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T> {
         self.access.fetch_json(self.request(reqwest::Method::PUT, path).json(body)).await

@@ -6,7 +6,7 @@ mod tests;
 
 use crate::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
 use arbiter_api::channels::{ChannelBooks, ChannelCall};
-use arbiter_api::concerts::{define_total, needs_pools, tier_totals};
+use arbiter_api::concerts::{define_total, is_late_draft, needs_pools, tier_totals};
 use arbiter_api::pools::{
     announced_pool, create_command, follows_seats, seat_commands, tier_seats,
 };
@@ -407,12 +407,14 @@ impl LogReplay {
     ) {
         let Ok(name) = ConcertName::new(concert.as_str()) else { return };
         let before = corrected.or(self.concerts.get(&concert));
+        let has_pools = self.issuer.pools_of(concert).next().is_some();
         let allowed = !self.issuer.is_removed(&concert)
             && definition.check_name(&name).is_ok()
             && definition.check().is_ok()
             && self.seat_maps.check_definition(&self.issuer, concert, before, definition).is_ok()
             && before.is_none_or(|before| {
                 definition.check_change(before).is_ok()
+                    && !is_late_draft(before, definition, has_pools, Timestamp::from_ms(at_ms))
                     && self.channels.check_definition(concert, before, definition).is_ok()
             });
         if allowed {

@@ -179,6 +179,17 @@ pub fn needs_pools(definition: &ConcertDefinition, now: Timestamp) -> bool {
         && definition.sale_opens_at.ms() <= now.ms() + crate::limits::POOLS_BEFORE_SALE_MS
 }
 
+/// Whether a change makes a draft of a concert that may have buyers, which is refused.
+#[doc(hidden)]
+pub fn is_late_draft(
+    before: &ConcertDefinition,
+    after: &ConcertDefinition,
+    has_pools: bool,
+    now: Timestamp,
+) -> bool {
+    after.draft && !before.draft && (has_pools || before.joins_open_at() <= now)
+}
+
 /// The pools of a definition's tiers, each with its total. In a definition that passed its checks,
 /// every name and total is valid for a pool.
 pub fn tier_totals(
@@ -202,7 +213,7 @@ pub fn define_total(definition: &mut ConcertDefinition, pool: &PoolId, total: Ti
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ConcertPhase {
-    /// The sale has not opened yet.
+    /// The sale has not opened yet, or the concert is a draft.
     Announced,
     /// Tickets are on sale.
     Open,
@@ -226,7 +237,7 @@ impl ConcertOrder {
             (self.settled_at.is_some(), ConcertPhase::Settled),
             (self.cancelled_at.is_some(), ConcertPhase::Cancelled),
             (self.has_ended(now), ConcertPhase::Closed),
-            (now < self.definition.sale_opens_at, ConcertPhase::Announced),
+            (self.definition.draft || now < self.definition.sale_opens_at, ConcertPhase::Announced),
             (self.paused, ConcertPhase::Paused),
         ];
         steps.into_iter().find(|(applies, _)| *applies).map_or(ConcertPhase::Open, |(_, step)| step)

@@ -17,6 +17,8 @@ pub mod concert_import;
 pub mod concerts;
 #[doc(hidden)]
 pub mod continuation;
+#[doc(hidden)]
+pub mod deletion;
 pub mod draws;
 pub mod export;
 #[doc(hidden)]

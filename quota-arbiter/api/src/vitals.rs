@@ -31,6 +31,10 @@ pub struct VitalsBody {
     /// The answer to [`VitalsReply::seats`] of the previous reply.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seats: Option<SeatAnswer>,
+    /// The answer to `deletion` of the previous reply.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deletion: Option<crate::deletion::DeletionAnswer>,
 }
 
 /// The state of one node, and of its region as the node sees it.
@@ -234,6 +238,10 @@ pub struct VitalsReply {
     /// A concert whose map an operator waits for. One at a time, because answers are large.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seats: Option<SeatQuestion>,
+    /// A concert that an operator wants to delete.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deletion: Option<crate::deletion::DeletionQuestion>,
     /// All keys whose certificates the node must refuse in calls between regions.
     #[serde(default)]
     pub revoked_keys: Vec<crate::KeyFingerprint>,

@@ -39,7 +39,7 @@ pub(super) type CommandResponse = Result<Json<CommandReply>, Refusal>;
 pub(super) struct CommandRequest {
     pub(super) context: Arc<ApiContext>,
     pub(super) path: PathSegments,
-    operator: String,
+    pub(super) operator: String,
     idempotency_key: Option<HeaderValue>,
     body: Body,
 }

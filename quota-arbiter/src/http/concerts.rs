@@ -44,7 +44,9 @@ fn page(view: &NodeView<'_>, query: &ConcertQuery, limit: usize) -> ReplicatedCo
     let (meta, search) = (view.meta(), SearchText::new(&query.search));
     let is_wanted = |order: &ConcertOrder| {
         let texts = [order.concert.as_str(), &order.definition.title, &order.definition.venue];
-        query.state.is_none_or(|state| order.phase(meta.as_of) == state) && search.finds(&texts)
+        !order.is_deleted()
+            && query.state.is_none_or(|state| order.phase(meta.as_of) == state)
+            && search.finds(&texts)
     };
     let start = query.after.map_or(Bound::Unbounded, Bound::Excluded);
     let mut rest = view.state().concerts((start, Bound::Unbounded));

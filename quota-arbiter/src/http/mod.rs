@@ -9,6 +9,7 @@ mod command_request;
 mod concerts;
 pub(crate) mod connection;
 mod console;
+mod deletion;
 mod draw_rules;
 mod leader_redirect;
 mod log;

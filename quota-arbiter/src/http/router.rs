@@ -18,8 +18,8 @@ use region_api::{
 
 use super::{
     ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts, connection::ApiPort, console,
-    leader_redirect::redirect_to_leader, log, members, operator_actions, operator_commands, raft,
-    region, region_calls, revoked_keys, seats, settlement, views,
+    deletion, leader_redirect::redirect_to_leader, log, members, operator_actions,
+    operator_commands, raft, region, region_calls, revoked_keys, seats, settlement, views,
 };
 use crate::{
     channel_tokens::ChannelTokens, node::NodeHandle, operator_tokens::OperatorTokens,
@@ -94,7 +94,10 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
 fn command_routes() -> Router<Arc<ApiContext>> {
     Router::new()
         .route("/v1/concerts", post(concerts::import))
-        .route("/v1/concerts/{concert}", put(operator_commands::put_concert))
+        .route(
+            "/v1/concerts/{concert}",
+            put(operator_commands::put_concert).delete(deletion::handle_delete),
+        )
         .route("/v1/concerts/{concert}/change", post(operator_commands::change_concert))
         .route("/v1/concerts/{concert}/close", post(operator_commands::close_concert))
         .route("/v1/concerts/{concert}/reopen", post(operator_commands::reopen_concert))

@@ -30,6 +30,8 @@ mod order_number;
 pub mod payment_provider;
 pub mod picture;
 pub mod postgres_replication;
+#[doc(hidden)]
+pub mod preview;
 mod provider_amounts;
 pub mod redis_replication;
 pub mod reservation_id;

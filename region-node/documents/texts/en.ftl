@@ -211,6 +211,7 @@ turn-unknown = We do not know yet when your turn comes.
 chance-likely = There are probably enough tickets for your place.
 chance-unlikely = There are probably not enough tickets for your place
 chance-unlikely-why = Some people do not pay: stay if you like.
+preview = This is a preview. Only people with this link see it, and it sells nothing.
 notice = Message from the organiser
 paused = The sale is paused. You keep your place
 paused-why = Nobody gets tickets until the sale goes on. Then the queue continues in the same order.

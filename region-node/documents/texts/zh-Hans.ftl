@@ -166,6 +166,7 @@ turn-unknown = 暂时无法估计何时轮到您。
 chance-likely = 按您现在的位置，票应该够。
 chance-unlikely = 按您的位置，票可能不够
 chance-unlikely-why = 有些人不会付款，您可以继续等候。
+preview = 这是预览页面，仅持有此链接的人可见，暂不能购票。
 notice = 主办方通知
 paused = 售票暂停，您的位置保留
 paused-why = 恢复售票前，所有人都不会得到票。之后按原顺序继续排队。

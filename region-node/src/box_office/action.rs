@@ -55,6 +55,9 @@ pub(super) async fn issue(
     language: &str,
     operator: &str,
 ) -> Result<IssuedOrder, Refusal> {
+    if view.parts().concert.definition.draft {
+        return Err(Refusal::new(Code::Conflict, "the concert is a draft; publish it first"));
+    }
     let user = buyer_hash(app, &view, &request.guest())?;
     let signed_id = match find_earlier(app, &view, user, request).await? {
         Some(signed_id) => signed_id,

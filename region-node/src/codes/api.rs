@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::action::check_code;
 use crate::app::AppState;
-use crate::concerts::lookup::find_concert;
+use crate::concerts::lookup::find_public_concert;
 use crate::requests::handler_helpers::{PathParam, json_response};
 
 /// Shows a concert with the hidden tiers and the price categories that a code opens.
@@ -31,7 +31,7 @@ pub(crate) async fn try_code(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let request: CodeRequest = region_api::body::parse(&body)?;
-    let view = find_concert(&app, &concert).await?;
+    let view = find_public_concert(&app, &concert).await?;
     let access = check_code(&app, &parts, &view, &request.code)?;
     let concert = view.concert_for(access, app.catalog.now_ms());
     Ok(json_response(StatusCode::OK, &CodeAnswer { presale: access.presale, concert }))

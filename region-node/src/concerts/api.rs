@@ -1,6 +1,7 @@
 //! Concerts: buyers and operators read them from the catalog, and the `ETag` changes when the
 //! content does. Operators of a standalone region also define and close them.
 
+use axum::Extension;
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, State};
 use axum::response::{IntoResponse, Response};
@@ -15,8 +16,9 @@ use std::sync::Arc;
 use store::concerts::concert_list::ListOrder;
 
 use super::concert_search::ConcertSearch;
-use super::lookup::{find_concert, find_concerts};
+use super::lookup::{find_concert, find_concerts, find_public_concert};
 use crate::app::AppState;
+use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::{PathParam, json_response};
 
 /// Searches concerts, in the order in which their sales open.
@@ -30,16 +32,22 @@ use crate::requests::handler_helpers::{PathParam, json_response};
 )]
 pub(crate) async fn list_concerts(
     State(app): State<Arc<AppState>>,
+    operator: Option<Extension<OperatorName>>,
     search: Result<Query<ConcertSearch>, QueryRejection>,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
     let Query(search) = search.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    let list = find_concerts(&app, &search, ListOrder::Opening).await?;
+    let order = if operator.is_some() { ListOrder::ForOperators } else { ListOrder::Opening };
+    let list = find_concerts(&app, &search, order).await?;
     let mut without_time = ConcertList::clone(&list);
     for concert in &mut without_time.concerts {
         concert.as_of = region_api::Timestamp::MAX;
     }
-    respond_with_etag(&headers, &*list, &without_time)
+    let mut answer = respond_with_etag(&headers, &*list, &without_time)?;
+    if operator.is_some() {
+        answer.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("private, max-age=1"));
+    }
+    Ok(answer)
 }
 
 /// Shows one concert.
@@ -55,7 +63,7 @@ pub(crate) async fn get_concert(
     PathParam(concert): PathParam,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
-    let view = find_concert(&app, &concert).await?;
+    let view = find_public_concert(&app, &concert).await?;
     let concert = view.concert(app.catalog.now_ms());
     let mut without_time = concert.clone();
     without_time.as_of = region_api::Timestamp::MAX;

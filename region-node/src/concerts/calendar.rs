@@ -29,7 +29,7 @@ pub(crate) async fn get_calendar_entry(
     State(app): State<Arc<AppState>>,
     PathParam(name): PathParam,
 ) -> Result<Response, Refusal> {
-    let view = lookup::find_concert(&app, &name).await?;
+    let view = lookup::find_public_concert(&app, &name).await?;
     let concert = view.concert(app.catalog.now_ms());
     let starts_at = concert.starts_at.ok_or_else(|| Refusal::not_found("date"))?;
     let headers = [

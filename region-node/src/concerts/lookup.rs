@@ -19,6 +19,16 @@ pub(crate) async fn find_concert(
     app.catalog.find(concert).await?.ok_or_else(|| Refusal::not_found("concert"))
 }
 
+/// Like [`find_concert`], for a name that anybody can send: `404` until the announcement.
+pub(crate) async fn find_public_concert(
+    app: &AppState,
+    concert: &str,
+) -> Result<Arc<ConcertView>, Refusal> {
+    let view = app.catalog.find(concert).await?;
+    view.filter(|it| it.is_public(app.catalog.now_ms()))
+        .ok_or_else(|| Refusal::not_found("concert"))
+}
+
 /// One page of a list of concerts.
 pub(crate) async fn find_concerts(
     app: &AppState,

@@ -12,5 +12,6 @@ pub(crate) mod lookup;
 mod notice_view;
 mod opening;
 pub(crate) mod page;
+pub(crate) mod preview;
 pub(crate) mod price_list;
 mod ticket_terms;

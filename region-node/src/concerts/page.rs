@@ -121,6 +121,9 @@ pub(crate) async fn show_concert(
 ) -> Result<Response, Refusal> {
     let request = PageRequest::of(&app, &parts).timeless();
     let view = lookup::find_concert(&app, &name).await?;
+    if !view.is_public(app.catalog.now_ms()) {
+        return super::preview::show_preview(&app, &parts, &view);
+    }
     respond_public(&app, &parts, &request, || {
         let now_ms = app.catalog.now_ms();
         let (form, problems) = (JoinForm::default(), JoinFormProblems::default());

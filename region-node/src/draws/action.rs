@@ -40,11 +40,27 @@ pub(super) fn find_draw<'a>(
     Box::pin(async move {
         let (draw, region) = (parse_draw_name(draw)?, &app.config.region);
         if reader == DocumentReader::Public {
-            return app.draws.status(&app.db, region, &draw).await;
+            let status = app.draws.status(&app.db, region, &draw).await?;
+            return check_announced(app, &status).await.map(|()| status);
         }
         let status = status::load(&app.db, region, &draw).await?;
         status.map(Arc::new).ok_or_else(|| Refusal::not_found("draw"))
     })
+}
+
+/// The terms name all concerts of a draw, so they wait for the last announcement. Once the entry is
+/// open, the entrants of any public concert need them.
+async fn check_announced(app: &AppState, status: &DrawStatus) -> Result<(), Refusal> {
+    let (now_ms, mut has_hidden) = (app.catalog.now_ms(), false);
+    for concert in &status.concerts {
+        let Some(view) = app.catalog.find(concert.as_str()).await? else { continue };
+        if !view.is_public(now_ms) {
+            has_hidden = true;
+        } else if status.settings.entry_opens_at.ms() <= now_ms {
+            return Ok(());
+        }
+    }
+    if has_hidden { Err(Refusal::not_found("draw")) } else { Ok(()) }
 }
 
 /// A reservation that wishes name, and its id as they spell it.

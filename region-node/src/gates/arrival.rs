@@ -46,7 +46,8 @@ async fn lead_to_gate(app: &AppState, parts: &Parts) -> Result<Option<Response>,
     let Some(name) = query_value(parts, "e").or_else(in_path) else { return Ok(None) };
     // Connectors ignore the case of an event's name.
     let name = name.to_ascii_lowercase();
-    let Some(view) = app.catalog.find(&name).await? else { return Ok(None) };
+    let view = app.catalog.find(&name).await?;
+    let Some(view) = view.filter(|it| it.is_public(app.catalog.now_ms())) else { return Ok(None) };
     let Some(gate) = &view.parts().concert.definition.gate else { return Ok(None) };
 
     let target = query_value(parts, "t").or_else(|| query_value(parts, "r"));

@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use super::gate_cookie::GateCookie;
 use crate::app::AppState;
-use crate::concerts::lookup::find_concert;
+use crate::concerts::lookup::find_public_concert;
 use crate::sessions::visitor::check_same_site;
 
 #[derive(serde::Deserialize)]
@@ -39,7 +39,7 @@ pub(crate) async fn keep_fragment(
         Some(visit) => ReservationId::parse_unverified(visit)?.concert.to_string(),
         None => form.path.trim_start_matches("/concerts/").to_owned(),
     };
-    let view = find_concert(&app, &name).await?;
+    let view = find_public_concert(&app, &name).await?;
 
     let mut cookie = GateCookie::read(&app, &parts.headers, &name);
     let gate = view.parts().concert.definition.gate.as_ref();

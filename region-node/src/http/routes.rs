@@ -5,7 +5,7 @@ use super::openapi;
 use crate::app::AppState;
 use crate::invoices;
 use crate::operators::{
-    admin, continuation, diagnosis, export, messages, order_history, sale_changes, seats,
+    admin, continuation, deletion, diagnosis, export, messages, order_history, sale_changes, seats,
     settlement, webhook_messages,
 };
 use crate::payment::{self, webhook};
@@ -103,7 +103,11 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
     Router::new()
         .route("/v1/status", get(admin::get_status))
         .route("/v1/concerts", get(concerts::api::list_concerts))
-        .route("/v1/concerts/{concert}", put(sale_changes::put_concert))
+        .route(
+            "/v1/concerts/{concert}",
+            put(sale_changes::put_concert).delete(deletion::delete_concert),
+        )
+        .route("/v1/concerts/{concert}/preview", get(concerts::preview::get_links))
         .route("/v1/concerts/{concert}/definition", get(sale_changes::get_definition))
         .route("/v1/concerts/{concert}/details", get(concerts::api::get_details))
         .route("/v1/concerts/{concert}/close", post(sale_changes::close_concert))

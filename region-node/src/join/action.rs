@@ -34,7 +34,7 @@ pub(crate) async fn join_as(
     concert: &str,
     request: JoinRequest,
 ) -> Result<(StatusCode, JoinAnswer), Refusal> {
-    let view = lookup::find_concert(app, concert).await?;
+    let view = lookup::find_public_concert(app, concert).await?;
     let user = buyer_hash(app, &view, &session.user)?;
     if let Err(refusal) = check_sale_open(app, &view) {
         return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;

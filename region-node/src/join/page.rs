@@ -78,7 +78,7 @@ async fn show_opened_tiers(
     visitor: Option<&PageVisitor>,
     form: &JoinForm,
 ) -> Result<Response, Refusal> {
-    let view = lookup::find_concert(app, concert).await?;
+    let view = lookup::find_public_concert(app, concert).await?;
     let mut page = PageRequest::of(app, parts).at_gate(view.is_gate());
     if let Some(visitor) = visitor {
         page = page.for_user(&visitor.session.user);
@@ -148,7 +148,7 @@ pub(crate) async fn back_to_concert(
     PathParam(name): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let view = lookup::find_concert(&app, &name).await?;
+    let view = lookup::find_public_concert(&app, &name).await?;
     let (page, now_ms) = (PageRequest::of(&app, &parts), app.catalog.now_ms());
     let concert = view.concert(now_ms);
     let Some(visitor) = PageVisitor::signed_in(&app, &parts.headers) else {
@@ -178,7 +178,7 @@ async fn join_with_form(
     &ReceivedJoin { concert: name, session, parts, .. }: &ReceivedJoin<'_>,
     form: &JoinForm,
 ) -> Result<Response, Refusal> {
-    let view = lookup::find_concert(app, name).await?;
+    let view = lookup::find_public_concert(app, name).await?;
     let language = page.clone().at_gate(view.is_gate()).language();
     let CheckedForm { mut concert, form, request } =
         CheckedForm::new(app, parts, &view, form, language);

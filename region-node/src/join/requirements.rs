@@ -14,6 +14,7 @@ use store::clock;
 
 use crate::app::AppState;
 use crate::concerts::concert_view::JoinForm;
+use crate::concerts::lookup::find_public_concert;
 use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
 use crate::requests::caller::is_from_peer;
 use crate::sessions::api::new_challenge;
@@ -48,7 +49,7 @@ struct ChallengePage<'a> {
 impl JoinRequirements {
     /// Demands nothing if the concert is unknown or its sale is over: the join reports that.
     pub(super) async fn of(app: &AppState, parts: &Parts, concert: &str) -> Self {
-        let Ok(Some(view)) = app.catalog.find(concert).await else { return Self::default() };
+        let Ok(view) = find_public_concert(app, concert).await else { return Self::default() };
         let state = view.state(app.catalog.now_ms());
         if is_from_peer(parts) || matches!(state, ConcertState::Closed | ConcertState::Cancelled) {
             return Self::default();

@@ -13,7 +13,9 @@ use crate::limits::{
     EXPORT_QUERY_TIMEOUT, PROVIDER_CHECK_INTERVAL, PROVIDER_FAILURES_MIN, VITALS_GAP_MIN,
     VITALS_QUERY_TIMEOUT, VITALS_RATE_PERIOD, VITALS_RETRY_PAUSE, VITALS_SLOW_INTERVAL,
 };
+use crate::operators::deletion::find_usage;
 use crate::operators::export;
+use arbiter_api::deletion::{DeletionAnswer, DeletionQuestion};
 use arbiter_api::export::{ExportAnswer, ExportQuestion};
 use arbiter_api::limits::{PAYING_COUNTED_MAX, REPORTED_QUEUES_MAX};
 use arbiter_api::order_search::{OrderAnswer, OrderQuestion};
@@ -70,6 +72,7 @@ struct VitalsTask<'a> {
     answers: Vec<OrderAnswer>,
     export: Option<ExportAnswer>,
     seats: Option<SeatAnswer>,
+    deletion: Option<DeletionAnswer>,
     /// A check of the provider that is under way.
     provider_check: JoinSet<()>,
     fonts: FontCoverage,
@@ -107,6 +110,7 @@ impl<'a> VitalsTask<'a> {
             answers: Vec::new(),
             export: None,
             seats: None,
+            deletion: None,
             provider_check: JoinSet::new(),
             fonts: FontCoverage::default(),
             font_check: JoinSet::new(),
@@ -125,8 +129,13 @@ impl<'a> VitalsTask<'a> {
         self.client.refresh();
         let vitals = self.measure().await;
         let answers = std::mem::take(&mut self.answers);
-        let body =
-            VitalsBody { vitals, answers, export: self.export.take(), seats: self.seats.take() };
+        let body = VitalsBody {
+            vitals,
+            answers,
+            export: self.export.take(),
+            seats: self.seats.take(),
+            deletion: self.deletion.take(),
+        };
         self.leader_clock = None;
         let asked = Instant::now();
         let VitalsReply {
@@ -138,6 +147,7 @@ impl<'a> VitalsTask<'a> {
             questions,
             export,
             seats,
+            deletion,
             revoked_keys,
         } = self.client.send_vitals(&body).await?;
         let round_trip = asked.elapsed().saturating_sub(Duration::from_millis(waited_ms));
@@ -164,6 +174,12 @@ impl<'a> VitalsTask<'a> {
             match timeout(VITALS_QUERY_TIMEOUT, taken).await {
                 Ok(Ok(taken)) => self.seats = Some(SeatAnswer { id, taken }),
                 Ok(Err(_)) | Err(_) => tracing::warn!(%concert, "quota.taken_seats_unread"),
+            }
+        }
+        if let Some(DeletionQuestion { id, concert }) = deletion {
+            match timeout(VITALS_QUERY_TIMEOUT, find_usage(self.app, concert.as_str())).await {
+                Ok(Ok(usage)) => self.deletion = Some(DeletionAnswer { id, usage }),
+                Ok(Err(_)) | Err(_) => tracing::warn!(%concert, "quota.concert_usage_unread"),
             }
         }
         if let Some(question) = export {

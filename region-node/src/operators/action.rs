@@ -20,6 +20,9 @@ pub(super) async fn define_concert(
     if definition.weights.is_some() {
         return Err(Refusal::invalid("weights", "are not allowed in a standalone region"));
     }
+    if definition.draft {
+        super::deletion::require_unused(app, concert, "cannot become a draft").await?;
+    }
     definition.concert = Some(concert.clone());
     let (shards, services) = (app.config.intake.shards, &app.services);
     let key = app.keys.load().current(region_api::KeyPurpose::User);

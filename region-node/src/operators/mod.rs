@@ -3,6 +3,7 @@
 mod action;
 pub(crate) mod admin;
 pub(crate) mod continuation;
+pub(crate) mod deletion;
 pub(crate) mod diagnosis;
 pub(crate) mod export;
 mod ledger_snapshot;

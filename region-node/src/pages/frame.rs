@@ -96,6 +96,8 @@ pub(crate) struct PageRequest<'a> {
     key: Option<OrderKey>,
     /// Whether the visitor has only that key, and not the buyer's session.
     is_order_link: bool,
+    /// The key that has opened a concert's preview.
+    preview_key: Option<&'a str>,
     sign_in: SignInState,
     path: &'a str,
     time_zone: &'a TimeZone,
@@ -119,6 +121,7 @@ impl<'a> PageRequest<'a> {
             billing: None,
             key: key_in(&parts.uri),
             is_order_link: false,
+            preview_key: None,
             sign_in: match app.code_flow {
                 Some(_) => SignInState::Offered,
                 None => SignInState::Unavailable,
@@ -136,6 +139,12 @@ impl<'a> PageRequest<'a> {
         Self { is_timeless: true, ..self }
     }
 
+    /// Marks the page as a preview, which neither updates itself nor sends a form.
+    #[must_use]
+    pub(crate) fn for_preview(self, key: &'a str) -> Self {
+        Self { preview_key: Some(key), is_updating: false, ..self }
+    }
+
     /// The same request, with the texts of a gate if the concert is one.
     #[must_use]
     pub(crate) fn about(&self, concert: &Concert) -> Self {
@@ -148,7 +157,9 @@ impl<'a> PageRequest<'a> {
     pub(crate) fn about_link(self, app: &AppState, link: &str) -> Self {
         let mut segments = link.split(['/', '?']).skip(1);
         let view = match (segments.next(), segments.next()) {
-            (Some("concerts"), Some(name)) => app.catalog.view(name),
+            (Some("concerts"), Some(name)) => {
+                app.catalog.view(name).filter(|view| view.is_public(app.catalog.now_ms()))
+            }
             (Some("r"), Some(text)) => ReservationId::parse_unverified(text)
                 .ok()
                 .and_then(|id| app.catalog.view(id.concert.as_str())),
@@ -251,6 +262,7 @@ impl<'a> PageRequest<'a> {
             billing: None,
             key: None,
             is_order_link: false,
+            preview_key: None,
             sign_in: SignInState::Unavailable,
             path,
             time_zone,
@@ -395,6 +407,7 @@ impl<'a> PageFrame<'a> {
     /// Link to this page in another language.
     pub(crate) fn link_in(&self, language: &PageLanguage) -> String {
         let key = self.request.key.map(|key| format!("&{}", key.to_parameter()));
+        let key = self.request.preview_key.map(|key| format!("&preview={key}")).or(key);
         format!("?lang={}{}", language.tag, key.unwrap_or_default())
     }
     pub(crate) fn say(&self, id: &str) -> HtmlText {
@@ -411,6 +424,9 @@ impl<'a> PageFrame<'a> {
     }
     pub(crate) fn icon(&self) -> &'static str {
         ICON_URL.as_str()
+    }
+    pub(crate) fn is_preview(&self) -> bool {
+        self.request.preview_key.is_some()
     }
     pub(crate) fn is_timeless(&self) -> bool {
         self.request.is_timeless

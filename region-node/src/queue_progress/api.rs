@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 use super::document;
 use crate::app::AppState;
-use crate::concerts::lookup::find_concert;
+use crate::concerts::lookup::find_public_concert;
 use crate::limits;
 use crate::pages::prepared_parts::PreparedParts;
 use crate::requests::headers::HEADERS_PER_ANSWER;
@@ -54,7 +54,7 @@ pub(crate) async fn handle_progress(
     parts: &Parts,
 ) -> Response {
     if region == app.config.region.as_str() {
-        let view = find_concert(app, concert).await;
+        let view = find_public_concert(app, concert).await;
         return view.and_then(|view| respond(app, &view)).into_response();
     }
     let Some(home) = app.peers.regions().find(|peer| peer.as_str() == region) else {

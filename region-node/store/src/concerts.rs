@@ -19,6 +19,8 @@ pub(crate) mod seated_quota;
 mod seating;
 pub mod settlement;
 pub mod snapshot;
+#[doc(hidden)]
+pub mod usage;
 
 pub use sale_changes::{cancel, close, reopen, set_details, set_notice, set_sale_paused};
 pub use seating::{move_seats, set_seats};

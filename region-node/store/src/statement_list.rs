@@ -11,4 +11,5 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("payments::pace", crate::payment_pace::sql::STATEMENTS),
     ("settlement", crate::concerts::settlement::STATEMENTS),
     ("snapshot", crate::concerts::snapshot::STATEMENTS),
+    ("usage", crate::concerts::usage::STATEMENTS),
 ];

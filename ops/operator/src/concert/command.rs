@@ -7,6 +7,7 @@ use super::catalogue_flags::CatalogueFlags;
 use super::change::{self, ChangeArgs};
 use super::dates::{TypedDates, check_draw, instant_of, usage};
 use super::demo::ensure_demo;
+use super::drafts;
 use super::draw_flags::DrawFlags;
 use super::export::{self, ExportArgs};
 use super::gate_flags::GateFlags;
@@ -56,6 +57,17 @@ enum ConcertSubcommand {
     List(ListArgs),
     /// Show a concert with its prices, hidden tiers and codes
     Show(ConcertSelection),
+    /// Print a link that shows a draft or an unannounced concert, and sells nothing
+    Preview(ConcertSelection),
+    /// End a draft: buyers see the concert now, or from its --announce-at
+    Publish(ConcertSelection),
+    /// Delete a concert that has no orders, holds or entries. Its name stays taken
+    Delete {
+        #[command(flatten)]
+        selection: ConcertSelection,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
     /// Pause the sale in all regions: nobody gets tickets on hold, and waiting buyers keep their
     /// places
     Pause(ConcertSelection),
@@ -101,13 +113,13 @@ enum ConcertSubcommand {
 }
 
 #[derive(Debug, clap::Args)]
-struct ConcertSelection {
+pub(super) struct ConcertSelection {
     /// Name of the concert
-    name: ConcertName,
+    pub(super) name: ConcertName,
     /// Region to show the concert from; without arbiters, the region that sells it [default: the
     /// first that is not written off]
     #[arg(long)]
-    region: Option<RegionName>,
+    pub(super) region: Option<RegionName>,
 }
 
 #[derive(Debug, clap::Args)]
@@ -234,6 +246,11 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
             let definition = fetch_shown_definition(&cluster, region, &concert).await;
             print_defined(context, &concert, definition.as_ref())
         }
+        ConcertSubcommand::Preview(chosen) => drafts::preview(context, &cluster, &chosen).await,
+        ConcertSubcommand::Publish(chosen) => drafts::publish(context, &cluster, &chosen).await,
+        ConcertSubcommand::Delete { selection, confirmation } => {
+            drafts::delete(context, &cluster, &selection, confirmation).await
+        }
         ConcertSubcommand::Pause(selection) => {
             let concert = change_sale(&cluster, &selection, "pause", |shown| shown.paused).await?;
             print(context, &concert)
@@ -299,7 +316,7 @@ async fn create_concert(
 }
 
 /// Reads a concert in the region of `--region`, or else in the first living one that shows it.
-async fn fetch_from_any<'a>(
+pub(super) async fn fetch_from_any<'a>(
     cluster: &'a ClusterFile,
     selection: &ConcertSelection,
 ) -> Result<(&'a RegionAccess, Concert)> {

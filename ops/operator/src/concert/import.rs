@@ -65,7 +65,7 @@ pub struct ImportArgs {
 
 /// One line of the help for each newer setting.
 fn newer_columns() -> String {
-    ConcertSetting::newer().flat_map(|it| ["\n            ", it.heading(), ","]).collect()
+    ConcertSetting::newer().flat_map(|it| ["\n            ", it.column(), ","]).collect()
 }
 
 /// Runs the command.

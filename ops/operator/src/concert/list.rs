@@ -8,6 +8,7 @@ use anyhow::Result;
 use arbiter_api::limits::CONCERTS_LISTED_MAX;
 use arbiter_api::{ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts};
 use cluster::arbiter_client::ArbiterClient;
+use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess, client};
 use quota_protocol::ConcertId;
 use region_api::venue_zone::venue_time_text;
@@ -51,6 +52,8 @@ fn parse_phase(text: &str) -> Result<ConcertPhase, serde_json::Error> {
 struct ListedConcert {
     concert: String,
     state: ConcertPhase,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    draft: bool,
     title: String,
     venue: String,
     sale_opens_at: Timestamp,
@@ -119,7 +122,7 @@ fn table_of(concerts: Vec<ListedConcert>) -> output::TextTable {
         let gate = listed.gate.map(|gate| gate_text(&gate, listed.capacity));
         let mut cells = vec![
             listed.concert,
-            state_text(listed.state),
+            if listed.draft { "draft".to_owned() } else { state_text(listed.state) },
             to_the_minute(listed.sale_opens_at),
             listed.starts_at.map_or("-".to_owned(), to_the_minute),
             listed.title,
@@ -161,6 +164,7 @@ async fn list_at_arbiters(
     let listed = |order: ConcertOrder| ListedConcert {
         concert: order.concert.to_string(),
         state: order.phase(now),
+        draft: order.definition.draft,
         draw: order
             .concert
             .as_str()
@@ -194,14 +198,18 @@ async fn print_per_region(context: &CommandContext, cluster: &ClusterFile) -> Re
     concerts.iter().try_for_each(|concert| super::show::print(context, concert))
 }
 
-/// Reads the list that the buyers of a region see.
+/// Reads a region's list for operators, which has the drafts. Without access to it, that of buyers.
 async fn fetch_of_region(region: &RegionAccess, search: &str) -> Result<Vec<Concert>> {
-    let (http, url) =
-        (client::http_trusting(&region.admin_ca_file)?, format!("{}/v1/concerts", region.public));
+    let http = client::http_trusting(&region.admin_ca_file)?;
     let (mut all, mut after) = (Vec::new(), Some(String::new()));
     while let Some(place) = after {
-        let request = http.get(&url).query(&[("search", search), ("after", place.as_str())]);
-        let page: ConcertList = client::fetch_json(request).await?;
+        let query = serde_urlencoded::to_string([("search", search), ("after", place.as_str())])?;
+        let path = format!("/v1/concerts?{query}");
+        let of_node = async { AdminClient::of(region)?.get::<ConcertList>(&path).await };
+        let page: ConcertList = match of_node.await {
+            Ok(page) => page,
+            Err(_) => client::fetch_json(http.get(format!("{}{path}", region.public))).await?,
+        };
         all.extend(page.concerts);
         after = page.next;
     }
@@ -221,6 +229,7 @@ async fn list_standalone(
             ConcertState::Open if concert.paused => ConcertPhase::Paused,
             ConcertState::Open => ConcertPhase::Open,
         },
+        draft: concert.draft,
         title: concert.title,
         venue: concert.venue,
         sale_opens_at: concert.sale_opens_at,

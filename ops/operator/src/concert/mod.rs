@@ -17,6 +17,7 @@ mod dates;
 mod demo;
 mod demo_hall;
 mod differences;
+mod drafts;
 mod draw_flags;
 pub(crate) mod export;
 mod gate_flags;

@@ -57,11 +57,13 @@ pub(super) async fn fetch_region_definition(
     unless_missing(AdminClient::of(region)?.get(&format!("/v1/concerts/{name}/definition")).await)
 }
 
+fn is_missing(error: &anyhow::Error) -> bool {
+    error.downcast_ref().is_some_and(|it: &ErrorAnswer| it.status == 404)
+}
+
 fn unless_missing<T>(answer: Result<T>) -> Result<Option<T>> {
     match answer {
-        Err(error) if error.downcast_ref().is_some_and(|it: &ErrorAnswer| it.status == 404) => {
-            Ok(None)
-        }
+        Err(error) if is_missing(&error) => Ok(None),
         answer => answer.map(Some),
     }
 }
@@ -87,7 +89,8 @@ async fn wait_until_stocked(region: &RegionAccess, name: &ConcertName) -> Result
         // One node of the region may know the concert a moment before the other.
         let shown = fetch_concert(region, name).await;
         let is_stocked = shown.as_ref().is_ok_and(|shown| {
-            shown.tiers.iter().all(|tier| tier.availability != TierAvailability::NoneHere)
+            shown.draft
+                || shown.tiers.iter().all(|tier| tier.availability != TierAvailability::NoneHere)
         });
         if is_stocked || Instant::now() > deadline {
             return shown;
@@ -192,7 +195,18 @@ async fn wait_in_all_regions<'a>(
     Ok(showing.or(substitute).unwrap_or(preferred))
 }
 
-/// Asks the shop, or else a node: a new shop may still lack its DNS name or its certificate.
+/// Waits until no region that answers shows a deleted concert.
+pub(super) async fn wait_until_gone(cluster: &ClusterFile, name: &ConcertName) {
+    let deadline = Instant::now() + EVERYWHERE_WITHIN;
+    for region in living_regions::fetch(cluster).await {
+        while fetch_concert(region, name).await.is_ok() && Instant::now() < deadline {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    }
+}
+
+/// Asks the shop, or else a node: a new shop may still lack its DNS name or its certificate, and no
+/// shop shows a concert before its announcement.
 pub(super) async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<Concert> {
     let path = format!("/v1/concerts/{name}");
     let http = client::http_trusting(&region.admin_ca_file)?;
@@ -200,6 +214,12 @@ pub(super) async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> 
         Err(error) if error.is::<ClusterError>() => {
             // Older nodes lack this route, so the error stays that of the shop.
             AdminClient::of(region)?.get(&format!("{path}/details")).await.or(Err(error))
+        }
+        Err(error) if is_missing(&error) => {
+            let Ok(node) = AdminClient::of(region) else { return Err(error) };
+            // A public concert is still on its way to the shop, for which callers wait.
+            let found = node.get::<Concert>(&format!("{path}/details")).await.ok();
+            found.filter(|it| it.draft || it.announce_at.is_some()).ok_or(error)
         }
         answer => answer,
     }

@@ -40,7 +40,7 @@ fn replace(stored: &ConcertDefinition, new: &ConcertDefinition) -> [ConcertDefin
     let mut cells = "may,A,10,50.00,EUR".to_owned();
     for setting in CONCERT_SETTINGS.iter().filter(|it| it.is_used(new)) {
         line += &format!("|{}", flag(setting, new));
-        names += &format!(",{}", setting.heading());
+        names += &format!(",{}", setting.column());
         cells += &format!(",\"{}\"", typed(setting, new));
     }
 

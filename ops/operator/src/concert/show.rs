@@ -64,7 +64,7 @@ fn print_facts(concert: &Concert, capacity: Option<u64>) {
         concert.concert,
         concert.title,
         concert.region,
-        state_text(concert.state),
+        if concert.draft { "draft".to_owned() } else { state_text(concert.state) },
         if concert.paused { ", paused" } else { "" },
         concert.queue.waiting,
         time_text(concert.as_of)

@@ -72,6 +72,12 @@ impl ConcertHead {
         ConcertBadge::new(&self.order, self.tickets, self.now)
     }
 
+    /// The time of the announcement, while it is ahead.
+    pub(super) fn announcement(&self) -> Option<String> {
+        let definition = &self.order.definition;
+        definition.announce_at.filter(|at| *at > self.now).map(|at| definition.time_text(at))
+    }
+
     fn poster(&self) -> String {
         poster_path(&self.order)
     }

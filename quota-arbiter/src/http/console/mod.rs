@@ -12,6 +12,7 @@ mod concert_page;
 mod concerts_page;
 pub(super) mod contents;
 mod controls;
+mod drafts;
 mod draw_table;
 #[cfg(test)]
 mod draw_tests;
@@ -85,6 +86,12 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
             get(concert_form::show_edit).post(concert_form::save_edit),
         )
         .route("/console/concerts/{concert}", get(overview_page::show_concert))
+        .route("/console/concerts/{concert}/shop", get(drafts::open_shop))
+        .route("/console/concerts/{concert}/publish", post(drafts::publish))
+        .route(
+            "/console/concerts/{concert}/delete",
+            get(drafts::ask_to_delete).post(drafts::delete),
+        )
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
         .route("/console/concerts/{concert}/export", post(export::download_export))
         .route("/console/concerts/{concert}/report", get(report_page::show_report))

@@ -6,6 +6,7 @@ use std::{
 };
 
 use arbiter_api::{
+    deletion::{DeletionAnswer, DeletionQuestion},
     limits::{FOUND_ORDERS_MAX, REGION_BODY_MAX_BYTES, VITALS_WAIT_MS},
     order_search::{OrderAnswer, OrderQuestion},
     taken_seats::{SeatAnswer, SeatQuestion},
@@ -33,7 +34,7 @@ pub(in crate::http) async fn receive_vitals(
 ) -> Result<Json<VitalsReply>, Refusal> {
     let (arrived, received_at) = (Instant::now(), SystemTime::now());
     let region = authorized_region(&role, &path)?;
-    let VitalsBody { vitals, answers, export, seats } =
+    let VitalsBody { vitals, answers, export, seats, deletion } =
         body::parse(body, REGION_BODY_MAX_BYTES).await?;
     let status = context.node.status();
     if !status.leads {
@@ -56,6 +57,9 @@ pub(in crate::http) async fn receive_vitals(
     if let Some(SeatAnswer { id, taken }) = seats {
         console.taken_seats.note_answer(region, id, taken);
     }
+    if let Some(DeletionAnswer { id, usage }) = deletion {
+        console.deletions.note_answer(region, id, usage);
+    }
     if let Some(answer) = export {
         console.exports.note_answer(region, answer);
     }
@@ -63,11 +67,13 @@ pub(in crate::http) async fn receive_vitals(
     tokio::select! {
         () = console.searches.wait_for_question(region) => {}
         () = console.taken_seats.wait_for_question(region) => {}
+        () = console.deletions.wait_for_question(region) => {}
         () = console.exports.wait_for_question(region), if answers_exports => {}
         () = tokio::time::sleep(Duration::from_millis(VITALS_WAIT_MS)) => {}
     }
     let questions = console.searches.open_for(region).into_iter();
     let seats = console.taken_seats.open_for(region).pop();
+    let deletion = console.deletions.open_for(region).pop();
     Ok(Json(VitalsReply {
         received_at: Timestamp::from_datetime(received_at.into()),
         waited_ms: arrived.elapsed().as_millis() as u64,
@@ -76,6 +82,7 @@ pub(in crate::http) async fn receive_vitals(
         characters_to_print: console.checks.characters.recent(),
         questions: questions.map(|(id, text)| OrderQuestion { id, text }).collect(),
         seats: seats.map(|(id, concert)| SeatQuestion { id, concert }),
+        deletion: deletion.map(|(id, concert)| DeletionQuestion { id, concert }),
         export: answers_exports.then(|| console.exports.take_question(region)).flatten(),
         revoked_keys: context.node.status().revoked_keys.clone(),
     }))

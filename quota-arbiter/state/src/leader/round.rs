@@ -100,7 +100,10 @@ impl QuotaLeader {
             if self.awaited_grants.contains(&id) {
                 continue;
             }
-            match state.pool(&id) {
+            // A draft gets no tickets, whatever demand a region reports.
+            let order = state.concert(&id.concert);
+            let is_draft = order.is_some_and(|it| it.definition.draft && it.closed_at.is_none());
+            match state.pool(&id).filter(|_| !is_draft) {
                 Some(pool) => commands.extend(self.plan_moves(state, &id, &pool, now_ms, asked)),
                 None => drop(self.requested_returns.remove(&id)),
             }

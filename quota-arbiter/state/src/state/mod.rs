@@ -13,6 +13,8 @@ mod compression;
 mod concert_import;
 mod concert_versions;
 #[cfg(test)]
+mod draft_tests;
+#[cfg(test)]
 mod draw_tests;
 mod draws;
 #[doc(hidden)]

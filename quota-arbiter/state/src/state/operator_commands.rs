@@ -242,7 +242,11 @@ impl ReplicatedState {
 
     /// The leader does the rest once this is committed.
     fn rebalance(&self, concert: &ConcertId) -> EffectResult {
-        self.concert(concert).ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        let order = self.concert(concert).ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        if order.definition.draft {
+            let message = format!("{concert} is a draft, and has no tickets until it is published");
+            return Err(OperatorCommandRefused::Conflict(message));
+        }
         Ok(CommandEffect::changed("rebalancing at once, without tolerance and cooldown"))
     }
 

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use arbiter_api::{
     ConcertOrder,
-    concerts::{needs_pools, tier_totals},
+    concerts::{is_late_draft, needs_pools, tier_totals},
     pools::{announced_pool, create_command, follows_seats, seat_commands},
     totals::pool_total,
 };
@@ -98,6 +98,12 @@ impl ReplicatedState {
         let before = self.concert(concert).map(|order| &order.definition);
         self.seat_maps.check_definition(&self.issuer, *concert, before, definition)?;
         if let Some(before) = before {
+            if is_late_draft(before, definition, self.has_pools(concert), now) {
+                return Err(OperatorCommandRefused::Conflict(format!(
+                    "{concert} cannot become a draft, because its sale is near or has begun; \
+                     make it unlisted, or pause it"
+                )));
+            }
             let checked = self.channels.check_definition(*concert, before, definition);
             checked.map_err(|error| OperatorCommandRefused::Conflict(error.to_string()))?;
         }

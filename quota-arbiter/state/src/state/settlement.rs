@@ -65,6 +65,9 @@ impl ReplicatedState {
         };
         let message = match self.concert(concert).and_then(ConcertOrder::final_stage) {
             None => return Ok(()),
+            Some(_) if self.concert(concert).is_some_and(ConcertOrder::is_deleted) => {
+                format!("{concert} was deleted, and its name is never used again")
+            }
             Some(SettlementStage::Archived) => {
                 format!("{concert} is archived, and its name is never used again")
             }

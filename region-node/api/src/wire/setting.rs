@@ -198,9 +198,14 @@ impl ConcertSetting {
         self.changes == ChangePeriod::Always
     }
 
-    /// Its name in imported tables and in lists of changes, where a duration has its own unit.
+    /// Its name in lists of changes, where a duration has its own unit.
     pub fn heading(&self) -> &'static str {
         self.name.trim_end_matches("_ms")
+    }
+
+    /// Its column in imported tables, which may have a column `Picture` of their own.
+    pub fn column(&self) -> &'static str {
+        if self.kind == SettingKind::Picture { "picture_sha256" } else { self.heading() }
     }
 
     /// Its flag on the command line.

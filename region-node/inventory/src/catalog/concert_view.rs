@@ -216,11 +216,17 @@ impl ConcertView {
             || concert.definition.sale_closes_at.is_some_and(|at| at.ms() <= now_ms)
         {
             ConcertState::Closed
-        } else if now_ms < concert.definition.sale_opens_at.ms() {
+        } else if concert.definition.draft || now_ms < concert.definition.sale_opens_at.ms() {
             ConcertState::Announced
         } else {
             ConcertState::Open
         }
+    }
+
+    /// Whether buyers can see the concert.
+    #[doc(hidden)]
+    pub fn is_public(&self, now_ms: u64) -> bool {
+        self.parts.concert.definition.is_public(Timestamp::from_ms(now_ms))
     }
 
     /// Whether none of these tiers has `need` unsold tickets in any region. Seats must be adjacent.

@@ -248,7 +248,7 @@ pub async fn delete_expired_payments(db: &Db) -> Result<u64, DbError> {
 pub async fn find_payment(db: &Db, intent: &str) -> Result<Option<ArchivedPayment>, DbError> {
     let select = "
         SELECT json_build_object('intent', intent, 'concert', c.concert,
-            'archive_sha256', c.archive_sha256, 'region', region, 'entry', entry,
+            'archive_sha256', coalesce(c.archive_sha256, ''), 'region', region, 'entry', entry,
             'price', json_build_object('amount', amount, 'currency', currency), 'status', status,
             'kept_until', to_char((p.archived_at + make_interval(months => $2)) AT TIME ZONE 'UTC',
                 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"'),

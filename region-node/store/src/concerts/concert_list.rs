@@ -11,10 +11,13 @@ use tokio_postgres::Row;
 /// Order of a list. Concerts with the same time are ordered by name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum ListOrder {
-    /// All concerts, by the opening of their sale.
+    /// All listed concerts, by the opening of their sale.
     Opening,
     /// Concerts that are not over, by date. Those without one are last. Omits test concerts.
     Coming,
+    /// Like `Opening`, with drafts and with unannounced and unlisted concerts.
+    #[doc(hidden)]
+    ForOperators,
 }
 
 /// Place of a concert in a list. A page begins after the last place of the previous one, whatever
@@ -72,16 +75,21 @@ pub struct ListPage {
 /// Mirrors `ConcertView::state`.
 fn state_condition(state: Option<ConcertState>) -> String {
     const ENDED: &str = "(closed_at IS NOT NULL OR coalesce(sale_closes_at <= now(), false))";
+    const OPENED: &str = "(now() >= sale_opens_at AND (settings ? 'draft') IS NOT TRUE)";
     let condition = match state {
         None => return "true".to_owned(),
         Some(ConcertState::Cancelled) => return "cancelled_at IS NOT NULL".to_owned(),
         Some(ConcertState::Closed) => ENDED.to_owned(),
-        Some(ConcertState::Announced) => format!("NOT {ENDED} AND now() < sale_opens_at"),
-        Some(ConcertState::Open) => format!("NOT {ENDED} AND now() >= sale_opens_at"),
+        Some(ConcertState::Announced) => format!("NOT {ENDED} AND NOT {OPENED}"),
+        Some(ConcertState::Open) => format!("NOT {ENDED} AND {OPENED}"),
     };
     format!("cancelled_at IS NULL AND {condition}")
 }
 
+/// Mirrors `ConcertDefinition::is_public`, and leaves out unlisted concerts. A `CASE`, because
+/// PostgreSQL would expect almost no row to pass the plain tests, and give up the index.
+const IS_LISTED: &str = "CASE WHEN settings ?| '{draft,unlisted}' THEN false
+    ELSE coalesce((settings ->> 'announce_at')::timestamptz <= now(), true) END";
 /// A concert is listed for 12 hours after its start, and for as long as it lasts or is on sale.
 const IS_COMING: &str = "(starts_at IS NULL
     OR greatest(starts_at + interval '12 hours', ends_at, sale_closes_at) > now())";
@@ -120,9 +128,12 @@ pub(crate) async fn fill_search_texts(client: &tokio_postgres::Client) -> Result
 /// Finds the concerts of a page.
 pub async fn find(db: &Db, query: &ListQuery) -> Result<ListPage, DbError> {
     let (time, earliest, is_listed) = match query.order {
-        ListOrder::Opening => ("sale_opens_at", "'epoch'", "true".to_owned()),
+        ListOrder::Opening => ("sale_opens_at", "'epoch'", IS_LISTED.to_owned()),
+        ListOrder::ForOperators => ("sale_opens_at", "'epoch'", "true".to_owned()),
         ListOrder::Coming => {
-            let is_listed = format!("{IS_COMING} AND concert NOT LIKE '{TEST_CONCERT_PREFIX}%'");
+            let is_listed = format!(
+                "{IS_LISTED} AND {IS_COMING} AND concert NOT LIKE '{TEST_CONCERT_PREFIX}%'"
+            );
             ("coalesce(starts_at, '9999-01-01 00:00+00')", EARLIEST_COMING, is_listed)
         }
     };

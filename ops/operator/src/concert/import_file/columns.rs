@@ -49,8 +49,9 @@ fn spellings() -> impl Iterator<Item = (String, &'static str)> {
 /// The spellings of the columns without which a concert keeps its values. Tables often have columns
 /// of their own with similar names, such as `Feedback`, so a resemblance is only a warning.
 fn kept_spellings() -> impl Iterator<Item = (String, &'static str)> {
-    let of_concert = kept_settings()
-        .flat_map(|it| [spelling(it.heading())].into_iter().chain(other_spellings(it)));
+    let of_concert = kept_settings().flat_map(|it| {
+        [(it.column().replace('_', ""), it.heading())].into_iter().chain(other_spellings(it))
+    });
     of_concert.chain(KEPT_TIER_COLUMNS.map(spelling))
 }
 

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
-use arbiter_api::taken_seats::TakenSeats;
+use arbiter_api::{deletion::ConcertUsage, taken_seats::TakenSeats};
 use quota_protocol::ConcertId;
 use region_api::wire::OrderHistory;
 use tokio::sync::MutexGuard;
@@ -18,6 +18,7 @@ pub struct ConsoleInbox {
     pub(crate) nodes: node_reports::NodeReports,
     pub(crate) searches: RegionQuestions<String, Vec<OrderHistory>>,
     pub(crate) taken_seats: RegionQuestions<ConcertId, TakenSeats>,
+    pub(crate) deletions: RegionQuestions<ConcertId, ConcertUsage>,
     pub(crate) exports: export_pages::ExportPages,
     pub(crate) calls: open_calls::OpenCalls,
     pub(crate) file_thread: file_thread::FileThread,

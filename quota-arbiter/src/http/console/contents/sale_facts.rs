@@ -307,7 +307,7 @@ impl SaleFacts {
 
 /// Whether buyers can join the queue. A paused sale counts, too.
 pub(crate) fn is_on_sale(order: &ConcertOrder, now: Timestamp) -> bool {
-    !order.has_ended(now) && order.definition.sale_opens_at <= now
+    !order.definition.draft && !order.has_ended(now) && order.definition.sale_opens_at <= now
 }
 
 /// The concerts that are on sale, will be soon, or are not settled yet.
