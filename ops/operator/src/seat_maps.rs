@@ -5,12 +5,10 @@ use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::{AdminClient, ErrorAnswer};
-use region_api::seat_map::{SeatMapSummary, SeatNamePart, SeatPlan};
+use region_api::seat_map::{SeatMapList, SeatMapSummary, SeatPlan};
 use region_api::wire::TierDefinition;
-use region_api::{RegionName, Seat, SeatMap, SeatMapId, SeatRun, SeatSet};
-
-/// Runs that a short text names: enough to recognise the seats, on one line.
-const NAMED_RUNS_MAX: usize = 3;
+use region_api::{RegionName, SeatMap, SeatMapId, SeatSet};
+pub(crate) use table_files::seats::seat_names::{short_names, short_numbers, spaces_of};
 
 /// The maps of the arbiters, or of a standalone region.
 #[derive(Clone, Copy)]
@@ -27,6 +25,13 @@ impl SeatMapStore<'_> {
             return ArbiterClient::of(self.cluster)?.put_seat_map(map).await;
         }
         self.node()?.put(&format!("/v1/seat-maps/{}", map.id()), map.plan()).await
+    }
+
+    pub(crate) async fn list(self) -> Result<SeatMapList> {
+        if !self.cluster.arbiters.is_empty() {
+            return ArbiterClient::of(self.cluster)?.get("/v1/seat-maps").await;
+        }
+        self.node()?.get("/v1/seat-maps").await
     }
 
     /// The content of a map. Its JSON may be written anew, so use `id` and not [`SeatMap::id`].
@@ -70,11 +75,6 @@ pub(crate) fn seats_in<'a>(tiers: impl IntoIterator<Item = &'a TierDefinition>) 
     sets.flat_map(|seats| seats.runs().iter().copied()).collect()
 }
 
-/// All wheelchair spaces of a map.
-pub(crate) fn spaces_of(map: &SeatMap) -> SeatSet {
-    map.plan().wheelchair_spaces.iter().map(|it| it.space).collect()
-}
-
 /// The seats that no ticket of these tiers includes, not even for a companion.
 pub(crate) fn seats_out_of_sale(tiers: &[TierDefinition], map: &SeatMap) -> SeatSet {
     let companions = map.companions_of(&seats_in(tiers.iter().filter(|tier| tier.wheelchair)));
@@ -84,34 +84,4 @@ pub(crate) fn seats_out_of_sale(tiers: &[TierDefinition], map: &SeatMap) -> Seat
 /// `1 seat` or `12 seats`.
 pub(crate) fn count_text(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
-
-/// `Stalls, row A, seat 1 to 4`.
-fn run_name(map: &SeatMap, run: SeatRun) -> String {
-    match (map.seat(run.first), map.seat(run.end() - 1)) {
-        (Some(first), _) if run.length == 1 => first.to_string(),
-        (Some(first), Some(Seat { seat: last, .. })) => {
-            format!("{first} to {}", SeatNamePart::Seat.shorten(&last))
-        }
-        _ => format!("numbers {}", SeatSet::from(run)),
-    }
-}
-
-/// The names of the best seats, and how many follow.
-pub(crate) fn short_names(map: &SeatMap, seats: &SeatSet) -> String {
-    shorten(seats, |run| run_name(map, run), "; ")
-}
-
-/// Like [`short_names`], with numbers.
-pub(crate) fn short_numbers(seats: &SeatSet) -> String {
-    shorten(seats, |run| SeatSet::from(run).to_string(), ",")
-}
-
-fn shorten(seats: &SeatSet, name: impl Fn(SeatRun) -> String, separator: &str) -> String {
-    let (named, others) = seats.runs().split_at(seats.runs().len().min(NAMED_RUNS_MAX));
-    let text = Vec::from_iter(named.iter().copied().map(name)).join(separator);
-    match others.iter().map(|run| run.length).sum::<u32>() {
-        0 => text,
-        more => format!("{text} and {more} more"),
-    }
 }

@@ -78,6 +78,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("queue", &["common", "region-api", "arbiter-api"]),
     ("store", &["common", "region-api", "sale", "quota-protocol", "arbiter-api", "queue"]),
     ("documents", &["region-api"]),
+    ("table-files", &["region-api"]),
     (
         "inventory",
         &["common", "region-api", "sale", "quota-protocol", "arbiter-api", "queue", "store"],
@@ -118,6 +119,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         &[
             "arbiter-raft",
             "arbiter-state",
+            "table-files",
             "common",
             "common-api",
             "quota-protocol",
@@ -148,6 +150,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "local",
             "load",
             "verify",
+            "table-files",
             // Only for `upgrade`, which writes the formats of the nodes.
             "queue",
             "store",

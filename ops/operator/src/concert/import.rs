@@ -7,7 +7,6 @@
 use super::catalogue_fields::without_fields;
 use super::differences::differences;
 use super::import_file::{self, FileMistake, ImportedFile, StoredDefinitions};
-use super::limits::FILE_MAX_BYTES;
 use super::list::fetch_orders;
 use crate::confirmation::Confirmation;
 use crate::{CommandContext, CommandFailure, output};
@@ -24,6 +23,7 @@ use std::collections::HashMap;
 use std::fmt::Display;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
+use table_files::limits::FILE_MAX_BYTES;
 
 /// Mistakes and names that a message lists.
 const LISTED_MAX: usize = 20;
@@ -159,7 +159,7 @@ fn read_file(path: &Path) -> Result<ImportedFile> {
     let refuse = |mistakes: Vec<FileMistake>| refusal(path, &mistakes);
     let reading = || format!("reading {name}");
     let file = std::fs::File::open(path).with_context(reading)?;
-    import_file::check_size(file.metadata()?.len()).map_err(|mistake| refuse(mistake.into()))?;
+    table_files::check_size(file.metadata()?.len()).map_err(|mistake| refuse(mistake.into()))?;
 
     // A pipe does not tell its size.
     let mut bytes = Vec::new();

@@ -3,57 +3,26 @@
 //! Pure. Nothing is guessed: a value that could mean two things, such as a local time of a concert
 //! without a zone, is an error that names its line and column.
 
-pub(crate) mod cells;
-pub(crate) mod columns;
+mod columns;
 mod json;
 mod table;
-pub(crate) mod table_kind;
-pub(crate) mod text;
-pub(crate) mod workbook;
 
 use super::catalogue_fields::keep_fields;
-use super::limits::FILE_MAX_BYTES;
 use super::seat_fields::keep_seats;
-use columns::{CONCERT_TABLE, TableHeading};
+use columns::CONCERT_TABLE;
 use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
 use region_api::wire::setting::CATALOGUE_FORMAT;
 use region_api::{ConcertName, InvalidField, TierName, TitleText};
 use std::collections::{HashMap, HashSet};
 use table::ConcertLines;
-pub(crate) use text::decode as decode_text;
+pub use table_files::FileMistake;
+use table_files::heading::TableHeading;
+pub(crate) use table_files::text::decode as decode_text;
+use table_files::{check_size, text, workbook};
 
 /// Definitions that the arbiters have.
 pub(super) type StoredDefinitions = HashMap<ConcertName, ConcertDefinition>;
-
-/// A mistake in a file.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{place}: {message}")]
-pub struct FileMistake {
-    /// Line of a table, or number of a concert in a JSON file.
-    place: String,
-    message: String,
-}
-
-impl FileMistake {
-    pub(crate) fn new(place: impl Into<String>, message: impl ToString) -> Self {
-        Self { place: place.into(), message: message.to_string() }
-    }
-
-    pub(crate) fn in_line(line: usize, message: impl ToString) -> Self {
-        Self::new(format!("line {line}"), message)
-    }
-
-    pub(crate) fn of_file(message: impl ToString) -> Self {
-        Self::new("the file", message)
-    }
-}
-
-impl From<FileMistake> for Vec<FileMistake> {
-    fn from(mistake: FileMistake) -> Self {
-        vec![mistake]
-    }
-}
 
 /// The content of a file without mistakes.
 #[derive(Debug, Default)]
@@ -198,15 +167,6 @@ pub(super) fn read(bytes: &[u8]) -> Result<ImportedFile, Vec<FileMistake>> {
         return Err(FileMistake::of_file("contains no concert").into());
     }
     Ok(file)
-}
-
-/// Refuses a file that is too large, or unpacks to too much.
-pub(super) fn check_size(size_bytes: u64) -> Result<(), FileMistake> {
-    if size_bytes > FILE_MAX_BYTES {
-        let most = FILE_MAX_BYTES >> 20;
-        return Err(FileMistake::of_file(format!("contains more than {most} MiB; split it")));
-    }
-    Ok(())
 }
 
 #[cfg(test)]

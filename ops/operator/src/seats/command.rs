@@ -1,6 +1,6 @@
 //! The subcommands of `ops seats`.
 
-use super::{import, moves, show};
+use super::{import, list, moves, show};
 use crate::seat_maps::SeatMapStore;
 use crate::{CommandContext, CommandFailure};
 use anyhow::{Context as _, Result};
@@ -19,6 +19,8 @@ pub struct SeatsArgs {
 enum SeatsSubcommand {
     /// Read a hall from a pretix seating plan, a CSV file or a workbook, and store its map
     Import(import::SeatImportArgs),
+    /// List the stored maps
+    List(list::SeatListArgs),
     /// Show the categories of a map, or the seats in each tier of a concert
     Show(show::SeatShowArgs),
     /// Move unsold seats to another tier, or take them out of sale
@@ -29,6 +31,7 @@ enum SeatsSubcommand {
 pub async fn run(context: &CommandContext, args: SeatsArgs) -> Result<()> {
     match args.command {
         SeatsSubcommand::Import(args) => import::run(context, args).await,
+        SeatsSubcommand::List(args) => list::run(context, args).await,
         SeatsSubcommand::Show(args) => show::run(context, args).await,
         SeatsSubcommand::Move(args) => moves::run(context, *args).await,
     }

@@ -1,22 +1,21 @@
 //! `ops seats import`: reads a hall from a file, and stores its map.
 
-use super::columns::{ColumnChoice, ColumnNames, SEAT_COLUMNS, SeatFileContent, parse_column};
-use super::hall::{FilePoint, ListedHall, PlannedHall};
-use super::limits::{DRY_RUN_LOOKUP, FILE_MAX_BYTES, MISTAKES_MAX};
-use super::numbers::parse_plain;
+use super::limits::{DRY_RUN_LOOKUP, FILE_MAX_BYTES};
 use super::show::MapOverview;
-use super::{access, first_rules, picture, pretix, sale_order, table};
 use crate::concert::import::refusal;
-use crate::concert::import_file::FileMistake;
 use crate::seat_maps::SeatMapStore;
 use crate::{CommandContext, output};
 use anyhow::{Context as _, Result};
 use cluster::ClusterFile;
-use region_api::seat_map::{MapPoint, SeatPlan};
-use region_api::{RegionName, SeatMap};
+use region_api::RegionName;
 use serde::Serialize;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
+use table_files::FileMistake;
+use table_files::seats::{
+    ColumnChoice, FilePoint, ImportRules, ImportedHall, ListedHall, MISTAKES_MAX, add_spaces,
+    list_hall, map_hall, parse_column, parse_point, picture,
+};
 
 /// Arguments of `ops seats import`.
 #[derive(Debug, clap::Args)]
@@ -57,35 +56,10 @@ pub(super) struct SeatImportArgs {
     region: Option<RegionName>,
 }
 
-#[derive(Debug, Clone, Copy, clap::ValueEnum)]
-pub(super) enum ImportRules {
-    #[value(name = "1")]
-    First,
-    #[value(name = "2")]
-    Current,
-}
-
 /// The ending also keeps the picture from replacing the file of the hall.
 fn parse_picture(text: &str) -> Result<PathBuf> {
     anyhow::ensure!(text.to_lowercase().ends_with(".svg"), "the name must end with .svg");
     Ok(text.into())
-}
-
-fn parse_point(text: &str) -> Result<FilePoint> {
-    let point = text
-        .split_once(',')
-        .and_then(|(x, y)| Some(FilePoint { x: parse_plain(x).ok()?, y: parse_plain(y).ok()? }));
-    point.context("write two numbers as X,Y, such as 550,0 or 12.5,-3")
-}
-
-/// A hall from a file without mistakes.
-#[derive(Debug)]
-pub(super) struct ImportedHall {
-    pub(super) map: SeatMap,
-    /// As the file counts them: a pretix plan may have several rows of one name.
-    pub(super) rows: u64,
-    pub(super) assumed_stage: Option<MapPoint>,
-    pub(super) warnings: Vec<String>,
 }
 
 #[derive(Serialize)]
@@ -233,64 +207,4 @@ fn read_file(path: &Path) -> Result<Vec<u8>> {
         return Err(refusal(path, &[FileMistake::of_file(why)]).into());
     }
     Ok(bytes)
-}
-
-fn no_heading() -> FileMistake {
-    FileMistake::of_file(format!(
-        "has no line that names the columns row and seat. If they have other names, add --column \
-         row=NAME --column seat=NAME. {}",
-        pretix::FORMATS
-    ))
-}
-
-pub(super) fn list_hall(
-    bytes: &[u8],
-    chosen: &[ColumnChoice],
-) -> Result<ListedHall, Vec<FileMistake>> {
-    let names = ColumnNames { known: &SEAT_COLUMNS, chosen, no_heading };
-    match names.open(bytes)? {
-        SeatFileContent::Json(text) => Ok(pretix::read(&text)?),
-        SeatFileContent::Table(table) => {
-            names.check_chosen(&table.heading)?;
-            table::read(table)
-        }
-    }
-}
-
-pub(super) fn map_hall(
-    hall: &ListedHall,
-    stage: Option<FilePoint>,
-    rules: ImportRules,
-) -> Result<ImportedHall, Vec<FileMistake>> {
-    let PlannedHall { plan, assumed_stage, warnings } = match rules {
-        ImportRules::First => first_rules::plan(hall, stage)?,
-        ImportRules::Current => sale_order::plan(hall, stage)?,
-    };
-
-    let mut warnings = [hall.warnings.clone(), warnings].concat();
-    let unnamed = plan.categories.iter().find(|category| category.name.is_empty());
-    if let Some(unnamed) = unnamed.filter(|_| plan.categories.len() > 1) {
-        warnings.push(format!("seats without a category: {}", unnamed.seats.count()));
-    }
-    let map = map_of(&plan)?;
-    let rows = if hall.is_table { map.summary().rows } else { hall.rows.len() as u64 };
-    Ok(ImportedHall { map, rows, assumed_stage, warnings })
-}
-
-pub(super) fn add_spaces(
-    map: &SeatMap,
-    bytes: &[u8],
-    chosen: &[ColumnChoice],
-    warnings: &mut Vec<String>,
-) -> Result<SeatMap, Vec<FileMistake>> {
-    let wheelchair_spaces = access::read(bytes, chosen, map, warnings)?;
-    Ok(map_of(&SeatPlan { wheelchair_spaces, ..map.plan().clone() })?)
-}
-
-/// The readers have checked all but the size of the map.
-fn map_of(plan: &SeatPlan) -> Result<SeatMap, FileMistake> {
-    SeatMap::new(plan).map_err(|error| {
-        let advice = "shorten the names of sections and seats, or leave out x and y";
-        FileMistake::of_file(format!("{}; {advice}", error.message))
-    })
 }

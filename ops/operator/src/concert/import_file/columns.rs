@@ -1,11 +1,10 @@
 //! Finds the row of a table that names the columns, and what each of them means.
 
 use super::FileMistake;
-use super::cells::{TableCell, TableRow};
-use super::table_kind::TableKind;
-use crate::concert::limits::QUOTED_MAX_CHARS;
-use region_api::search_text::fold;
 use region_api::wire::setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind};
+use table_files::cells::TableRow;
+use table_files::heading::{TableHeading, letters};
+use table_files::table_kind::TableKind;
 
 /// The columns of a tier that every import sets.
 const TIER_COLUMNS: [&str; 6] = ["tier", "tier_title", "total", "price", "price_minor", "currency"];
@@ -24,20 +23,6 @@ pub(super) const CONCERT_TABLE: TableKind<'static> = TableKind {
     known_names_min: KNOWN_NAMES_MIN,
     no_heading,
 };
-
-/// The row that names the columns.
-#[derive(Debug, Default)]
-pub(crate) struct TableHeading {
-    pub(crate) cells: Vec<TableCell>,
-    /// Each known column with its index in `cells`.
-    known: Vec<(&'static str, usize)>,
-}
-
-/// A name without case, spaces and punctuation.
-pub(crate) fn letters(name: &str) -> String {
-    let name: String = name.trim().chars().take(QUOTED_MAX_CHARS).collect();
-    fold(&name).replace(|letter: char| !letter.is_alphanumeric(), "")
-}
 
 /// The spellings of the columns that every import sets.
 fn spellings() -> impl Iterator<Item = (String, &'static str)> {
@@ -83,105 +68,69 @@ pub(super) fn no_heading() -> FileMistake {
     FileMistake::of_file(format!("has no line that names the columns {required}, price, currency"))
 }
 
-impl TableHeading {
-    /// A heading of another kind of table. `known` has each column with its index in `cells`.
-    pub(crate) fn new(cells: Vec<TableCell>, known: Vec<(&'static str, usize)>) -> Self {
-        Self { cells, known }
-    }
-
-    /// Reads the names, and adds a warning for each column that is left out.
-    pub(super) fn read(row: TableRow, warnings: &mut Vec<String>) -> Result<Self, FileMistake> {
-        let mistake = |why: String| Err(FileMistake::in_line(row.line, why));
-        let (mut heading, mut unknown) = (Self { cells: row.cells, known: Vec::new() }, Vec::new());
-        for (index, cell) in heading.cells.iter().enumerate() {
-            match known_column(&cell.text) {
-                Some(column) if heading.has(column) => {
-                    return mistake(format!("the column {} exists twice", cell.text));
-                }
-                Some(column) => heading.known.push((column, index)),
-                None => unknown.push(cell),
+/// Reads the names, and adds a warning for each column that is left out.
+pub(super) fn read_heading(
+    row: TableRow,
+    warnings: &mut Vec<String>,
+) -> Result<TableHeading, FileMistake> {
+    let mistake = |why: String| Err(FileMistake::in_line(row.line, why));
+    let (mut heading, mut unknown) = (TableHeading::new(row.cells, Vec::new()), Vec::new());
+    for (index, cell) in heading.cells.iter().enumerate() {
+        match known_column(&cell.text) {
+            Some(column) if heading.has(column) => {
+                return mistake(format!("the column {} exists twice", cell.text));
             }
-        }
-
-        for cell in unknown {
-            let name = cell.quoted();
-            if let Some(column) = heading.resembled_column(&cell.text) {
-                return mistake(format!("the column {name} resembles {column}; rename it"));
-            }
-            let mut warning = format!("line {}: the unknown column {name} is left out", row.line);
-            if let Some(column) = heading.resembled_kept_column(&cell.text) {
-                warning += &format!("; if you mean {column}, rename it");
-            }
-            warnings.push(warning);
-        }
-
-        let for_price = if heading.has("price_minor") { "currency" } else { "price" };
-        match REQUIRED.into_iter().chain([for_price]).find(|column| !heading.has(column)) {
-            Some(column) => mistake(format!("the column {column} is missing")),
-            None => Ok(heading),
+            Some(column) => heading.known.push((column, index)),
+            None => unknown.push(cell),
         }
     }
 
-    /// The column that a name misspells, or a missing one that it may stand for.
-    fn resembled_column(&self, name: &str) -> Option<&'static str> {
-        let all = letters(name);
-        let misspelt = spellings().find(|(known, _)| match known.len() {
-            // `sold` is no misspelling of `hold`.
-            ..=6 => strsim::osa_distance(known, &all) <= 1 && known.get(..1) == all.get(..1),
-            _ => strsim::osa_distance(known, &all) <= 2,
-        });
-
-        let word = letters(name.split([' ', '_', '-']).next().unwrap_or_default());
-        // Such as `Venue address` beside `Venue`.
-        let is_addition = known_column(&word).is_some_and(|column| self.has(column));
-        let related = RELATED_WORDS.map(|(word, column)| (word.to_owned(), column));
-        let missing = spellings().chain(related).find(|(known, column)| {
-            let is_similar = all.starts_with(known) || (word.len() > 2 && known.starts_with(&word));
-            is_similar && !is_addition && !self.has(column)
-        });
-        misspelt.or(missing).map(|(_, column)| column)
+    for cell in unknown {
+        let name = cell.quoted();
+        if let Some(column) = resembled_column(&heading, &cell.text) {
+            return mistake(format!("the column {name} resembles {column}; rename it"));
+        }
+        let mut warning = format!("line {}: the unknown column {name} is left out", row.line);
+        if let Some(column) = resembled_kept_column(&heading, &cell.text) {
+            warning += &format!("; if you mean {column}, rename it");
+        }
+        warnings.push(warning);
     }
 
-    /// A missing column of [`kept_spellings`] that a name may stand for.
-    fn resembled_kept_column(&self, name: &str) -> Option<&'static str> {
-        let name = letters(name);
-        let found = kept_spellings().find(|(known, column)| {
-            let is_part = name.len() > 2 && (name.contains(known) || known.starts_with(&name));
-            let is_misspelt = strsim::osa_distance(known, &name) <= known.len() / 5;
-            (is_part || is_misspelt) && !self.has(column)
-        });
-        found.map(|(_, column)| column)
+    let for_price = if heading.has("price_minor") { "currency" } else { "price" };
+    match REQUIRED.into_iter().chain([for_price]).find(|column| !heading.has(column)) {
+        Some(column) => mistake(format!("the column {column} is missing")),
+        None => Ok(heading),
     }
+}
 
-    fn find(&self, column: &str) -> Option<&TableCell> {
-        self.known.iter().find(|(known, _)| *known == column).map(|(_, index)| &self.cells[*index])
-    }
+/// The column that a name misspells, or a missing one that it may stand for.
+fn resembled_column(heading: &TableHeading, name: &str) -> Option<&'static str> {
+    let all = letters(name);
+    let misspelt = spellings().find(|(known, _)| match known.len() {
+        // `sold` is no misspelling of `hold`.
+        ..=6 => strsim::osa_distance(known, &all) <= 1 && known.get(..1) == all.get(..1),
+        _ => strsim::osa_distance(known, &all) <= 2,
+    });
 
-    pub(crate) fn has(&self, column: &str) -> bool {
-        self.find(column).is_some()
-    }
+    let word = letters(name.split([' ', '_', '-']).next().unwrap_or_default());
+    // Such as `Venue address` beside `Venue`.
+    let is_addition = known_column(&word).is_some_and(|column| heading.has(column));
+    let related = RELATED_WORDS.map(|(word, column)| (word.to_owned(), column));
+    let missing = spellings().chain(related).find(|(known, column)| {
+        let is_similar = all.starts_with(known) || (word.len() > 2 && known.starts_with(&word));
+        is_similar && !is_addition && !heading.has(column)
+    });
+    misspelt.or(missing).map(|(_, column)| column)
+}
 
-    /// The cell of a row in this column, unless it is empty.
-    pub(crate) fn cell<'a>(&self, row: &'a TableRow, column: &str) -> Option<&'a TableCell> {
-        let position = self.find(column)?.position;
-        row.cells.iter().find(|cell| cell.position == position)
-    }
-
-    /// Refuses a cell without a heading, because the others may be shifted.
-    pub(crate) fn check_cells(&self, row: &TableRow) -> Result<(), FileMistake> {
-        let names = &self.cells;
-        // Cells before the first name shift nothing. Exports number their rows there.
-        let stray = row.cells.iter().find(|cell| {
-            matches!(names.binary_search_by_key(&cell.position, |name| name.position), Err(1..))
-        });
-        let Some(cell) = stray else { return Ok(()) };
-        let advice = "name its column, or put texts with a separator in quotes";
-        Err(FileMistake::in_line(row.line, format!("{} is in no column; {advice}", cell.quoted())))
-    }
-
-    /// A mistake, with the name that its column has in the file.
-    pub(crate) fn mistake(&self, line: usize, column: &str, why: &str) -> FileMistake {
-        let name = self.find(column).map_or(column, |cell| &cell.text);
-        FileMistake::in_line(line, format!("{name}: {why}"))
-    }
+/// A missing column of [`kept_spellings`] that a name may stand for.
+fn resembled_kept_column(heading: &TableHeading, name: &str) -> Option<&'static str> {
+    let name = letters(name);
+    let found = kept_spellings().find(|(known, column)| {
+        let is_part = name.len() > 2 && (name.contains(known) || known.starts_with(&name));
+        let is_misspelt = strsim::osa_distance(known, &name) <= known.len() / 5;
+        (is_part || is_misspelt) && !heading.has(column)
+    });
+    found.map(|(_, column)| column)
 }

@@ -1,8 +1,7 @@
 //! Turns the rows of a table into concerts. Each row is a tier; the columns of the concert itself
 //! may be repeated or left empty.
 
-use super::cells::{CellTable, TableRow, parse_count, parse_minor_units, parse_yes_or_no};
-use super::columns::{CONCERT_TABLE, REQUIRED, TableHeading, kept_settings, no_heading};
+use super::columns::{CONCERT_TABLE, REQUIRED, kept_settings, no_heading, read_heading};
 use super::{FileMistake, ImportedFile};
 use crate::concert::catalogue_fields::without_fields;
 use crate::concert::dates::check_sale_ends_first;
@@ -19,13 +18,15 @@ use serde_json::json;
 use std::collections::HashMap;
 use std::convert::Infallible;
 use std::fmt::Display;
+use table_files::cells::{CellTable, TableRow, parse_count, parse_minor_units, parse_yes_or_no};
+use table_files::heading::TableHeading;
 
 /// Reads all concerts. Reports the first mistake of each.
 pub(super) fn read(table: CellTable) -> Result<ImportedFile, Vec<FileMistake>> {
     let CellTable { rows: mut above, mut warnings, .. } = table;
     let start = CONCERT_TABLE.find_heading(&above).ok_or_else(no_heading)?;
     let rows = above.split_off(start + 1);
-    let heading = TableHeading::read(above.remove(start), &mut warnings)?;
+    let heading = read_heading(above.remove(start), &mut warnings)?;
 
     // Sorting a sheet can move its heading down.
     let misplaced = above.iter().filter(|row| RowReader { heading: &heading, row }.tier().is_ok());

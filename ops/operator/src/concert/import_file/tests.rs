@@ -4,6 +4,7 @@ use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::json;
+use table_files::limits::FILE_MAX_BYTES;
 
 const EXAMPLE: &str = include_str!("../../../../concerts.example.csv");
 /// The example with a title row, cells for numbers and dates, and a sheet of notes before it.

@@ -2,7 +2,7 @@
 
 use super::labels::HallLabel;
 use super::limits::{MISTAKES_MAX, SEAT_DISTANCE};
-use crate::concert::import_file::FileMistake;
+use crate::FileMistake;
 use region_api::limits::{
     MAP_COORDINATE_MAX, SEAT_CATEGORIES_MAX, SEATS_PER_BLOCK_MAX, SEATS_PER_MAP_MAX,
 };
@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 /// A position in the units of a file.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct FilePoint {
+pub struct FilePoint {
     pub(super) x: f64,
     pub(super) y: f64,
 }
@@ -86,11 +86,11 @@ pub(super) struct LabelledShape {
 
 /// The content of a file.
 #[derive(Debug)]
-pub(super) struct ListedHall {
+pub struct ListedHall {
     pub(super) rows: Vec<ListedRow>,
     pub(super) shapes: Vec<LabelledShape>,
     pub(super) is_table: bool,
-    pub(super) warnings: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 /// At least one seat, from one aisle to the other.

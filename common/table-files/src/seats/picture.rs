@@ -2,7 +2,7 @@
 
 use super::labels::LabelOrder;
 use super::limits::{NAMED_SEATS_MAX, SEAT_DISTANCE};
-use crate::seat_maps::{short_names, spaces_of};
+use super::seat_names::{short_names, spaces_of};
 use region_api::SeatMap;
 use region_api::seat_map::{MapPoint, SeatBlock};
 use std::collections::{BTreeMap, HashMap};
@@ -21,7 +21,7 @@ const LEGEND: [&str; 2] = [
     "A block is sold from its black seat, which shows its place in the order of sale.",
 ];
 
-pub(super) fn draw(map: &SeatMap, assumed_stage: Option<MapPoint>) -> String {
+pub fn draw(map: &SeatMap, assumed_stage: Option<MapPoint>) -> String {
     let (plan, mut body) = (map.plan(), String::new());
     let places = match plan.has_coordinates() {
         true => plan.blocks.iter().map(|block| block.points().collect()).collect(),

@@ -1,14 +1,14 @@
 //! The cells of an `.xlsx` workbook.
 
-use super::cells::CellTable;
-use super::table_kind::TableKind;
-use super::{FileMistake, check_size};
+use crate::cells::CellTable;
+use crate::mistake::{FileMistake, check_size};
+use crate::table_kind::TableKind;
 use calamine::{Data, Reader as _, SheetType, SheetVisible, Xlsx};
 use std::fmt::Display;
 use std::io::{Cursor, Read as _};
 
 /// Whether the file is a ZIP archive, or a compound file such as `.xls` or an encrypted workbook.
-pub(crate) fn is_workbook(bytes: &[u8]) -> bool {
+pub fn is_workbook(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
 
@@ -17,7 +17,7 @@ fn unreadable(error: impl Display) -> FileMistake {
 }
 
 /// Reads the one visible sheet that names the columns.
-pub(crate) fn read(bytes: &[u8], kind: &TableKind<'_>) -> Result<CellTable, FileMistake> {
+pub fn read(bytes: &[u8], kind: &TableKind<'_>) -> Result<CellTable, FileMistake> {
     check_unpacked_size(bytes)?;
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(unreadable)?;
     let mut sheets = workbook.sheets_metadata().to_vec();
@@ -43,8 +43,8 @@ pub(crate) fn read(bytes: &[u8], kind: &TableKind<'_>) -> Result<CellTable, File
     Ok(table)
 }
 
-/// Checks the stated sizes, and then that no part unpacks to more than it states.
-fn check_unpacked_size(bytes: &[u8]) -> Result<(), FileMistake> {
+/// The size of the unpacked content, as the workbook states it. Fails if that is too large.
+pub(crate) fn stated_size(bytes: &[u8]) -> Result<u64, FileMistake> {
     let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(unreadable)?;
     let mut total_bytes = 0_u64;
     for index in 0..archive.len() {
@@ -52,7 +52,13 @@ fn check_unpacked_size(bytes: &[u8]) -> Result<(), FileMistake> {
         total_bytes = total_bytes.saturating_add(part.size());
         check_size(total_bytes)?;
     }
+    Ok(total_bytes)
+}
 
+/// Checks the stated sizes, and then that no part unpacks to more than it states.
+fn check_unpacked_size(bytes: &[u8]) -> Result<(), FileMistake> {
+    stated_size(bytes)?;
+    let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(unreadable)?;
     for index in 0..archive.len() {
         let part = archive.by_index(index).map_err(unreadable)?;
         let stated_bytes = part.size();

@@ -1,7 +1,7 @@
 //! The filled cells of a CSV file or a worksheet, and the values that they can hold.
 
-use super::{FileMistake, check_size};
-use crate::concert::limits::{CELLS_MAX, QUOTED_MAX_CHARS, ROWS_MAX};
+use crate::limits::{CELLS_MAX, QUOTED_MAX_CHARS, ROWS_MAX};
+use crate::mistake::{FileMistake, check_size};
 use region_api::search_text::fold;
 use region_api::title::trim;
 
@@ -11,27 +11,27 @@ const FORMULA_ERRORS: [&str; 7] =
 
 /// A cell that is not empty.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct TableCell {
+pub struct TableCell {
     /// Number of its column, from 0.
-    pub(crate) position: usize,
-    pub(crate) text: String,
+    pub position: usize,
+    pub text: String,
     /// Whether a workbook stores it as a number, so that a point can only be a decimal point.
-    pub(crate) is_number: bool,
+    pub is_number: bool,
 }
 
 /// A row that is not empty.
 #[derive(Debug)]
-pub(crate) struct TableRow {
+pub struct TableRow {
     /// As an editor or a spreadsheet counts.
-    pub(crate) line: usize,
-    pub(crate) cells: Vec<TableCell>,
+    pub line: usize,
+    pub cells: Vec<TableCell>,
 }
 
 /// A table, before its columns have a meaning.
 #[derive(Debug, Default)]
-pub(crate) struct CellTable {
-    pub(crate) rows: Vec<TableRow>,
-    pub(crate) warnings: Vec<String>,
+pub struct CellTable {
+    pub rows: Vec<TableRow>,
+    pub warnings: Vec<String>,
     cell_count: usize,
     /// Can exceed the size of a workbook, which stores a repeated text once.
     text_bytes: u64,
@@ -39,7 +39,7 @@ pub(crate) struct CellTable {
 
 impl CellTable {
     /// Appends a cell unless it is empty. Fails if the table becomes too large.
-    pub(super) fn push(
+    pub(crate) fn push(
         &mut self,
         line: usize,
         position: usize,
@@ -68,7 +68,7 @@ impl CellTable {
 
 impl TableCell {
     /// The beginning of the text, for a message.
-    pub(crate) fn quoted(&self) -> String {
+    pub fn quoted(&self) -> String {
         let text = self.text.replace(char::is_control, " ");
         match text.char_indices().nth(QUOTED_MAX_CHARS) {
             Some((end, _)) => format!("\"{}…\"", &text[..end]),
@@ -76,13 +76,13 @@ impl TableCell {
         }
     }
 
-    pub(crate) fn is_formula_error(&self) -> bool {
+    pub fn is_formula_error(&self) -> bool {
         FORMULA_ERRORS.contains(&self.text.as_str())
     }
 }
 
 /// Reads `1200`, `1200.00` or `1 200`. `1,200` and `1.200` could have decimals.
-pub(super) fn parse_count<T: TryFrom<u64>>(text: &str) -> Result<T, &'static str> {
+pub fn parse_count<T: TryFrom<u64>>(text: &str) -> Result<T, &'static str> {
     let whole = [".0", ",0", ".00", ",00"].iter().find_map(|zeros| text.strip_suffix(zeros));
     let number = parse_digits(whole.unwrap_or(text));
     let number = number.ok_or("must be a whole number without separators")?;
@@ -90,7 +90,7 @@ pub(super) fn parse_count<T: TryFrom<u64>>(text: &str) -> Result<T, &'static str
 }
 
 /// Reads an amount in minor units. With decimals, it was probably meant in major ones.
-pub(super) fn parse_minor_units(text: &str) -> Result<i64, &'static str> {
+pub fn parse_minor_units(text: &str) -> Result<i64, &'static str> {
     parse_digits(text).and_then(|amount| amount.try_into().ok()).ok_or(
         "must be a whole number without separators; write 120.00 as 12000, or name the column \
          `price`",
@@ -105,7 +105,7 @@ fn parse_digits(text: &str) -> Option<u64> {
 }
 
 /// Spreadsheets save truth values in their own language.
-pub(super) fn parse_yes_or_no(text: &str) -> Result<bool, &'static str> {
+pub fn parse_yes_or_no(text: &str) -> Result<bool, &'static str> {
     match text.to_lowercase().as_str() {
         "yes" | "y" | "true" | "1" | "wahr" | "vrai" | "verdadero" | "vero" | "waar" => Ok(true),
         "no" | "n" | "false" | "0" | "falsch" | "faux" | "falso" | "onwaar" => Ok(false),
@@ -116,7 +116,7 @@ pub(super) fn parse_yes_or_no(text: &str) -> Result<bool, &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::concert::limits::FILE_MAX_BYTES;
+    use crate::limits::FILE_MAX_BYTES;
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
 

@@ -10,7 +10,7 @@ use super::hall::{
 use super::labels::has_range;
 use super::spacing::HallSpacing;
 use super::{numbering, stage};
-use crate::concert::import_file::FileMistake;
+use crate::FileMistake;
 use region_api::limits::SEATS_PER_BLOCK_MAX;
 use region_api::seat_map::SeatPlan;
 use std::collections::HashMap;

@@ -1,7 +1,7 @@
 //! Coordinates and ranks, with a decimal point or a decimal comma.
 
 use super::limits::NUMBER_MAX;
-use crate::concert::import_file::cells::TableCell;
+use crate::cells::TableCell;
 use region_api::search_text::fold;
 
 const MARKS: [char; 2] = ['.', ','];

@@ -1,30 +1,30 @@
 //! Recognises the row that names the columns of one kind of table.
 
-use super::FileMistake;
-use super::cells::TableRow;
-use crate::concert::limits::{HEADING_WITHIN_COLUMNS, HEADING_WITHIN_ROWS};
+use crate::FileMistake;
+use crate::cells::TableRow;
+use crate::limits::{HEADING_WITHIN_COLUMNS, HEADING_WITHIN_ROWS};
 
 /// A kind of table, such as that of concerts or of seats.
-pub(crate) struct TableKind<'a> {
+pub struct TableKind<'a> {
     /// Plural noun for its rows, for messages.
-    pub(crate) content: &'static str,
+    pub content: &'static str,
     /// The column that a name means.
-    pub(crate) column_of: &'a dyn Fn(&str) -> Option<&'static str>,
+    pub column_of: &'a dyn Fn(&str) -> Option<&'static str>,
     /// Fewest known names in a heading.
-    pub(crate) known_names_min: usize,
+    pub known_names_min: usize,
     /// The mistake of a file without a heading.
-    pub(crate) no_heading: fn() -> FileMistake,
+    pub no_heading: fn() -> FileMistake,
 }
 
 impl TableKind<'_> {
     /// How many of a row's texts name a column; `None` if too few do for a heading.
-    pub(super) fn count_known<'a>(&self, texts: impl Iterator<Item = &'a str>) -> Option<usize> {
+    pub(crate) fn count_known<'a>(&self, texts: impl Iterator<Item = &'a str>) -> Option<usize> {
         let count = texts.take(HEADING_WITHIN_COLUMNS).filter_map(self.column_of).count();
         (count >= self.known_names_min).then_some(count)
     }
 
     /// Index of the first row among those that name the most columns.
-    pub(crate) fn find_heading(&self, rows: &[TableRow]) -> Option<usize> {
+    pub fn find_heading(&self, rows: &[TableRow]) -> Option<usize> {
         let counts =
             rows.iter().take(HEADING_WITHIN_ROWS).enumerate().filter_map(|(index, row)| {
                 Some((self.count_known(row.cells.iter().map(|cell| cell.text.as_str()))?, index))

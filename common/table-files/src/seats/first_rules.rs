@@ -6,7 +6,7 @@ use super::hall::{
     is_within, lower_median, plan_of,
 };
 use super::limits::AISLE_FACTOR;
-use crate::concert::import_file::FileMistake;
+use crate::FileMistake;
 use region_api::seat_map::SeatPlan;
 
 pub(super) fn plan(

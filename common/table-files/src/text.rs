@@ -1,14 +1,14 @@
 //! Text files: their encoding, and the cells of CSV.
 
-use super::FileMistake;
-use super::cells::CellTable;
-use super::table_kind::TableKind;
-use crate::concert::limits::HEADING_WITHIN_ROWS;
+use crate::FileMistake;
+use crate::cells::CellTable;
+use crate::limits::HEADING_WITHIN_ROWS;
+use crate::table_kind::TableKind;
 use encoding_rs::{Encoding, UTF_8};
 use std::io::Read as _;
 
 /// Decodes UTF-8, or the encoding that a byte-order mark names. All lines then end with LF.
-pub(crate) fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
+pub fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
     let (text, is_damaged) = match bytes {
         [0xff, 0xfe, 0, 0, rest @ ..] => (decode_utf_32(rest, u32::from_le_bytes).into(), false),
         [0, 0, 0xfe, 0xff, rest @ ..] => (decode_utf_32(rest, u32::from_be_bytes).into(), false),
@@ -37,7 +37,7 @@ fn decode_utf_32(bytes: &[u8], number: fn([u8; 4]) -> u32) -> String {
 
 /// The separator with which one of the first lines names the most columns. Excel's first line
 /// `sep=;` can name an unusual one.
-pub(crate) fn find_separator(text: &str, kind: &TableKind<'_>) -> Option<u8> {
+pub fn find_separator(text: &str, kind: &TableKind<'_>) -> Option<u8> {
     let named = text.trim_start_matches('"').strip_prefix("sep=");
     let named = named.and_then(|rest| rest.bytes().next()).filter(u8::is_ascii);
     let counts = b",;\t|".iter().copied().chain(named).filter_map(|separator| {
@@ -49,7 +49,7 @@ pub(crate) fn find_separator(text: &str, kind: &TableKind<'_>) -> Option<u8> {
     counts.max().map(|(_, separator)| separator)
 }
 
-pub(crate) fn read_csv(text: &str, separator: u8) -> Result<CellTable, FileMistake> {
+pub fn read_csv(text: &str, separator: u8) -> Result<CellTable, FileMistake> {
     let mut reader = csv::ReaderBuilder::new();
     reader.delimiter(separator).has_headers(false).flexible(true);
     let (mut table, mut line) = (CellTable::default(), 0);

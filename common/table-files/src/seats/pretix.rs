@@ -7,7 +7,7 @@ use super::hall::{FilePoint, LabelledShape, ListedHall, ListedRow, ListedSeat, S
 use super::labels::{HallLabel, LabelReader};
 use super::limits::PARSER_MESSAGE_MAX_CHARS;
 use super::numbers::{check_number, parse_plain};
-use crate::concert::import_file::FileMistake;
+use crate::FileMistake;
 use region_api::limits::{SEAT_NAME_MAX_CHARS, SECTION_MAX_CHARS};
 use serde::Deserialize;
 use serde_json::Value;

@@ -1,10 +1,10 @@
 //! Opens a table of seats or of wheelchair spaces, and finds what its columns mean.
 
 use super::limits::CSV_MAX_BYTES;
-use crate::concert::import_file::cells::{CellTable, TableCell, TableRow};
-use crate::concert::import_file::columns::{TableHeading, letters};
-use crate::concert::import_file::table_kind::TableKind;
-use crate::concert::import_file::{FileMistake, text, workbook};
+use crate::cells::{CellTable, TableCell, TableRow};
+use crate::heading::{TableHeading, letters};
+use crate::table_kind::TableKind;
+use crate::{FileMistake, text, workbook};
 use anyhow::{Context as _, Result};
 
 /// A column with its spellings, as [`letters`] gives them. Of several, the first counts.
@@ -32,12 +32,12 @@ const RELATED_WORDS: [(&str, &str); 5] = [
 
 /// `--column row=seat_row`.
 #[derive(Debug, Clone)]
-pub(super) struct ColumnChoice {
+pub struct ColumnChoice {
     column: &'static str,
     name: String,
 }
 
-pub(super) fn parse_column(text: &str) -> Result<ColumnChoice> {
+pub fn parse_column(text: &str) -> Result<ColumnChoice> {
     let shape = "write COLUMN=NAME, such as row=seat_row; the columns are section, row, seat, \
                  category, rank, x and y";
     let (column, name) =
