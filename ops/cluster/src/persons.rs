@@ -64,7 +64,7 @@ impl PersonToken {
             let file = file?;
             let file_name = file.file_name().to_string_lossy().into_owned();
             // Skips the files of editors and of an interrupted write.
-            let Some((name, role)) = file_name.split_once('.') else { continue };
+            let Some((name, role)) = file_name.rsplit_once('.') else { continue };
             let Ok(role) = parse_role(role) else { continue };
             persons.push(Self { name: name.to_owned(), role, token: read_secret(&file.path())? });
         }

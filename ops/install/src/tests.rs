@@ -8,6 +8,7 @@ use cluster::ClusterFile;
 use cluster::certificate_facts::CertificateFacts;
 use cluster::certificates::CertificateAuthority;
 use cluster::home::ClusterHome;
+use cluster::persons::PersonToken;
 use cluster::secrets::{SecretFiles, read_master_keys, write_keys, write_once};
 use operator::CommandFailure;
 use rand::rngs::SmallRng;
@@ -282,6 +283,21 @@ fn changes_that_lose_data_and_the_home_of_a_trial_are_refused() {
     trial.home.create().unwrap();
     SecretFiles::ensure(&trial.home, []).unwrap();
     assert!(trial.refusal(EXAMPLE).contains("local trial"));
+}
+
+#[test]
+fn all_servers_know_the_owner_and_a_later_region_knows_all_people() {
+    let seller = SellerFolder::new();
+    seller.init(EXAMPLE);
+    let owner = PersonToken::find(&seller.home, "owner").unwrap().unwrap();
+    let ann = PersonToken::ensure(&seller.home, "ann.lee", Default::default()).unwrap();
+    seller.init(three_regions() + "[[arbiters.operators.tokens]]\nname = 'by-hand'\n");
+
+    let expected = json!([{ "name": "by-hand" }, ann.arbiter_entry(), owner.arbiter_entry()]);
+    assert_eq!(seller.config("east-1/arbiter")["operators"]["tokens"], expected);
+    let west = "west".parse().unwrap();
+    let expected = json!([ann.node_entry(&west), owner.node_entry(&west)]);
+    assert_eq!(seller.config("west-1/node")["admin"]["operators"], expected);
 }
 
 #[test]

@@ -188,8 +188,8 @@ mod tests {
 
     #[test]
     fn a_name_fits_the_servers_and_a_file() {
-        assert!(parse_name("ann-lee").is_ok());
-        for name in ["", "a.b", "../a", "a b", "a\"", "operator", "console"] {
+        assert!(parse_name("ann.lee").is_ok());
+        for name in ["", "../a", "a b", "a\"", "operator", "console"] {
             assert!(parse_name(name).is_err(), "{name}");
         }
     }

@@ -2,9 +2,9 @@
 //! row serves two regions, and the box office gets tickets from all of them.
 
 use crate::archive_support::OpsProgram;
-use crate::support::{join, start_cluster, verify_books};
+use crate::support::join;
 use futures::future::join_all;
-use harness::{TestCluster, TestClusterSpec};
+use harness::TestCluster;
 use std::sync::OnceLock;
 use tests::buyer::{Buyer, pay};
 use tests::seats::{create_in_cluster, hall_with_rows, one_tier_definition};
@@ -12,11 +12,18 @@ use tests::wait_until;
 
 const PAIRS_PER_REGION: u64 = 4;
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn single_buyers_pass_waiting_pairs_who_are_rejected_after_the_last_sale() {
-    let servers = start_cluster(TestClusterSpec { arbiters: 1, ..Default::default() }).await;
+/// A part of the back office's scenario, which verifies the books.
+pub(crate) async fn run(servers: &TestCluster) {
+    single_buyers_pass_waiting_pairs_who_are_rejected_after_the_last_sale(servers).await;
+    a_pair_leaves_the_rest_of_its_row_to_the_box_office(servers).await;
+    staff_get_all_tickets_before_and_after_the_sale(servers).await;
+}
+
+async fn single_buyers_pass_waiting_pairs_who_are_rejected_after_the_last_sale(
+    servers: &TestCluster,
+) {
     let map = hall_with_rows(&[2, 1, 1, 1, 1, 1, 1, 1]);
-    create_in_cluster(&servers, "demo", &map, one_tier_definition(&map)).await;
+    create_in_cluster(servers, "demo", &map, one_tier_definition(&map)).await;
     let join = async |at: usize, quantity: u32| {
         let buyer = Buyer::at(servers.regions[at].node.public).await;
         let reservation = buyer.join(quantity).await;
@@ -45,10 +52,6 @@ async fn single_buyers_pass_waiting_pairs_who_are_rejected_after_the_last_sale()
         pay(servers.http(), &servers.sandbox_url, &buyer.payment(id).await).await;
     }
     join_all(pairs.iter().map(|(buyer, id)| buyer.until(id, &["rejected"]))).await;
-
-    a_pair_leaves_the_rest_of_its_row_to_the_box_office(&servers).await;
-    staff_get_all_tickets_before_and_after_the_sale(&servers).await;
-    verify_books(&servers).await;
 }
 
 async fn a_pair_leaves_the_rest_of_its_row_to_the_box_office(servers: &TestCluster) {

@@ -9,6 +9,7 @@ mod arbiter_faults;
 mod arbiter_recovery;
 mod archive;
 mod archive_support;
+mod back_office;
 mod backup_regions;
 mod buyer_limits;
 mod certificates;

@@ -1,0 +1,37 @@
+//! The back office of three regions, in the console and with commands. All subjects share one
+//! cluster. Each uses its own concerts and addresses, and leaves all servers running.
+
+mod office;
+mod relay;
+
+use crate::last_seats;
+use crate::support::verify_books;
+use futures::FutureExt as _;
+use futures::future::LocalBoxFuture;
+use office::Office;
+use std::panic::AssertUnwindSafe;
+use std::time::{Duration, Instant};
+
+type SubjectSteps = fn(&mut Office) -> LocalBoxFuture<'_, ()>;
+
+const SUBJECTS: &[(&str, SubjectSteps)] = &[
+    ("last seats", |office| Box::pin(last_seats::run(&office.cluster))),
+    ("relay", |office| Box::pin(relay::run(office))),
+];
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn staff_sell_and_manage_the_concerts_of_three_regions() {
+    let (mut office, mut failed) = (Office::start().await, Vec::new());
+    for (subject, steps) in SUBJECTS {
+        let begun = Instant::now();
+        // A failure must not hide those of later subjects.
+        if AssertUnwindSafe(steps(&mut office)).catch_unwind().await.is_err() {
+            failed.push(subject);
+        }
+        eprintln!("{subject}: {:?}", begun.elapsed());
+    }
+    assert!(failed.is_empty(), "failed: {failed:?}");
+
+    office.cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    verify_books(&office.cluster).await;
+}
