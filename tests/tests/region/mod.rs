@@ -17,6 +17,7 @@ mod concerts;
 mod connections;
 mod copied_tickets;
 mod doors;
+mod drafts;
 mod draw_commands;
 mod draw_routes;
 mod draws;

@@ -111,7 +111,8 @@ fn print_tiers(concert: &Concert, definition: Option<&ConcertDefinition>) {
         ));
     };
     for tier in concert.tiers.iter().filter(|tier| !tier.hidden) {
-        add_row(&tier.tier, &tier.title, tier.price, availability_text(tier.availability));
+        let left = if concert.draft { "not on sale" } else { availability_text(tier.availability) };
+        add_row(&tier.tier, &tier.title, tier.price, left);
     }
     for tier in definition.iter().flat_map(|it| &it.tiers).filter(|tier| tier.hidden) {
         add_row(&tier.tier, tier.title(), tier.price, "hidden");

@@ -330,6 +330,7 @@ pub(crate) fn pools_of<'a>(
 
 fn next_opening(orders: &[&ConcertOrder], now: Timestamp) -> Option<NextOpening> {
     let upcoming = orders.iter().filter(|order| !order.has_ended(now) && !is_on_sale(order, now));
+    let upcoming = upcoming.filter(|order| !order.definition.draft);
     let next = upcoming.min_by_key(|order| order.definition.sale_opens_at)?;
     let (title, at) = (next.definition.title.clone(), next.definition.sale_opens_at);
     Some(NextOpening {
