@@ -61,6 +61,13 @@ async fn a_certificate_grants_only_its_own_role() {
     let body = east.sync_body(json!([]));
     let as_west = arbiter.url("/v1/regions/west/sync");
     assert_eq!(east.client.post(&as_west).json(&body).send().await.unwrap().status(), 403);
+    for (method, rest) in [("POST", ""), ("GET", "/1"), ("PUT", "/1/200")] {
+        let url = arbiter.url(&format!("/v1/regions/west/calls{rest}"));
+        for client in [&east.client, &cluster.operator] {
+            let answer = client.request(method.parse().unwrap(), &url).send().await.unwrap();
+            assert_eq!(answer.status(), 403, "{method} {url}");
+        }
+    }
     let mut about_west = body.clone();
     about_west["sync"]["region"] = json!("west");
     let own = arbiter.url("/v1/regions/east/sync");
