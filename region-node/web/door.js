@@ -4,6 +4,8 @@
 // last list of void and used tickets and with the tickets that this phone has admitted since. It reports these as soon
 // as the region answers.
 const ANSWER_MAX_MS = 4000;
+// A search or count waits 3 s for the other regions.
+const ALL_REGIONS_MAX_MS = 10000;
 // At a large concert the list has a megabyte, which takes this long over a slow connection.
 const LIST_MAX_MS = 50000;
 const LIST_REFRESH_MS = 60000;
@@ -30,7 +32,7 @@ const canvas = document.createElement('canvas').getContext('2d', { willReadFrequ
 let settings = load('door-settings', null);
 // Tickets that this phone has admitted: the time, and the code and the scan's id until the region knows of it.
 const admitted = load('door-admitted', {});
-let keys, cache, readerProgram, reader, list, scanning = 0, isReporting = false;
+let keys, cache, readerProgram, reader, list, scanning = 0, searching = 0, isReporting = false;
 
 // Returns the public keys of all regions as a list of { region, key }.
 function importKeys(byRegion) {
@@ -82,11 +84,11 @@ function ask(path, options, timeoutMs = ANSWER_MAX_MS) {
 /**
  * Returns the region's answer, or nothing if there is none.
  * @param {string} route below /v1/tickets/
- * @param {{ code: string, cause?: string, concert?: string }} body
+ * @param {object} body
  */
-async function askRegion(route, body) {
+async function askRegion(route, body, timeoutMs = ANSWER_MAX_MS) {
   try {
-    const answer = await ask(`/v1/tickets/${route}`, { method: 'POST', body: JSON.stringify(body) });
+    const answer = await ask(`/v1/tickets/${route}`, { method: 'POST', body: JSON.stringify(body) }, timeoutMs);
     if (answer.ok) return await answer.json();
   } catch { /* No connection. */ }
 }
@@ -103,6 +105,8 @@ async function report(ticket) {
   const answer = await askRegion(`check?scan=${admission.scan}&admitted=true`, { code: admission.code });
   // A node without `legacy.tickets_file` has not recorded the admission.
   if (!answer || answer.reason === 'forged' && fromBase64(admission.code ?? '')[0] === LEGACY_VERSION) return false;
+  // Nor has any node if the phone is now signed in for another concert.
+  if (answer.reason === 'other_concert') return false;
   delete admission.code;
   store('door-admitted', admitted);
   return true;
@@ -120,6 +124,7 @@ async function undo(ticket, code, cause) {
   showConnection(!!online);
   if (!online) return { answer: 'not-undone' };
   if (online.reason) return { answer: toRefusal(online) };
+  if (online.undone) changeCount(-1);
   delete admitted[ticket];
   store('door-admitted', admitted);
   list.used = list.used.filter(used => used !== ticket);
@@ -161,9 +166,107 @@ async function check(code) {
   if (!online && list.void.includes(ticket.id)) return { answer: 'void' };
   if (!online && list.used.includes(ticket.id)) return { answer: 'used' };
   remember(ticket.id, { at: new Date().toISOString(), ...online ? {} : { code, scan } });
+  changeCount(1);
   // The code has no price category and no seat, so only the region knows them.
-  const tier = [ticket.tier, online?.category_title].filter(Boolean).join(', ');
-  return { answer: 'valid', tier, proof: online?.proof, seat: online?.seat };
+  return describeValid({ ...online, tier: ticket.tier });
+}
+
+/** @param {{ tier: string, category_title?: string, proof?: string, seat?: object }} ticket */
+function describeValid({ tier, category_title, proof, seat }) {
+  const titles = [list.about?.tiers[tier] ?? tier, category_title];
+  return { answer: 'valid', tier: titles.filter(Boolean).join(', '), proof, seat };
+}
+
+async function loadCount() {
+  try {
+    const answer = await ask(`/v1/tickets/count?concert=${settings.concert}`, {}, ALL_REGIONS_MAX_MS);
+    if (!answer.ok) return;
+    const count = await answer.json(), [inside, tickets, incomplete] = find('count').children;
+    inside.textContent = count.inside;
+    tickets.textContent = count.tickets;
+    incomplete.hidden = !count.missing_regions.length;
+    find('count').hidden = false;
+  } catch { /* No connection: the last count stays. */ }
+}
+
+/** @param {number} guests whom this phone has let in since the last count */
+function changeCount(guests) {
+  const inside = find('count').firstElementChild;
+  inside.textContent = Math.max(0, Number(inside.textContent) + guests);
+}
+
+/** @typedef {{ ticket: string, region: string, name: string, order: string, title: string, status: string,
+ *   transferred: boolean, seat?: { section: string, row: string, seat: string } }} FoundTicket */
+
+/**
+ * @param {FoundTicket[]} tickets
+ * @param {Record<string, unknown>} notes whether each note applies
+ */
+function showFound(tickets, notes) {
+  for (const note of document.querySelectorAll('[data-note]')) note.hidden = !notes[note.dataset.note];
+  find('found').replaceChildren(...tickets.map(found => {
+    const row = find('found-ticket').content.cloneNode(true), { seat } = found;
+    const [name, title, order] = row.querySelector('p').children;
+    name.textContent = found.name;
+    title.textContent = [found.title, seat?.section, seat?.row, seat?.seat].filter(Boolean).join(' · ');
+    order.textContent = found.order;
+    row.querySelector('button').addEventListener('click', () => admitGuest(found));
+    const status = found.transferred ? 'transferred' : found.status;
+    for (const part of row.querySelectorAll('[data-status]')) if (part.dataset.status !== status) part.remove();
+    return row;
+  }));
+}
+
+async function searchGuests() {
+  const run = ++searching, body = JSON.stringify({ concert: settings.concert, search: find('guest').value });
+  showFound([], {});
+  showProgress(true);
+  const answer = await ask('/v1/tickets/search', { method: 'POST', body }, ALL_REGIONS_MAX_MS).catch(console.warn);
+  const found = answer?.ok && await answer.json().catch(console.warn);
+  if (run !== searching) return;
+  showProgress(false);
+  // The phone was signed out, or the search was turned off.
+  if ([401, 403].includes(answer?.status)) return location.reload();
+  if (!found) return showFound([], answer?.status === 400 ? { short: true } : { offline: true });
+  showFound(found.tickets, { none: !found.tickets.length, more: found.more, incomplete: found.missing_regions.length });
+}
+
+/** @param {FoundTicket} found */
+async function admitGuest({ ticket, region }) {
+  find('guests').inert = true;
+  showProgress(true);
+  const body = { concert: settings.concert, ticket, region };
+  const online = await report(ticket) && await askRegion('admit', body, ALL_REGIONS_MAX_MS);
+  showProgress(false);
+  find('guests').inert = false;
+  if (!online) return showFound([], { unknown: true });
+
+  if (online.first_use) {
+    remember(ticket, { at: new Date().toISOString() });
+    changeCount(1);
+  }
+  const used = { answer: 'used', at: online.first_used_at, seat: online.seat };
+  showAnswer(online.first_use ? describeValid(online) : online.valid ? used : { answer: toRefusal(online) });
+  const back = find('back').content.firstElementChild.cloneNode(true);
+  back.addEventListener('click', () => {
+    find('answer').hidden = true;
+    find('guests').hidden = false;
+    searchGuests();
+  });
+  find('guests').hidden = true;
+  find('answer').append(back);
+  back.focus();
+}
+
+/** @param {boolean} isOpen whether the search replaces the camera */
+function showSearch(isOpen) {
+  searching++;
+  find('guest').value = '';
+  showFound([], {});
+  showProgress(false);
+  find('guests').hidden = !isOpen;
+  find('scanning').hidden = isOpen;
+  find(isOpen ? 'guest' : 'open-search').focus();
 }
 
 async function useList(text) {
@@ -171,6 +274,7 @@ async function useList(text) {
   const message = new TextEncoder().encode(`${header}.${content}`);
   if (!await isSigned(message, fromBase64(signature), keys)) throw new Error('the list is not signed by us');
   list = JSON.parse(toText(fromBase64(content)));
+  find('open-search').hidden = !list.about?.door_search;
 }
 
 // Loads the list of void and used tickets. Returns the name of the problem, if there is one. With
@@ -180,7 +284,7 @@ async function loadList() {
   const stored = await cache.match(path);
   try {
     const answer = await ask(path, {}, stored && scanner.hidden ? ANSWER_MAX_MS : LIST_MAX_MS);
-    if (answer.status === 401) return 'token';
+    if ([401, 403].includes(answer.status)) return 'token';
     if (!answer.ok) throw new Error(answer.status);
     const text = await answer.text();
     await useList(text);
@@ -197,6 +301,7 @@ async function loadList() {
   // An earlier attempt may have failed for lack of a connection.
   installWorker();
   reportAdmitted(askedAt);
+  loadCount();
 }
 
 // Reports the tickets that were admitted without a connection, while scanning goes on. Forgets
@@ -258,7 +363,7 @@ function showAnswer({ answer, at, tier, proof, seat }) {
   if (proof) content.querySelector('.proof b').textContent = proof; else content.querySelector('.proof')?.remove();
   const place = content.querySelector('.place');
   if (seat) place.append(describeSeat(seat)); else place?.remove();
-  if (!settings.isPersonal) content.querySelector('.personal')?.remove();
+  if (!settings.isPersonal && !list.about?.personal) content.querySelector('.personal')?.remove();
   find('answer').replaceChildren(content);
   find('answer').dataset.colour = template.dataset.colour;
   find('answer').hidden = false;
@@ -289,7 +394,7 @@ async function scan() {
   let shown = '', seenAt = 0, listAt = Date.now();
   find('answer').hidden = true;
   while (run === scanning) {
-    const code = await readCode();
+    const code = find('scanning').hidden ? '' : await readCode();
     if (code && code !== shown) {
       // Until the region answers, the previous answer would seem to be about this ticket.
       find('answer').hidden = true;
@@ -350,9 +455,9 @@ async function start() {
   button.disabled = false;
   for (const text of document.querySelectorAll('[data-problem]')) text.hidden = text.dataset.problem !== problem;
   if (problem) return;
-  const option = [...find('concert').options].find(({ value }) => value === settings.concert);
+  const option = [...find('concert').options].find(({ value, text }) => value === settings.concert && text !== value);
   if (option) Object.assign(settings, { label: option.text, isPersonal: 'personal' in option.dataset });
-  find('chosen').textContent = (settings.label ?? settings.concert).replace(' · ', '\n');
+  find('chosen').textContent = (settings.label ?? list.about?.title ?? settings.concert).replace(' · ', '\n');
   chooseTask(settings.task ?? 'admit');
   find('settings').hidden = true;
   scanner.hidden = false;
@@ -367,11 +472,18 @@ find('settings').addEventListener('submit', event => {
 
 find('task').addEventListener('change', () => chooseTask(find('task').value));
 
+find('open-search').addEventListener('click', () => showSearch(true));
+find('close-search').addEventListener('click', () => showSearch(false));
+find('guest-search').addEventListener('submit', event => {
+  event.preventDefault();
+  searchGuests();
+});
+
 find('end').addEventListener('click', () => {
   scanning++;
   video.srcObject.getTracks().forEach(track => track.stop());
   localStorage.removeItem('door-settings');
-  scanner.hidden = true;
+  scanner.hidden = find('count').hidden = true;
   find('settings').hidden = false;
 });
 
@@ -381,5 +493,21 @@ function installWorker() {
   navigator.serviceWorker?.register('/door-worker.js', { scope: '/door' }).catch(console.warn);
 }
 
+// Reads the link of the console's QR code, and removes its token from the address. The form gets both values, for
+// another attempt. Without a token, the link only offers a concert that is in no list.
+function readLink() {
+  const { concert, token } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  if (!/^[a-z0-9-]+$/.test(concert ?? '')) return;
+  history.replaceState(null, '', location.pathname + location.search);
+  find('token').value = token ?? '';
+  settings = token ? { token, concert } : null;
+  // A reload, as after allowing the camera, must not lose the token.
+  store('door-settings', settings);
+  find('concert').value = concert;
+  if (!find('concert').value) find('concert').add(new Option(concert, concert, true, true));
+}
+
+addEventListener('hashchange', () => location.reload());
 installWorker();
+readLink();
 if (settings) start();

@@ -8,7 +8,7 @@ const COMMAND_GROUPS: [(&str, &str); 4] = [
     (
         "Sell",
         "concert seats draw ticket invoice refund status dashboard quota channel mail webhook \
-         trace people",
+         trace people door",
     ),
     ("Recover", "backup region arbiter verify"),
     ("Try", "up down load sandbox mail-viewer"),

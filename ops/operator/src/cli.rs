@@ -67,6 +67,9 @@ pub enum OperatorCommand {
     /// Print, export and correct invoices and credit notes
     #[doc(hidden)]
     Invoice(crate::invoice::InvoiceArgs),
+    /// Find, admit and count guests at the entrance, and sign phones in
+    #[doc(hidden)]
+    Door(crate::door::DoorArgs),
     /// Show refunds that have not arrived, and resolve those that failed
     Refund(crate::refund::OpenRefundArgs),
     /// Show the messages to the seller's own system, and send them again
@@ -90,6 +93,7 @@ impl OperatorCommand {
             Self::Dashboard(args) => crate::dashboard::run(context, args).await,
             Self::Concert(args) => crate::concert::run(context, args).await,
             Self::Seats(args) => crate::seats::run(context, args).await,
+            Self::Door(args) => crate::door::run(context, args).await,
             Self::Draw(args) => crate::draw::run(context, args).await,
             Self::People(args) => crate::people::run(context, args).await,
             Self::Quota(args) => crate::quota::run(context, args).await,

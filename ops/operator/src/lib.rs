@@ -23,6 +23,8 @@ mod context;
 mod continuation;
 mod counted_sales;
 pub mod dashboard;
+#[doc(hidden)]
+pub mod door;
 pub mod down;
 pub mod draw;
 pub mod edge;

@@ -8,6 +8,7 @@
 
 mod door;
 mod door_reports;
+mod guests;
 pub mod inherited_tickets;
 mod legacy;
 pub mod sql;

@@ -89,7 +89,7 @@ async fn wait_for_tickets(
     let detail = format!(
         "no tickets were issued: this region got too few within {} s. The tier is too small, \
          buyers hold or await the rest, or a server does not answer; try again, with fewer \
-         tickets, or in another --region",
+         tickets, or in another region",
         ISSUE_WAIT.as_secs()
     );
     Err(Refusal::new(Code::Conflict, detail))

@@ -1,17 +1,18 @@
 //! Operators' `POST /v1/concerts/{concert}/issue`
 
 use axum::Extension;
-use axum::extract::State;
+use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use documents::texts::PageLanguage;
 use documents::ticket_pdf::TicketPdf;
+use http::StatusCode;
 use orders::history::order_state;
 use orders::invoices::issued;
 use orders::notifications::sql::contact::load_guest_name;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use region_api::wire::{InvoiceKind, IssueRequest};
+use region_api::wire::{InvoiceKind, IssueReceipt, IssueRequest};
 use region_api::{Money, OrderNumber, ReservationId, TicketSeat};
 use std::sync::Arc;
 use tokio::time::Instant;
@@ -21,13 +22,14 @@ use crate::app::AppState;
 use crate::concerts::lookup::find_concert;
 use crate::limits::{ISSUE_INVOICE_WAIT, ISSUE_POLL};
 use crate::requests::credentials::OperatorName;
-use crate::requests::handler_helpers::PathParam;
+use crate::requests::handler_helpers::{PathParam, json_response};
 
-/// Issues tickets, and answers with them as a PDF file.
+/// Issues tickets, and answers with them as a PDF file, or with a receipt for `?format=json`.
 pub(crate) async fn issue_tickets(
     State(app): State<Arc<AppState>>,
     Extension(OperatorName(operator)): Extension<OperatorName>,
     PathParam(concert): PathParam,
+    RawQuery(query): RawQuery,
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let request: IssueRequest = region_api::body::parse(&body)?;
@@ -39,6 +41,14 @@ pub(crate) async fn issue_tickets(
     let first = tickets.first().ok_or_else(|| Refusal::internal("an order has no tickets"))?;
     let (order, amount) =
         (OrderNumber::of(&id), Money { amount: first.amount, currency: first.currency });
+    let seats: Vec<_> = tickets.iter().filter_map(|sold| view.seat_of(sold)).collect();
+    let seats = TicketSeat::describe_order(&seats);
+    if query.is_some_and(|query| query.split('&').any(|part| part == "format=json")) {
+        let tickets = tickets.iter().map(|sold| sold.ticket_id).collect();
+        let receipt = IssueReceipt { order: order.to_string(), tickets, amount, seats };
+        return Ok(json_response(StatusCode::OK, &receipt));
+    }
+
     let stored_name = load_guest_name(&app.db, view.concert_id(), first).await?;
     let invoice = match amount.amount {
         0 => None,
@@ -63,8 +73,7 @@ pub(crate) async fn issue_tickets(
         (IssueRequest::AMOUNT_HEADER, amount.amount.to_string()),
         (IssueRequest::CURRENCY_HEADER, amount.currency.as_str().to_owned()),
     ];
-    let seats: Vec<_> = pdf.tickets.iter().filter_map(|ticket| ticket.seat.clone()).collect();
-    let seats = TicketSeat::describe_order(&seats).map(|names| {
+    let seats = seats.map(|names| {
         [(IssueRequest::SEATS_HEADER, utf8_percent_encode(&names, NON_ALPHANUMERIC).to_string())]
     });
     let invoice = invoice.map(|number| [(IssueRequest::INVOICE_HEADER, number)]);

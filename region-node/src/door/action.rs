@@ -60,16 +60,25 @@ pub(super) async fn decide_where_sold<A: DoorAnswer>(
     Ok(json_response(StatusCode::OK, &here))
 }
 
-/// Asks the region that sold a ticket, then its backup region: one after the other, because both
-/// could admit the same ticket. Returns `None` if they answer that they do not have the ticket.
+/// Asks the region that sold a ticket, then its backup region.
 async fn check_elsewhere<A: DoorAnswer>(
     app: &AppState,
     parts: &Parts,
     body: &Bytes,
     sold_by: &RegionName,
 ) -> Result<Option<Response>, Refusal> {
-    let mut regions: Vec<&RegionName> =
-        [sold_by].into_iter().chain(app.backups.backup_of(sold_by)).collect();
+    let regions = [sold_by].into_iter().chain(app.backups.backup_of(sold_by)).collect();
+    ask_in_turn::<A>(app, parts, body, regions).await
+}
+
+/// Asks one region after the other, because two could admit the same ticket. Returns `None` if they
+/// answer that they do not have the ticket.
+pub(super) async fn ask_in_turn<A: DoorAnswer>(
+    app: &AppState,
+    parts: &Parts,
+    body: &Bytes,
+    mut regions: Vec<&RegionName>,
+) -> Result<Option<Response>, Refusal> {
     regions.retain(|region| **region != app.config.region && !app.backups.is_gone(region));
     let mut unavailable = None;
     for region in regions {

@@ -9,20 +9,20 @@ use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::request::Parts;
 use orders::tickets::refusal;
+use region_api::wire::door::DoorConcert;
 use region_api::wire::ticket::TicketRefusal;
 use region_api::wire::undo_check::{UndoCheckAnswer, UndoCheckRequest};
-use region_api::wire::{TicketCheckAnswer, TicketCheckRequest};
+use region_api::wire::{ConcertDefinition, TicketCheckAnswer, TicketCheckRequest};
 use region_api::{ConcertName, ScannedCode, TicketCode, Timestamp};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use uuid::Uuid;
 
+use super::access::DoorAccess;
 use super::action::{decide_where_sold, read_door_list};
 use crate::app::AppState;
-use crate::concerts::lookup;
 use crate::requests::caller;
-use crate::requests::credentials::TokenRole;
 use crate::requests::handler_helpers::json_response;
 
 /// An answer about a ticket's code.
@@ -56,12 +56,15 @@ impl DoorAnswer for UndoCheckAnswer {
 /// Verifies a code, and that it is for the door's concert. The error is the answer to the door.
 fn read_code<A: DoorAnswer>(
     app: &AppState,
+    access: &DoorAccess,
     text: &str,
     concert: Option<ConcertName>,
 ) -> Result<TicketCode, A> {
     let code = app.tickets.verify_code(text);
     let code = code.ok_or_else(|| A::refused(TicketRefusal::Forged, None))?;
-    if concert.is_some_and(|concert| concert != code.concert) {
+    if !access.allows(code.concert.as_str())
+        || concert.is_some_and(|concert| concert != code.concert)
+    {
         return Err(A::refused(TicketRefusal::OtherConcert, Some(code)));
     }
     Ok(code)
@@ -94,13 +97,14 @@ pub(crate) async fn check_ticket(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    authorize_door(&app, &parts).await?;
+    let access = DoorAccess::of(&app, &parts).await?;
     let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
     let mut check: TicketCheckRequest = region_api::body::parse(&body)?;
-    let code = match read_code::<TicketCheckAnswer>(&app, &check.code, check.concert.take()) {
-        Ok(code) => code,
-        Err(answer) => return Ok(json_response(StatusCode::OK, &answer)),
-    };
+    let code =
+        match read_code::<TicketCheckAnswer>(&app, &access, &check.code, check.concert.take()) {
+            Ok(code) => code,
+            Err(answer) => return Ok(json_response(StatusCode::OK, &answer)),
+        };
 
     // Other regions get the check in the form that every release reads.
     check.code = ScannedCode::new(&check.code).as_str().to_owned();
@@ -129,9 +133,9 @@ pub(crate) async fn undo_check(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    authorize_door(&app, &parts).await?;
+    let access = DoorAccess::of(&app, &parts).await?;
     let UndoCheckRequest { code, cause, concert } = region_api::body::parse(&body)?;
-    let code = match read_code::<UndoCheckAnswer>(&app, &code, concert) {
+    let code = match read_code::<UndoCheckAnswer>(&app, &access, &code, concert) {
         Ok(code) => code,
         Err(answer) => return Ok(json_response(StatusCode::OK, &answer)),
     };
@@ -140,21 +144,12 @@ pub(crate) async fn undo_check(
     decide_where_sold(&app, &parts, body, code, here).await
 }
 
-/// Refuses everybody but door staff and other regions. Returns whether another region asks.
-pub(super) async fn authorize_door(app: &AppState, parts: &Parts) -> Result<bool, Refusal> {
-    let is_from_peer = caller::is_from_peer(parts);
-    if !is_from_peer && app.credentials.token_role(&parts.headers) != Some(&TokenRole::Door) {
-        return Err(app.credentials.refuse(parts).await);
-    }
-    Ok(is_from_peer)
-}
-
-/// Query parameters of the list for doors.
+/// Query parameters of the list and the count for doors.
 #[derive(Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DoorListQuery {
-    concert: String,
+    pub(super) concert: String,
 }
 
 /// Lists the void, used and transferred tickets of all regions, for doors without a connection.
@@ -167,6 +162,7 @@ pub(crate) struct DoorListQuery {
     security(("door" = [])),
     responses(
         (status = 200, description = "The list", body = String, content_type = "application/jose"),
+        (status = 403, description = "forbidden"),
         (status = 404, description = "not_found"),
     ),
 )]
@@ -175,13 +171,14 @@ pub(crate) async fn get_door_list(
     query: Result<Query<DoorListQuery>, QueryRejection>,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let is_from_peer = authorize_door(&app, &parts).await?;
+    let access = DoorAccess::of(&app, &parts).await?;
     let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    let view = lookup::find_concert(&app, &query.concert).await?;
+    let view = access.find_concert(&app, &query.concert).await?;
     let (concert, now) = (view.parts().concert.concert.clone(), app.catalog.now_ms());
     let as_of = Timestamp::from_ms(now);
     let mut list = app.tickets.list_ended(view.concert_id(), concert, as_of).await?;
-    if !is_from_peer {
+    if !caller::is_from_peer(&parts) {
+        list.about = Some(describe_concert(&view.parts().concert.definition));
         list.legacy_digests = app.tickets.legacy_digests(&list.concert);
         for (region, answer) in app.peers.forward_to_all(&parts, None, &Bytes::new()).await {
             // The other region does not sell this concert.
@@ -202,4 +199,14 @@ pub(crate) async fn get_door_list(
     let signed = app.tickets.sign_list(&list).map_err(Refusal::internal)?;
     let headers = [(CONTENT_TYPE, "application/jose"), (CACHE_CONTROL, "no-store")];
     Ok((headers, signed).into_response())
+}
+
+fn describe_concert(definition: &ConcertDefinition) -> DoorConcert {
+    let tiers = definition.tiers.iter();
+    DoorConcert {
+        title: definition.title.clone(),
+        tiers: tiers.map(|tier| (tier.tier.to_string(), tier.title().to_owned())).collect(),
+        personal: definition.max_per_identity.is_some(),
+        door_search: definition.door_search,
+    }
 }

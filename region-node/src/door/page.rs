@@ -1,6 +1,7 @@
 //! `/door`: a phone of the door staff scans tickets, also without a connection.
 //!
-//! The page itself is public. Checking a ticket needs the staff's token, which they enter there.
+//! The page itself is public. Checking a ticket needs the staff's token, which they enter there or
+//! get from a QR code of the console.
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
@@ -72,6 +73,7 @@ pub(crate) async fn show_door(
         concerts: coming
             .concerts
             .iter()
+            .filter(|concert| concert.gate.is_none())
             .map(|concert| ConcertChoice::new(&request, concert))
             .collect(),
         keys: serde_json::to_string(&app.tickets.public_keys()).map_err(Refusal::internal)?,

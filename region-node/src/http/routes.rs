@@ -69,6 +69,7 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/tickets/check", post(door::api::check_ticket))
         .route("/v1/tickets/undo-check", post(door::api::undo_check))
         .route("/v1/tickets/void", get(door::api::get_door_list))
+        .merge(guests_at_door())
         .route("/healthz", get(health::get_health))
         .route("/servingz", get(health::get_serving))
         .route("/readyz", get(health::get_readiness))
@@ -123,6 +124,9 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/resume", post(sale_changes::resume_sale))
         .route("/v1/concerts/{concert}/accept-books", post(admin::accept_books))
         .route("/v1/concerts/{concert}/issue", post(crate::box_office::api::issue_tickets))
+        .route("/v1/concerts/{concert}/door-tokens", post(door::access::issue_door_token))
+        .route("/v1/concerts/{concert}/door-tokens/revoke", post(door::access::revoke_door_tokens))
+        .merge(guests_at_door())
         .route("/v1/concerts/{concert}/refund-order", post(refunds::api::refund_order))
         .route("/v1/concerts/{concert}/cancellation", get(refunds::api::get_cancellation))
         .route("/v1/concerts/{concert}/export", get(export::get_export))
@@ -178,6 +182,14 @@ fn published_draws() -> Router<Arc<AppState>> {
         .route("/v1/draws/{draw}", get(draws::api::get_draw))
         .route("/v1/draws/{draw}/lists/{region}", get(draws::files::get_list))
         .route("/v1/draws/{draw}/file", get(draws::files::get_file))
+}
+
+/// The routes of the entrance that all ports have.
+fn guests_at_door() -> Router<Arc<AppState>> {
+    Router::new()
+        .route("/v1/tickets/search", post(door::guests::search_tickets))
+        .route("/v1/tickets/admit", post(door::guests::admit_ticket))
+        .route("/v1/tickets/count", get(door::guests::count_tickets))
 }
 
 async fn unknown_route() -> Refusal {

@@ -25,6 +25,7 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /v1/seat-maps/{sha256}", OperatorRole::ALL),
     ("POST /v1/settlement/status", OperatorRole::ALL),
     ("GET /v1/status", OperatorRole::ALL),
+    ("GET /v1/tickets/count", OperatorRole::ALL),
     ("PUT /v1/concerts/{concert}", &[Programme]),
     ("DELETE /v1/concerts/{concert}", &[Programme]),
     ("POST /v1/concerts/{concert}/close", &[Programme]),
@@ -55,6 +56,10 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /v1/invoices/{number}/pdf", &[Finance, BoxOffice]),
     ("GET /v1/reservations/{id}/history", &[Finance, BoxOffice]),
     ("POST /v1/concerts/{concert}/issue", &[BoxOffice]),
+    ("POST /v1/concerts/{concert}/door-tokens", &[BoxOffice]),
+    ("POST /v1/concerts/{concert}/door-tokens/revoke", &[BoxOffice]),
+    ("POST /v1/tickets/admit", &[BoxOffice]),
+    ("POST /v1/tickets/search", &[BoxOffice]),
 ]);
 
 /// Beginnings of routes that have a row, but that no page of the console needs.

@@ -4,6 +4,7 @@
 //! Only the leader has the regions' reports, so other arbiters send browsers there. Each arbiter
 //! has its own sessions.
 
+mod box_office_page;
 mod cancellation_page;
 mod checks;
 mod concert_form;
@@ -12,6 +13,7 @@ mod concert_page;
 mod concerts_page;
 pub(super) mod contents;
 mod controls;
+mod door_page;
 mod drafts;
 mod draw_table;
 #[cfg(test)]
@@ -91,6 +93,14 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route(
             "/console/concerts/{concert}/delete",
             get(drafts::ask_to_delete).post(drafts::delete),
+        )
+        .route(
+            "/console/concerts/{concert}/box-office",
+            get(box_office_page::show_box_office).post(box_office_page::sell_at_box_office),
+        )
+        .route(
+            "/console/concerts/{concert}/door",
+            get(door_page::show_door).post(door_page::submit_door),
         )
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
         .route("/console/concerts/{concert}/export", post(export::download_export))

@@ -2,6 +2,7 @@
 
 pub(crate) mod admitted_codes;
 pub mod door_events;
+pub(crate) mod guest_search;
 pub mod inherited_tickets;
 #[doc(hidden)]
 pub mod invoice_copies;

@@ -1,0 +1,286 @@
+//! The box office of a concert: tickets for cash, for the seller's card terminal, and for guests.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use axum::{extract::State, response::Response};
+use http::StatusCode;
+use region_api::{
+    Code, Money, RegionName,
+    body::Checked as _,
+    limits::QUANTITY_MAX,
+    wire::{
+        BillingAddress, CategoryName, FULL_PRICE, IssueReceipt, IssueRequest, PaidBy,
+        TierDefinition,
+    },
+};
+use serde_json::json;
+use sha2::{Digest as _, Sha256};
+use uuid::Uuid;
+
+use super::{
+    concert_head::ConcertHead,
+    contents::layout::{count_text, page},
+    relay::{RegionCall, Relay},
+    roles::ConsoleRole,
+    sessions::ConsoleForm,
+};
+use crate::http::{ApiContext, Refusal, body::PathSegments};
+
+/// The fields that the next sale begins with.
+const KEPT_FIELDS: [&str; 3] = ["paid_by", "region", "language"];
+
+#[derive(askama::Template)]
+#[template(path = "box_office.html")]
+struct BoxOfficePage {
+    head: ConcertHead,
+    regions: Vec<RegionName>,
+    typed: TypedSale,
+    /// The previous sale, and the sentence about it.
+    sold: Option<(IssueReceipt, String)>,
+    problem: Option<String>,
+}
+
+/// The fields of the form.
+#[derive(Default)]
+struct TypedSale(BTreeMap<String, String>);
+
+/// A price of a tier, with the field for its number of tickets.
+struct BoxOfficePrice<'a> {
+    tier: &'a TierDefinition,
+    category: &'a str,
+    title: String,
+    /// The document that the holder has to show; may be empty.
+    proof: &'a str,
+    price: Money,
+    field: String,
+}
+
+/// `GET /console/concerts/{concert}/box-office`
+pub(super) async fn show_box_office(
+    State(context): State<Arc<ApiContext>>,
+    role: ConsoleRole,
+    relay: Relay,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let head = ConcertHead::read(&context, path.get(0, "concert")?, role, "box-office").await?;
+    let mut shown = BoxOfficePage::new(head, &relay, TypedSale::default());
+    shown.typed.begin_request();
+    Ok(page(StatusCode::OK, &shown))
+}
+
+/// `POST /console/concerts/{concert}/box-office`
+pub(super) async fn sell_at_box_office(
+    State(context): State<Arc<ApiContext>>,
+    role: ConsoleRole,
+    relay: Relay,
+    path: PathSegments,
+    form: ConsoleForm,
+) -> Result<Response, Refusal> {
+    let head = ConcertHead::read(&context, path.get(0, "concert")?, role, "box-office").await?;
+    let typed = form.names().map(|name| (name.to_owned(), form.text(name).to_owned())).collect();
+    let mut shown = BoxOfficePage::new(head, &relay, TypedSale(typed));
+
+    let Err(refusal) = shown.sell(&relay).await else { return Ok(page(StatusCode::OK, &shown)) };
+    let status = StatusCode::from_u16(refusal.code().status()).map_err(Refusal::internal)?;
+    let detail = refusal.detail();
+    shown.problem = Some(if status.is_server_error() {
+        format!(
+            "The tickets may have been issued: {detail}. Send the form again unchanged, which \
+             issues them only once. Any change, also of the region, makes a new order."
+        )
+    } else {
+        shown.typed.begin_request();
+        format!("Nothing was issued: {}.", detail.trim_start_matches("no tickets were issued: "))
+    });
+    Ok(page(status, &shown))
+}
+
+impl BoxOfficePage {
+    fn new(head: ConcertHead, relay: &Relay, typed: TypedSale) -> Self {
+        Self { head, regions: relay.regions().to_vec(), typed, sold: None, problem: None }
+    }
+
+    fn prices(&self) -> Vec<BoxOfficePrice<'_>> {
+        list_prices(&self.head.order.definition.tiers)
+    }
+
+    /// Issues the typed tickets, and empties the form for the next sale.
+    async fn sell(&mut self, relay: &Relay) -> Result<(), Refusal> {
+        let request = self.typed.to_request(&self.head.order.definition.tiers)?;
+        // The form names the region, because another one would not recognise a repetition.
+        let region = self.regions.iter().find(|it| self.typed.is("region", it.as_str()));
+        let region = region.ok_or_else(|| mistake("choose a region that sells"))?;
+        let path = format!("/v1/concerts/{}/issue?format=json", self.head.order.concert);
+        let call = RegionCall::post(path, &request).slow();
+        let receipt = relay.ask::<IssueReceipt>(region, &call).await?;
+
+        let (tickets, amount) = (count_text(request.quantity.into(), "ticket"), receipt.amount);
+        let text = match request.paid_by {
+            PaidBy::Guest => format!("Issued {tickets} for a guest."),
+            PaidBy::Cash => format!("Issued {tickets}. Take {amount} in cash."),
+            PaidBy::Terminal => format!("Issued {tickets}. Charge {amount} at the terminal."),
+        };
+        self.sold = Some((receipt, text));
+        self.typed.0.retain(|name, _| KEPT_FIELDS.contains(&name.as_str()));
+        self.typed.begin_request();
+        Ok(())
+    }
+}
+
+fn list_prices(tiers: &[TierDefinition]) -> Vec<BoxOfficePrice<'_>> {
+    let mut prices = Vec::new();
+    for tier in tiers {
+        let full = (FULL_PRICE, tier.title().to_owned(), "", tier.price.amount);
+        let others = tier.prices.iter().map(|it| {
+            let title = format!("{}, {}", tier.title(), it.title());
+            (it.name.as_str(), title, it.proof.as_str(), it.amount)
+        });
+        for (category, title, proof, amount) in [full].into_iter().chain(others) {
+            let field = format!("count.{}.{category}", tier.tier);
+            let price = Money { amount, ..tier.price };
+            prices.push(BoxOfficePrice { tier, category, title, proof, price, field });
+        }
+    }
+    prices
+}
+
+fn mistake(text: &str) -> Refusal {
+    Refusal::new(Code::InvalidRequest, text)
+}
+
+impl TypedSale {
+    fn text(&self, name: &str) -> &str {
+        self.0.get(name).map_or("", String::as_str)
+    }
+
+    fn is(&self, name: &str, value: &str) -> bool {
+        self.text(name) == value
+    }
+
+    fn optional(&self, name: &str) -> Option<String> {
+        self.0.get(name).filter(|text| !text.is_empty()).cloned()
+    }
+
+    fn begin_request(&mut self) {
+        self.0.insert("request_id".to_owned(), Uuid::new_v4().to_string());
+    }
+
+    /// Follows from all fields: staff who go back and type the next guest must get a new order.
+    fn request_id(&self) -> Result<Uuid, Refusal> {
+        if self.text("request_id").is_empty() {
+            return Err(mistake("the form was incomplete; send it again"));
+        }
+        let hash: [u8; 32] = Sha256::digest(json!(self.0).to_string()).into();
+        Ok(Uuid::from_bytes(std::array::from_fn(|index| hash[index])))
+    }
+
+    /// The tier, and the price category of each ticket.
+    fn tickets<'a>(
+        &self,
+        tiers: &'a [TierDefinition],
+    ) -> Result<(&'a TierDefinition, Vec<CategoryName>), Refusal> {
+        let (mut tier, mut categories) = (None::<&TierDefinition>, Vec::new());
+        for price in list_prices(tiers) {
+            let count = match self.optional(&price.field).map(|text| text.parse::<u16>()) {
+                None | Some(Ok(0)) => continue,
+                Some(Ok(count)) if count <= QUANTITY_MAX => usize::from(count),
+                Some(_) => {
+                    let rule = format!("type a number from 0 to {QUANTITY_MAX}");
+                    return Err(Refusal::invalid(&price.title, rule));
+                }
+            };
+            if tier.replace(price.tier).is_some_and(|other| other.tier != price.tier.tier) {
+                return Err(mistake("an order has tickets of one tier; issue one for each"));
+            }
+            let category = CategoryName::new(price.category).map_err(Refusal::internal)?;
+            categories.extend(std::iter::repeat_n(category, count));
+        }
+        Ok((tier.ok_or_else(|| mistake("choose at least one ticket"))?, categories))
+    }
+
+    fn billing_address(&self) -> Option<BillingAddress> {
+        let fields = ["billing_name", "billing_address", "billing_country", "vat_id"];
+        fields.iter().any(|name| !self.text(name).is_empty()).then(|| BillingAddress {
+            name: self.optional("billing_name").or(self.optional("name")).unwrap_or_default(),
+            address: self.text("billing_address").replace("\r\n", "\n"),
+            country: self.text("billing_country").to_uppercase(),
+            vat_id: self.text("vat_id").to_owned(),
+        })
+    }
+
+    fn to_request(&self, tiers: &[TierDefinition]) -> Result<IssueRequest, Refusal> {
+        let (tier, categories) = self.tickets(tiers)?;
+        let paid_by = self.text("paid_by").parse::<PaidBy>();
+        let paid_by = paid_by.map_err(|_| mistake("choose how the tickets are paid"))?;
+        let is_guest = paid_by == PaidBy::Guest;
+        let usual_reason = if is_guest { "guest list" } else { "box office" };
+        let has_categories = categories.iter().any(|it| it.as_str() != FULL_PRICE);
+
+        let mut request = IssueRequest {
+            request_id: self.request_id()?,
+            tier: tier.tier.clone(),
+            quantity: u16::try_from(categories.len()).unwrap_or(u16::MAX),
+            paid_by,
+            reason: self.optional("reason").unwrap_or_else(|| usual_reason.to_owned()),
+            prices: (has_categories && !is_guest).then_some(categories),
+            name: self.text("name").to_owned(),
+            email: self.optional("email"),
+            language: self.optional("language"),
+            identity: None,
+            identity_number: self.optional("identity_number"),
+            billing_address: self.billing_address(),
+            anytime: true,
+        };
+        request.clean_texts();
+        request.check().map_err(|error| mistake(&error.to_string()))?;
+        Ok(request)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(fields: &[(&str, &str)]) -> Result<IssueRequest, String> {
+        let price = json!({"amount": 4950, "currency": "EUR"});
+        let child = json!({"name": "child", "amount": 2500});
+        let tiers = json!([{"tier": "A", "price": price, "total": 9, "prices": [child]},
+                           {"tier": "B", "price": price, "total": 9}]);
+        let tiers: Vec<TierDefinition> = serde_json::from_str(&tiers.to_string()).unwrap();
+        let usual = [("request_id", "1"), ("paid_by", "cash"), ("count.A.full", "1")];
+        let all = usual.iter().chain(fields).map(|&(name, text)| (name.into(), text.into()));
+        TypedSale(all.collect()).to_request(&tiers).map_err(|it| it.detail().to_owned())
+    }
+
+    #[test]
+    fn counts_become_a_category_for_each_ticket_except_for_guests() {
+        let cash = read(&[("count.A.child", "2"), ("count.B.full", "0")]).unwrap();
+        assert_eq!(json!(cash.prices), json!(["full", "child", "child"]));
+        let guest = read(&[("count.A.child", "2"), ("paid_by", "guest")]).unwrap();
+        assert_eq!((guest.quantity, guest.prices), (3, None));
+    }
+
+    #[test]
+    fn only_an_unchanged_form_repeats_its_request() {
+        let id = |name, text| read(&[(name, text)]).unwrap().request_id;
+        assert_eq!(id("name", "Ann"), id("name", "Ann"));
+        assert_ne!(id("name", "Ann"), id("name", "Bea"));
+        assert_ne!(id("request_id", "1"), id("request_id", "2"));
+    }
+
+    #[test]
+    fn a_mistake_is_named() {
+        for (field, text, expected) in [
+            ("count.A.full", "", "at least one ticket"),
+            ("count.A.full", "-1", "from 0 to 100"),
+            ("count.A.child", "100", "must be 1 to 100"),
+            ("count.B.full", "1", "of one tier"),
+            ("paid_by", "", "how the tickets are paid"),
+            ("email", "ann", "email"),
+            ("vat_id", "DE1", "billing_address"),
+        ] {
+            let refusal = read(&[(field, text)]).err().unwrap_or_default();
+            assert!(refusal.contains(expected), "{field}: {refusal}");
+        }
+    }
+}
