@@ -60,12 +60,15 @@ async fn names_for_operators(test_region: &TestRegion) -> Value {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_concert_is_hidden_until_it_is_announced_and_can_be_deleted_until_it_has_buyers() {
     let mut test_region = region(10).await;
+    let past = "2020-01-01T00:00:00Z";
     let later = json!({"announce_at": in_days(1), "sale_opens_at": in_days(3),
         "draw": {"entry_opens_at": in_days(2)}});
     let (node, token) = (test_region.nodes[0].admin, test_region.admin().unwrap().token);
-    for (concert, mut more) in
-        [("draft", json!({"draft": true})), ("later", later), ("quiet", json!({"unlisted": true}))]
-    {
+    for (concert, mut more) in [
+        ("draft", json!({"draft": true, "sale_opens_at": past})),
+        ("later", later),
+        ("quiet", json!({"unlisted": true, "sale_opens_at": past})),
+    ] {
         (more["title"], more["starts_at"]) = (json!("Surprise"), json!(in_days(9)));
         let (path, body) = (format!("/v1/concerts/{concert}"), definition(10, more));
         let saved = raw_http::call(node, &token, "PUT", &path, &body).await;

@@ -81,6 +81,7 @@ pub(crate) const ADMIN: &[Endpoint] = &[
     of("POST", "/v1/sessions/revoke", Caller::Operator, BodyKind::Json),
     of("GET", "/v1/concerts", Caller::Operator, BodyKind::Nothing),
     of("PUT", "/v1/concerts/demo", Caller::Operator, BodyKind::Definition),
+    of("DELETE", "/v1/concerts/demo", Caller::Operator, BodyKind::Nothing),
     of("POST", "/v1/concerts/demo/close", Caller::Operator, BodyKind::Nothing),
     of("POST", "/v1/concerts/demo/pause", Caller::Operator, BodyKind::Nothing),
     of("POST", "/v1/concerts/demo/resume", Caller::Operator, BodyKind::Nothing),

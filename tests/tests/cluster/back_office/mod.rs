@@ -1,6 +1,7 @@
 //! The back office of three regions, in the console and with commands. All subjects share one
 //! cluster. Each uses its own concerts and addresses, and leaves all servers running.
 
+mod drafts;
 mod office;
 mod relay;
 
@@ -16,6 +17,7 @@ type SubjectSteps = fn(&mut Office) -> LocalBoxFuture<'_, ()>;
 
 const SUBJECTS: &[(&str, SubjectSteps)] = &[
     ("last seats", |office| Box::pin(last_seats::run(&office.cluster))),
+    ("drafts", |office| Box::pin(drafts::run(office))),
     ("relay", |office| Box::pin(relay::run(office))),
 ];
 
