@@ -92,6 +92,8 @@ pub const NODES_PER_REGION_MAX: usize = 128;
 pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 /// Wait for the regions' sold seats. They arrive like the result of a search.
 pub const TAKEN_SEATS_TIMEOUT: Duration = ORDER_SEARCH_TIMEOUT;
+/// Concerts that the list of seat maps reads at once: less than a millisecond of raft's thread.
+pub(crate) const MAP_USES_PER_READ: usize = 2_000;
 /// Wait for the regions before a deletion, and again after the close. Commands wait for 10 s.
 pub(crate) const DELETION_STEP_TIMEOUT: Duration = Duration::from_millis(4500);
 /// Pause before regions are asked again whether they have received a change of a concert.

@@ -144,6 +144,7 @@ fn read_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/quota/{concert}", get(views::quota))
         .route("/v1/channels", get(channels::list))
         .route("/v1/regions", get(views::regions))
+        .route("/v1/seat-maps", get(seats::show_maps))
         .route("/v1/overview", get(console::get_overview))
         .route("/v1/plans/{concert}", get(console::compare_plan))
         .route("/v1/cluster", get(views::cluster))

@@ -1,6 +1,6 @@
 //! The routes for seat maps, and for moves of seats between tiers.
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 
 use axum::{
     Json,
@@ -8,10 +8,11 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use http::header::CONTENT_TYPE;
+use quota_protocol::ConcertId;
 use region_api::{
     Code, SeatMap, SeatMapId,
     limits::{SEAT_MAP_MAX_BYTES, SEATED_DEFINITION_MAX_BYTES},
-    seat_map::SeatMapSummary,
+    seat_map::{ListedSeatMap, SeatMapList, SeatMapSummary},
 };
 
 use super::{
@@ -19,7 +20,7 @@ use super::{
     body::PathSegments,
     command_request::{CommandRequest, CommandResponse},
 };
-use crate::{log_entry::OperatorCommand, node::ReadConsistency};
+use crate::{limits::MAP_USES_PER_READ, log_entry::OperatorCommand, node::ReadConsistency};
 
 /// `PUT /v1/seat-maps/{sha256}`
 pub(super) async fn put_map(mut request: CommandRequest) -> Result<Json<SeatMapSummary>, Refusal> {
@@ -40,16 +41,56 @@ pub(super) async fn show_map(
     State(context): State<Arc<ApiContext>>,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
-    let id: SeatMapId = path.get(0, "seat map")?;
+    let map = read_map(&context, path.get(0, "seat map")?).await?;
+    Ok(([(CONTENT_TYPE, "application/json")], map.json().to_owned()).into_response())
+}
+
+pub(super) async fn read_map(context: &ApiContext, id: SeatMapId) -> Result<SeatMap, Refusal> {
     for consistency in [ReadConsistency::Stale, ReadConsistency::Linearizable] {
         let read =
             context.node.read(consistency, move |view| view.state().seat_maps().get(&id).cloned());
         if let Some(map) = read.await? {
-            let headers = [(CONTENT_TYPE, "application/json")];
-            return Ok((headers, map.json().to_owned()).into_response());
+            return Ok(map);
         }
     }
     Err(Refusal::new(Code::NotFound, format!("there is no seat map {id}")))
+}
+
+/// `GET /v1/seat-maps`
+pub(super) async fn show_maps(
+    State(context): State<Arc<ApiContext>>,
+) -> Result<Json<SeatMapList>, Refusal> {
+    list_maps(&context).await.map(Json)
+}
+
+/// All maps. Their concerts are read in pages, between which raft does its work.
+pub(super) async fn list_maps(context: &ApiContext) -> Result<SeatMapList, Refusal> {
+    let maps = context.node.read(ReadConsistency::Linearizable, |view| {
+        Vec::from_iter(view.state().seat_maps().iter().cloned())
+    });
+    let maps = maps.await?;
+
+    let mut venues: BTreeMap<SeatMapId, Vec<String>> = BTreeMap::new();
+    let mut next = (!maps.is_empty()).then_some(Bound::<ConcertId>::Unbounded);
+    while let Some(start) = next {
+        let page = context.node.read(ReadConsistency::Stale, move |view| {
+            let mut orders = view.state().concerts((start, Bound::Unbounded));
+            let page = orders.by_ref().take(MAP_USES_PER_READ).map(|order| &order.definition);
+            let uses = Vec::from_iter(page.filter_map(|it| Some((it.seat_map?, it.venue.clone()))));
+            (uses, orders.next().map(|order| order.concert))
+        });
+        let (uses, following) = page.await?;
+        for (map, venue) in uses {
+            venues.entry(map).or_default().push(venue);
+        }
+        next = following.map(Bound::Included);
+    }
+
+    let listed = maps.iter().map(|map| {
+        let venues = venues.remove(&map.id()).unwrap_or_default();
+        ListedSeatMap::new(map, venues.len() as u64, venues.into_iter().max().unwrap_or_default())
+    });
+    Ok(SeatMapList::new(listed.collect()))
 }
 
 /// `POST /v1/concerts/{concert}/seat-moves`

@@ -1,4 +1,4 @@
-//! Texts in all languages, pictures, and tickets and invoices as PDF. Its only I/O is reading fonts.
+//! Texts in all languages, tickets and invoices as PDF, pictures. Its only I/O is reading fonts.
 
 pub mod concert_times;
 #[doc(hidden)]

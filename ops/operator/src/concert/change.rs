@@ -5,6 +5,7 @@ use super::dates::{TypedDates, check_draw, usage};
 use super::differences::differences;
 use super::draw_flags::DrawFlags;
 use super::gate_flags::GateFlags;
+use super::picture_upload::upload_picture;
 use super::save::wait_until_saved;
 use super::seat_fields;
 use super::show::print_defined;
@@ -222,7 +223,11 @@ impl ChangedSettings {
 }
 
 /// Runs the command.
-pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeArgs) -> Result<()> {
+pub async fn run(
+    context: &CommandContext,
+    cluster: &ClusterFile,
+    mut args: ChangeArgs,
+) -> Result<()> {
     if cluster.arbiters.is_empty() {
         let why = "without arbiters, repeat `cargo ops concert create` with all settings instead";
         return Err(CommandFailure::Usage(why.to_owned()).into());
@@ -246,6 +251,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     if order.definition.public_opens_at.is_some() && order.definition.codes.is_empty() {
         anyhow::bail!("changing {name} needs the role programme or admin");
     }
+    upload_picture(cluster, None, &mut args.catalogue).await?;
     let needed_map = order.definition.seat_map.filter(|_| !args.changes.tiers.is_empty());
     let map = SeatMapStore { cluster, region: None }.fetch_if_named(needed_map).await?;
     let confirmation = args.confirmation;

@@ -13,6 +13,7 @@ use super::export::{self, ExportArgs};
 use super::gate_flags::GateFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
+use super::picture_upload::upload_picture;
 use super::save::{fetch_concert, fetch_stored_definition, save_concert, wait_until_applied};
 use super::seat_fields;
 use super::show::{fetch_shown_definition, print, print_defined};
@@ -227,7 +228,11 @@ impl CreateArgs {
 pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     match args.command {
-        ConcertSubcommand::Create(args) => create_concert(context, &cluster, &args).await,
+        ConcertSubcommand::Create(mut args) => {
+            let CreateArgs { selection, catalogue, .. } = &mut *args;
+            upload_picture(&cluster, selection.region.as_ref(), catalogue).await?;
+            create_concert(context, &cluster, &args).await
+        }
         ConcertSubcommand::Demo => ensure_demo(&cluster).await,
         ConcertSubcommand::Change(args) => change::run(context, &cluster, *args).await,
         ConcertSubcommand::Import(args) => import::run(context, &cluster, args).await,

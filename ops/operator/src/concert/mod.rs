@@ -25,6 +25,7 @@ pub mod import;
 pub mod import_file;
 mod limits;
 pub mod list;
+mod picture_upload;
 pub(crate) mod save;
 mod seat_fields;
 #[cfg(test)]

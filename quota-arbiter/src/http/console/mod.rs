@@ -21,10 +21,12 @@ mod draw_tests;
 mod export;
 #[cfg(test)]
 mod gate_tests;
+mod halls_page;
 mod navigation;
 mod order_search;
 mod overview;
 mod overview_page;
+mod pictures;
 mod plans;
 mod readiness_page;
 #[cfg(test)]
@@ -108,6 +110,9 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
         .route("/console/order", get(order_search::show_form).post(order_search::find_order))
+        .route("/console/halls", get(halls_page::show_halls).post(halls_page::receive_hall))
+        .route("/console/halls/{map}", get(halls_page::show_hall))
+        .route("/console/pictures/{file}", get(pictures::show_picture))
         .route("/console/regions/{region}", get(region_page::show_region))
         .route("/console/regions/{region}/drain", post(region_page::drain_region))
         .route("/console/regions/{region}/resume", post(region_page::resume_region))

@@ -1,0 +1,70 @@
+//! `--picture FILE`: uploads the file to one region, from which the others fetch it.
+
+use super::catalogue_flags::CatalogueFlags;
+use super::catalogue_parsers::Setting;
+use super::limits::UPLOAD_TIMEOUT;
+use crate::{CommandFailure, living_regions};
+use anyhow::{Result, anyhow};
+use cluster::client::{AdminAccess, ErrorAnswer};
+use cluster::{ClusterFile, RegionAccess};
+use region_api::limits::PICTURE_UPLOAD_MAX_BYTES;
+use region_api::picture::StoredPicture;
+use region_api::{PictureId, RegionName};
+use std::io::Read as _;
+
+/// Replaces the name of a file by the id of its picture. `region` counts only without arbiters.
+pub(super) async fn upload_picture(
+    cluster: &ClusterFile,
+    region: Option<&RegionName>,
+    flags: &mut CatalogueFlags,
+) -> Result<()> {
+    let Some(Setting::Set(typed)) = &mut flags.picture else { return Ok(()) };
+    if typed.parse::<PictureId>().is_ok() {
+        return Ok(());
+    }
+    let prefix = format!("--picture {typed}");
+    let file = read_file(typed).map_err(|why| CommandFailure::Usage(format!("{prefix}: {why}")))?;
+    let regions = match cluster.arbiters.is_empty() {
+        true => vec![cluster.region(region)?],
+        false => living_regions::fetch(cluster).await,
+    };
+
+    let mut failure = anyhow!("no region can store it");
+    for region in regions {
+        failure = match send(cluster, region, file.clone()).await {
+            Ok(stored) => {
+                *typed = stored.picture.to_string();
+                return Ok(());
+            }
+            Err(error) => error,
+        };
+        if failure.downcast_ref::<ErrorAnswer>().is_some_and(|answer| answer.status == 400) {
+            let text = failure.to_string();
+            let why = text.split_once("picture: ").map_or(text.as_str(), |(_, why)| why);
+            return Err(CommandFailure::Usage(format!("{prefix}: {why}")).into());
+        }
+    }
+    Err(failure.context(prefix))
+}
+
+fn read_file(path: &str) -> Result<Vec<u8>> {
+    anyhow::ensure!(!path.contains("://"), "is an address; name a file, or use --picture-url");
+    let mut bytes = Vec::new();
+    std::fs::File::open(path)?.take(PICTURE_UPLOAD_MAX_BYTES as u64 + 1).read_to_end(&mut bytes)?;
+    anyhow::ensure!(
+        bytes.len() <= PICTURE_UPLOAD_MAX_BYTES,
+        "is larger than {} MiB; save it in a smaller size",
+        PICTURE_UPLOAD_MAX_BYTES >> 20
+    );
+    Ok(bytes)
+}
+
+async fn send(
+    cluster: &ClusterFile,
+    region: &RegionAccess,
+    file: Vec<u8>,
+) -> Result<StoredPicture> {
+    let access = AdminAccess::of(region)?;
+    let request = cluster.http()?.post(format!("{}/v1/pictures", access.url));
+    access.fetch_json(request.bearer_auth(&access.token).timeout(UPLOAD_TIMEOUT).body(file)).await
+}
