@@ -80,6 +80,8 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
         open_sales(&client, &on_sale).await?;
         let token = read_secret(&plan.secrets.arbiter_token)?;
         let browser = ConsoleBrowser::log_in(http, &arbiter.member.operator_url, &token).await?;
+        // The first list after an import builds the index of all titles.
+        browser.open("/concerts").await?;
         measure_pages(&browser, options.rounds * SAMPLES).await
     };
     tokio::select! {

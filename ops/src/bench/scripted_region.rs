@@ -5,6 +5,7 @@
 //! returns tickets when asked, and reports no demand.
 
 use anyhow::{Result, bail};
+use arbiter_api::calls::RelayedCall;
 use arbiter_api::limits::{POOLS_PER_PAGE_MAX, REPORTED_QUEUES_MAX};
 use arbiter_api::order_search::OrderAnswer;
 use arbiter_api::vitals::{NodeVitals, QueueVitals, VitalsBody, VitalsReply};
@@ -16,6 +17,7 @@ use quota_protocol::{
     ConcertId, DatabaseRegistration, Incarnation, PoolId, RegionId, RegionReport,
     RegistrationAccepted, SliceCounters, Tickets,
 };
+use region_api::revenue::RevenueReport;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
@@ -47,6 +49,18 @@ impl ScriptedRegion {
         tokio::select! {
             failed = self.send_heartbeats() => failed,
             failed = self.send_vitals(queues) => failed,
+            failed = self.answer_calls() => failed,
+        }
+    }
+
+    /// The console's list of concerts asks for the revenue. This region has no books.
+    async fn answer_calls(&self) -> Result<Infallible> {
+        let calls = format!("{}/v1/regions/{}/calls", self.arbiter_url, self.region);
+        loop {
+            for call in self.post::<Vec<RelayedCall>>("calls", &()).await? {
+                let answer = self.http.put(format!("{calls}/{}/200", call.id));
+                answer.json(&RevenueReport::default()).send().await?;
+            }
         }
     }
 

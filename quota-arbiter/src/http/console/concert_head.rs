@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     http::{ApiContext, Refusal},
-    node::ReadConsistency,
+    node::{NodeView, ReadConsistency},
 };
 
 /// Each tab's path below the concert, and its name.
@@ -53,6 +53,16 @@ impl ConcertHead {
         Self { order, now, role, tickets: SoldTickets::default(), tab }
     }
 
+    pub(super) fn of(
+        view: &NodeView<'_>,
+        order: &ConcertOrder,
+        role: ConsoleRole,
+        tab: &'static str,
+    ) -> Self {
+        let tickets = SoldTickets::of(view.state(), order);
+        Self { tickets, ..Self::new(order.clone(), view.meta().as_of, role, tab) }
+    }
+
     /// Reads a concert at the leader.
     pub(super) async fn read(
         context: &ApiContext,
@@ -62,8 +72,7 @@ impl ConcertHead {
     ) -> Result<Self, Refusal> {
         let read = context.node.read(ReadConsistency::Leader, move |view| {
             let order = view.state().concert(&concert).filter(|order| !order.is_deleted())?;
-            let tickets = SoldTickets::of(view.state(), order);
-            Some(Self { tickets, ..Self::new(order.clone(), view.meta().as_of, role, tab) })
+            Some(Self::of(view, order, role, tab))
         });
         read.await?.ok_or_else(|| Refusal::not_found("concert"))
     }

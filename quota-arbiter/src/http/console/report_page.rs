@@ -13,11 +13,13 @@ use quota_protocol::{
 use region_api::{Money, Timestamp, venue_zone::venue_second_text};
 
 use super::{
+    concert_head::ConcertHead,
     contents::{
         charts::SalesChart,
         layout::{duration_text, grouped, list_text, page},
         sale_facts::pools_of,
     },
+    roles::ConsoleRole,
     sessions::ConsoleOperator,
 };
 use crate::{
@@ -28,8 +30,8 @@ use crate::{
 #[derive(askama::Template)]
 #[template(path = "report.html")]
 pub(super) struct ReportPage {
+    head: ConcertHead,
     concert: ConcertId,
-    title: String,
     /// Reasons why the figures may still change.
     caveats: Vec<String>,
     total: u64,
@@ -81,11 +83,11 @@ impl TicketCounts {
 }
 
 impl ReportPage {
-    pub(super) fn of(view: &NodeView<'_>, order: &ConcertOrder) -> Self {
+    pub(super) fn of(view: &NodeView<'_>, order: &ConcertOrder, role: ConsoleRole) -> Self {
         let definition = &order.definition;
         let mut report = Self {
             concert: order.concert,
-            title: definition.title.clone(),
+            head: ConcertHead::of(view, order, role, "report"),
             caveats: Vec::new(),
             total: 0,
             all: TicketCounts::default(),
@@ -184,11 +186,12 @@ impl ReportPage {
 pub(super) async fn show_report(
     State(context): State<Arc<ApiContext>>,
     _: ConsoleOperator,
+    role: ConsoleRole,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let read = context.node.read(ReadConsistency::Leader, move |view| {
-        view.state().concert(&concert).map(|order| ReportPage::of(view, order))
+        view.state().concert(&concert).map(|order| ReportPage::of(view, order, role))
     });
     let shown = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
     Ok(page(StatusCode::OK, &shown))
@@ -214,7 +217,8 @@ mod tests {
         let driver = RaftDriver::new(RaftSettings::new(1), StoredRaftState::default(), state);
         let (driver, leader) = (driver.unwrap(), QuotaLeader::new(Default::default()));
         let (sales, heard_at) = (SalesHistory::default(), BTreeMap::new());
-        ReportPage::of(&NodeView::of(&driver, &leader, &sales, &heard_at), order).render().unwrap()
+        let view = NodeView::of(&driver, &leader, &sales, &heard_at);
+        ReportPage::of(&view, order, ConsoleRole(Default::default())).render().unwrap()
     }
 
     #[test]
