@@ -34,6 +34,9 @@ async fn an_imported_hall_is_sold_without_the_seats_that_were_moved() {
     assert!(refusal(region, &create).await.contains("seats import FILE"));
     assert_eq!(run_ops(region, &import[..5]).await, checked);
     run(region, &create).await;
+    let listed = json!({"seat_map": checked["seat_map"], "seats": 16, "concerts": 1, "venue": "",
+        "sections": ["Stalls", "Balcony"]});
+    assert_eq!(run(region, "seats list").await["seat_maps"], json!([listed]));
 
     let best = "seats move demo --section stalls --row A --seat 1-3";
     run(region, &format!("{best} --to house --price 0EUR --hidden")).await;

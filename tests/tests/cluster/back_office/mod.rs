@@ -3,6 +3,7 @@
 
 mod drafts;
 mod office;
+mod pictures;
 mod relay;
 
 use crate::last_seats;
@@ -16,6 +17,8 @@ use std::time::{Duration, Instant};
 type SubjectSteps = fn(&mut Office) -> LocalBoxFuture<'_, ()>;
 
 const SUBJECTS: &[(&str, SubjectSteps)] = &[
+    // First, because it measures the arbiters' backup, which grows with every sale.
+    ("pictures", |office| Box::pin(pictures::run(office))),
     ("last seats", |office| Box::pin(last_seats::run(&office.cluster))),
     ("drafts", |office| Box::pin(drafts::run(office))),
     ("relay", |office| Box::pin(relay::run(office))),
