@@ -114,6 +114,21 @@ pub const EXPORT_FILE_MAX_BYTES: usize = 64 * 1024 * 1024;
 /// Exports in memory at once: the tickets and the invoices of one concert.
 pub const EXPORTS_AT_ONCE_MAX: usize = 2;
 
+/// Invoices and credit notes in a download: about as much memory as [`EXPORT_FILE_MAX_BYTES`].
+pub(crate) const EXPORTED_DOCUMENTS_MAX: usize = 100_000;
+
+/// Those that a page adds up, which takes about a second.
+pub(crate) const SUMMED_DOCUMENTS_MAX: usize = 10_000;
+
+/// Those that a page lists.
+pub(crate) const LISTED_DOCUMENTS_MAX: usize = 200;
+
+/// PDF files that a download asks for at once: enough to hide the network, little beside a sale.
+pub(crate) const PDF_CALLS_MAX: usize = 4;
+
+/// Bars in the chart of sales by day, so that each is visible on a phone.
+pub(crate) const CHART_BARS_MAX: usize = 92;
+
 /// Open calls of the console to the regions: ten people who each ask six regions.
 pub(crate) const OPEN_CALLS_MAX: usize = 64;
 

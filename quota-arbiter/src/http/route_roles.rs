@@ -71,6 +71,10 @@ pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/{concert}/pause", &[Programme]),
     ("POST /console/concerts/{concert}/reopen", &[Programme]),
     ("POST /console/concerts/{concert}/resume", &[Programme]),
+    ("GET /console/concerts/{concert}/revenue", &[Programme, Finance]),
+    ("GET /console/invoices", &[Finance]),
+    ("POST /console/invoices", &[Finance]),
+    ("GET /console/invoices/{number}/pdf", &[Finance, BoxOffice]),
     ("POST /console/concerts/{concert}/export", &[Finance]),
     // The search tells whether an e-mail address has bought tickets.
     ("GET /console/order", &[Finance, BoxOffice]),

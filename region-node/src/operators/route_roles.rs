@@ -47,7 +47,7 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /v1/invoices", &[Finance]),
     ("GET /v1/ledger", &[Finance]),
     ("POST /v1/payments/{payment}/sync", &[Finance]),
-    ("GET /v1/revenue", &[Finance, Programme]),
+    ("GET /v1/revenue", &[Programme, Finance]),
     ("GET /v1/refunds", &[Finance]),
     ("POST /v1/refunds/{id}/paid", &[Finance]),
     ("POST /v1/refunds/{id}/retry", &[Finance]),

@@ -14,6 +14,7 @@ use super::gate_flags::GateFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
 use super::picture_upload::upload_picture;
+use super::revenue::{self, RevenueArgs};
 use super::save::{fetch_concert, fetch_stored_definition, save_concert, wait_until_applied};
 use super::seat_fields;
 use super::show::{fetch_shown_definition, print, print_defined};
@@ -104,6 +105,8 @@ enum ConcertSubcommand {
     Excess(ExcessArgs),
     /// Write the tickets or the invoices of all regions to standard output, as CSV
     Export(ExportArgs),
+    /// Show what buyers have paid and got back, by tier, category, code or day
+    Revenue(RevenueArgs),
     /// Compare the books of ended sales with the payment provider, print the account, and forbid
     /// further changes. Tickets stay valid
     Settle(settle::SettleArgs),
@@ -239,6 +242,7 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::List(args) => list::run(context, &cluster, args).await,
         ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
+        ConcertSubcommand::Revenue(args) => revenue::run(context, &cluster, args).await,
         ConcertSubcommand::Export(args) => export::run(context, &cluster, args).await,
         ConcertSubcommand::Settle(args) => settle::run(context, &cluster, args).await,
         ConcertSubcommand::Archive(args) => archive::run(context, &cluster, args).await,

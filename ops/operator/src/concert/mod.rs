@@ -26,6 +26,7 @@ pub mod import_file;
 mod limits;
 pub mod list;
 mod picture_upload;
+mod revenue;
 pub(crate) mod save;
 mod seat_fields;
 #[cfg(test)]

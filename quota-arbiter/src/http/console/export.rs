@@ -34,6 +34,8 @@ use crate::{
     node::{NodeView, ReadConsistency},
 };
 
+pub(super) const CSV_TYPE: &str = "text/csv; charset=utf-8";
+
 /// The regions that an export needs.
 struct ExportSources {
     regions: BTreeSet<RegionId>,
@@ -71,14 +73,20 @@ pub(super) async fn download_export(
     let (kind, lines) = (kind.as_str(), file.lines());
     tracing::info!(operator, %concert, kind, lines, "console.export_downloaded");
 
-    let attachment = format!("attachment; filename=\"{concert}-{kind}.csv\"");
+    let name = format!("{concert}-{kind}.csv");
+    attachment(&name, CSV_TYPE, Bytes::from_owner(download))
+}
+
+/// A file that the browser saves under this name, which must need no escaping.
+pub(super) fn attachment(name: &str, media_type: &str, content: Bytes) -> Response {
+    let attachment = format!("attachment; filename=\"{name}\"");
     let headers = [
-        (CONTENT_TYPE, "text/csv; charset=utf-8"),
+        (CONTENT_TYPE, media_type),
         (CONTENT_DISPOSITION, attachment.as_str()),
         (CACHE_CONTROL, "no-store"),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
     ];
-    (headers, Bytes::from_owner(download)).into_response()
+    (headers, content).into_response()
 }
 
 async fn collect(

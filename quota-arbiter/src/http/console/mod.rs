@@ -13,6 +13,7 @@ mod concert_page;
 mod concerts_page;
 pub(super) mod contents;
 mod controls;
+mod day_chart;
 mod door_page;
 mod drafts;
 mod draw_table;
@@ -22,6 +23,7 @@ mod export;
 #[cfg(test)]
 mod gate_tests;
 mod halls_page;
+mod invoices;
 mod navigation;
 mod order_search;
 mod overview;
@@ -36,6 +38,7 @@ pub(super) mod relay;
 #[cfg(test)]
 mod render_tests;
 mod report_page;
+mod revenue_page;
 mod roles;
 #[cfg(test)]
 mod scale_tests;
@@ -107,6 +110,9 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
         .route("/console/concerts/{concert}/export", post(export::download_export))
         .route("/console/concerts/{concert}/report", get(report_page::show_report))
+        .route("/console/concerts/{concert}/revenue", get(revenue_page::show_revenue))
+        .route("/console/invoices", get(invoices::show_period).post(invoices::download_period))
+        .route("/console/invoices/{number}/pdf", get(invoices::download_pdf))
         .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
         .route("/console/order", get(order_search::show_form).post(order_search::find_order))

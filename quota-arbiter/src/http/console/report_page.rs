@@ -1,5 +1,5 @@
-//! `/console/concerts/{concert}/report`: the result of a sale, to print. Tickets come from the log
-//! and times from the history of the last two hours.
+//! `/console/concerts/{concert}/report`: the result of a sale, to print. Tickets come from the log,
+//! money from the regions, and times from the history of the last two hours.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -10,7 +10,11 @@ use quota_protocol::{
     ChannelId, ConcertId, RegionId,
     issuer::{RegionState, Slice},
 };
-use region_api::{Money, Timestamp, venue_zone::venue_second_text};
+use region_api::{
+    Timestamp,
+    revenue::{RevenueGrouping, RevenueSums},
+    venue_zone::venue_second_text,
+};
 
 use super::{
     concert_head::ConcertHead,
@@ -19,8 +23,9 @@ use super::{
         layout::{duration_text, grouped, list_text, page},
         sale_facts::pools_of,
     },
+    relay::Relay,
     roles::ConsoleRole,
-    sessions::ConsoleOperator,
+    takings::ConcertTakings,
 };
 use crate::{
     http::{ApiContext, Refusal, body::PathSegments},
@@ -44,14 +49,14 @@ pub(super) struct ReportPage {
     /// Each with the title of its tier.
     channels: Vec<(ChannelId, String, ChannelShare)>,
     is_gate: bool,
+    /// Regions whose money is missing.
+    missing: Vec<String>,
 }
 
 struct TierResult {
     title: String,
     total: u64,
     counts: TicketCounts,
-    /// Of the sold tickets, at the tier's present price.
-    value: String,
 }
 
 #[derive(Default)]
@@ -97,6 +102,7 @@ impl ReportPage {
             regions: BTreeMap::new(),
             channels: Vec::new(),
             is_gate: definition.gate.is_some(),
+            missing: Vec::new(),
         };
         for ((id, pool), tier) in pools_of(view.state(), order).zip(&definition.tiers) {
             let mut counts = TicketCounts::default();
@@ -105,13 +111,11 @@ impl ReportPage {
                 report.all.add(slice);
                 report.regions.entry(*region).or_default().add(slice);
             }
-            let amount = tier.price.amount.saturating_mul(counts.sold as i64);
-            let value = Money { amount, ..tier.price }.to_string();
             let (title, total) = (tier.title().to_owned(), pool.total.get());
             report.total += total;
             let shares = view.state().channels().tiers.get(&id).into_iter().flatten();
             report.channels.extend(shares.map(|(name, share)| (*name, title.clone(), *share)));
-            report.tiers.push(TierResult { title, total, counts, value });
+            report.tiers.push(TierResult { title, total, counts });
         }
         if let Some(tickets) = order.archived_tickets {
             (report.total, report.all.sold) = (tickets.total, tickets.sold);
@@ -124,6 +128,19 @@ impl ReportPage {
             report.add_caveats(view, order);
         }
         report
+    }
+
+    fn add_money(&mut self, takings: ConcertTakings) {
+        if let Some(report) = &takings.report {
+            let all = takings.sum(|_| true);
+            self.facts.push(("Paid by buyers", all.money(|sums| sums.paid)));
+            self.facts.push(("Refunds", all.money(RevenueSums::going_back)));
+            self.facts.push(("Revenue", all.revenue()));
+            if report.is_behind {
+                self.caveats.push("Some payments may not be counted yet.".to_owned());
+            }
+        }
+        self.missing = takings.missing;
     }
 
     fn add_gate_or_channels(&mut self, order: &ConcertOrder) {
@@ -185,15 +202,19 @@ impl ReportPage {
 /// `GET /console/concerts/{concert}/report`
 pub(super) async fn show_report(
     State(context): State<Arc<ApiContext>>,
-    _: ConsoleOperator,
     role: ConsoleRole,
+    relay: Relay,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let read = context.node.read(ReadConsistency::Leader, move |view| {
         view.state().concert(&concert).map(|order| ReportPage::of(view, order, role))
     });
-    let shown = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
+    let mut shown = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
+    if !shown.is_gate {
+        let names = [concert.as_str()];
+        shown.add_money(ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names).await);
+    }
     Ok(page(StatusCode::OK, &shown))
 }
 
