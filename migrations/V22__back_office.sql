@@ -15,7 +15,16 @@ CREATE TABLE order_summary (
     region           text COLLATE "C" NOT NULL, -- that sold it
     sold_at          timestamptz NOT NULL,      -- in whole milliseconds
     copied_user      uuid,                      -- of an inherited order: `ticket_copy.user_hash`
-    ticket_id        uuid NOT NULL,             -- of its first ticket
+    number           text NOT NULL,             -- this and the following: as in the export
+    tier             text NOT NULL,
+    currency         text NOT NULL,
+    paid_by          text NOT NULL,
+    tickets          integer NOT NULL,
+    refunded_tickets integer NOT NULL,
+    paid             bigint NOT NULL,
+    refunded         bigint NOT NULL,
+    owed             bigint NOT NULL,
+    disputed         bigint NOT NULL,
     code             text NOT NULL DEFAULT '',  -- as in `revenue`
     shares           jsonb NOT NULL,            -- the rows that it has added to `revenue`
     PRIMARY KEY (entry, concert_id, region, sold_at) -- entries repeat after a write-off

@@ -91,13 +91,13 @@ WITH outdated AS MATERIALIZED (
 
     ADD_SUMMARIES finds ["order_code_pkey(concert_id, entry, user_hash)"] = concat!("
 WITH changed AS (
-    INSERT INTO order_summary
-        (concert_id, entry, region, sold_at, copied_user, ticket_id, shares, code)
-    SELECT $1::integer, entry, region, sold_at, copied_user, ticket_id, shares, coalesce((
-        SELECT code FROM order_code c WHERE s.copied_user IS NULL
-            AND c.concert_id = $1 AND c.entry = s.entry AND c.user_hash = s.user_hash), '')
-    FROM jsonb_to_recordset($2) s (entry bigint, region text, sold_at timestamptz, user_hash uuid,
-        copied_user uuid, ticket_id uuid, shares jsonb)
+    INSERT INTO order_summary (concert_id, entry, region, sold_at, copied_user, number, tier,
+        currency, paid_by, tickets, refunded_tickets, paid, refunded, owed, disputed, shares, code)
+    SELECT $1::integer, entry, region, sold_at, copied_user, number, tier, currency, paid_by,
+        tickets, refunded_tickets, paid, refunded, owed, disputed, shares, coalesce((
+            SELECT c.code FROM order_code c WHERE s.copied_user IS NULL AND c.concert_id = $1
+                AND c.entry = s.entry AND c.user_hash = (given ->> 'user_hash')::uuid), '')
+    FROM jsonb_array_elements($2) given, jsonb_populate_record(NULL::order_summary, given) s
     ON CONFLICT DO NOTHING RETURNING code, shares, 1 AS sign
 )", add_to_revenue!());
 }
@@ -120,7 +120,12 @@ struct NewOrderSummary {
     sold_at: Timestamp,
     user_hash: Uuid,
     copied_user: Option<Uuid>,
-    ticket_id: Option<Uuid>,
+    number: String,
+    tier: String,
+    currency: Currency,
+    paid_by: String,
+    #[serde(flatten)]
+    total: RevenueSums,
     shares: Vec<RevenueShare>,
 }
 
@@ -138,10 +143,11 @@ struct RevenueShare {
 impl NewOrderSummary {
     fn of(order: &OrderLines, copied_user: Option<Uuid>, zone: &VenueZone) -> Self {
         let first = &order.lines[0];
-        let counted = RevenueSums { orders: 1, ..RevenueSums::default() };
-        let mut by_category = BTreeMap::from([(first.category.clone(), counted)]);
+        let mut total = RevenueSums { orders: 1, ..RevenueSums::default() };
+        let mut by_category = BTreeMap::from([(first.category.clone(), total)]);
         for line in &order.lines {
             *by_category.entry(line.category.clone()).or_default() += RevenueSums::of_ticket(line);
+            total += RevenueSums::of_ticket(line);
         }
 
         let shares = by_category.into_iter().map(|(category, sums)| RevenueShare {
@@ -157,7 +163,11 @@ impl NewOrderSummary {
             sold_at: first.time,
             user_hash: order.user,
             copied_user,
-            ticket_id: first.ticket,
+            number: first.order.clone().unwrap_or_default(),
+            tier: first.tier.clone().unwrap_or_default(),
+            currency: first.currency,
+            paid_by: first.paid_by.clone(),
+            total,
             shares: shares.collect(),
         }
     }
