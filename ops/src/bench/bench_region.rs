@@ -4,6 +4,7 @@
 use super::BenchOptions;
 use super::processor_time::processor_time_of;
 use anyhow::{Context as _, Result, bail};
+use cluster::client::AdminClient;
 use local::TestRegionSpec;
 use local::servers::process::{self, LaunchSpec, StartedProcess};
 use local::servers::{PostgresPurpose, ProcessLifetime, free_port, own_address};
@@ -114,6 +115,16 @@ impl BenchRegion {
     /// Connects to the region's database.
     pub async fn sql(&self) -> Result<tokio_postgres::Client> {
         self.region.sql().await
+    }
+
+    /// Runs a script as the database's superuser.
+    pub(super) async fn fill_database(&self, script: &str) -> Result<()> {
+        Ok(self.region.sql_superuser().await?.batch_execute(script).await?)
+    }
+
+    /// A client of the operators' port.
+    pub(super) fn admin_client(&self) -> Result<AdminClient> {
+        AdminClient::of(&self.region.cluster_file().regions[0])
     }
 
     /// Fills PostgreSQL's write-ahead log once, because creating a log file of 16 MiB delays

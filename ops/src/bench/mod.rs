@@ -6,6 +6,7 @@
 
 pub mod allocate;
 pub mod allocate_seats;
+mod back_office;
 pub mod bench_region;
 pub mod burst;
 pub mod console;
@@ -82,6 +83,8 @@ pub enum BenchName {
     Draw,
     /// Checks of a gate's pass, compared with a bare axum GET
     Gate,
+    /// Time of lists, searches and revenue with a million orders
+    Orders,
     /// All benches; `scale` only if this user may create cgroups
     All,
 }
@@ -114,6 +117,10 @@ pub struct BenchOptions {
     /// Compare `purchase` with invoices to the same without them, in alternating rounds
     #[arg(long)]
     pub invoices: bool,
+    /// Compare `purchase` with this many people in the back office to the same without them
+    #[arg(long, value_name = "PEOPLE", conflicts_with = "invoices",
+        value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    pub staff: Option<u32>,
     /// Compare `allocate` in a stadium with numbered seats to the same without them, and to smaller
     /// halls
     #[arg(long)]
@@ -208,6 +215,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         BenchName::Sale,
         BenchName::Fleet,
         BenchName::Console,
+        BenchName::Orders,
         BenchName::Scale,
     ];
     let names = if options.name == BenchName::All { all.to_vec() } else { vec![options.name] };
@@ -237,6 +245,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Fleet => fleet::run(&options).await,
             BenchName::Openings => fleet::run_openings(&options).await,
             BenchName::Console => console::run(&options).await,
+            BenchName::Orders => back_office::run(&options).await,
             BenchName::Crowd => crowd::run(&options).await,
             BenchName::Scale => scale::run(&options).await,
             BenchName::Burst | BenchName::All => burst::run(&options).await,

@@ -7,12 +7,13 @@
 //! runs in this process and shares the processors, like the load generator.
 //!
 //! With `--invoices`, the baseline is the same region selling a concert without a tax rate. The
-//! time of a round ends when its last invoice has a number.
+//! time of a round ends when its last invoice has a number. With `--staff`, the baseline is the
+//! same sale while nobody uses the back office.
 
 use super::bench_region::BenchRegion;
 use super::processor_time::processor_time;
 use super::report::{BenchLimit, BenchResult, median};
-use super::{BenchOptions, print_round};
+use super::{BenchOptions, back_office, print_round};
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use load::bench_requests::{BenchUsers, JoinRequests};
@@ -33,6 +34,8 @@ const TAXED_CONCERT: &str = "taxed";
 const SELLER: &str = "[seller]\nname = 'Bench'\naddress = 'Example Street 1'\nvat_id = 'XX1'\n";
 /// Goal for the purchases with invoices, as a share of those without.
 const INVOICE_RATIO_MIN: f64 = 0.9;
+/// The same with people in the back office.
+const STAFF_RATIO_MIN: f64 = 0.9;
 /// Longest wait for the invoices after the last purchase.
 const NUMBERING_TIME_MAX: Duration = Duration::from_secs(60);
 /// Requests to the region for one purchase, the provider's webhook included.
@@ -65,6 +68,9 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     });
     if options.invoices {
         return compare_invoices(&region, &servers, options).await;
+    }
+    if let Some(people) = options.staff {
+        return compare_staff(&region, &servers, options, people).await;
     }
     let (mut speeds, mut costs_ms, mut polls) = (Vec::new(), Vec::new(), 0);
     for round in 0..options.rounds {
@@ -109,8 +115,7 @@ async fn compare_invoices(
         let (began, used) = (Instant::now(), processor_time()?);
         buy_tickets(servers, concert, tickets).await?;
         wait_for_invoices(&sql).await?;
-        let cost_ms = processor_time()?.saturating_sub(used).as_secs_f64() * 1e3 / tickets as f64;
-        anyhow::Ok((tickets as f64 / began.elapsed().as_secs_f64(), cost_ms))
+        rate_and_cost(tickets, began, used)
     };
 
     // Otherwise the first side would pay for new connections and their plans.
@@ -118,19 +123,8 @@ async fn compare_invoices(
     for concert in [CONCERT, TAXED_CONCERT] {
         measure(concert, warm_up).await?;
     }
-    let (mut speeds, mut costs_ms) = (Vec::new(), Vec::new());
-    for round in 0..options.rounds {
-        // The tables grow, so the sides take turns at being first.
-        let first = round as usize % 2;
-        let mut sides = [(0.0, 0.0); 2];
-        for side in [first, 1 - first] {
-            sides[side] = measure([TAXED_CONCERT, CONCERT][side], options.tickets).await?;
-        }
-        let [(taxed, taxed_ms), (plain, plain_ms)] = sides;
-        print_round(round, taxed, plain, taxed_ms);
-        speeds.push((taxed, plain));
-        costs_ms.push((taxed_ms, plain_ms));
-    }
+    let side = async |side: usize| measure([TAXED_CONCERT, CONCERT][side], options.tickets).await;
+    let [speeds, costs_ms] = alternate(options.rounds, side).await?;
 
     let bought = warm_up + options.tickets * u64::from(options.rounds);
     let issued: i64 = sql.query_one("SELECT count(*) FROM invoice", &[]).await?.get(0);
@@ -140,6 +134,61 @@ async fn compare_invoices(
             .with_limit(BenchLimit::AtLeast(INVOICE_RATIO_MIN)),
         BenchResult::with_baseline("purchase", "processor time with an invoice", "ms", &costs_ms),
     ])
+}
+
+/// Sells the same number of tickets with and without people in the back office in each round.
+async fn compare_staff(
+    region: &BenchRegion,
+    servers: &Arc<BuyerServers>,
+    options: &BenchOptions,
+    people: u32,
+) -> Result<Vec<BenchResult>> {
+    let node = region.admin_client()?;
+    let measure = async |people: u32, tickets: u64| {
+        let (began, used) = (Instant::now(), processor_time()?);
+        let ended = tokio::select! {
+            polls = buy_tickets(servers, CONCERT, tickets) => polls.map(drop),
+            failure = back_office::keep_working(&node, CONCERT, people) => failure,
+        };
+        ended?;
+        rate_and_cost(tickets, began, used)
+    };
+
+    measure(people, options.tickets / 10).await?;
+    let side = async |side: usize| measure([people, 0][side], options.tickets).await;
+    let [speeds, costs_ms] = alternate(options.rounds, side).await?;
+    Ok(vec![
+        BenchResult::with_baseline("purchase", "paid purchases beside staff", "1/s", &speeds)
+            .with_limit(BenchLimit::AtLeast(STAFF_RATIO_MIN)),
+        BenchResult::with_baseline("purchase", "processor time beside staff", "ms", &costs_ms),
+    ])
+}
+
+/// Purchases per second, and milliseconds of processor time for each, since these two readings.
+fn rate_and_cost(tickets: u64, began: Instant, used: Duration) -> Result<(f64, f64)> {
+    let cost_ms = processor_time()?.saturating_sub(used).as_secs_f64() * 1e3 / tickets as f64;
+    Ok((tickets as f64 / began.elapsed().as_secs_f64(), cost_ms))
+}
+
+/// Measures side 0 and its baseline, side 1. Returns their rates and their costs in each round.
+async fn alternate(
+    rounds: u32,
+    measure: impl AsyncFn(usize) -> Result<(f64, f64)>,
+) -> Result<[Vec<(f64, f64)>; 2]> {
+    let (mut speeds, mut costs_ms) = (Vec::new(), Vec::new());
+    for round in 0..rounds {
+        // The tables grow, so the sides take turns at being first.
+        let first = round as usize % 2;
+        let mut sides = [(0.0, 0.0); 2];
+        for side in [first, 1 - first] {
+            sides[side] = measure(side).await?;
+        }
+        let [(speed, cost_ms), (baseline, baseline_ms)] = sides;
+        print_round(round, speed, baseline, cost_ms);
+        speeds.push((speed, baseline));
+        costs_ms.push((cost_ms, baseline_ms));
+    }
+    Ok([speeds, costs_ms])
 }
 
 async fn wait_for_invoices(sql: &tokio_postgres::Client) -> Result<()> {

@@ -1,4 +1,4 @@
-//! The entrance: check-ins, lists of void tickets, the search for guests, and the page for scanning.
+//! The entrance: check-ins, lists of void tickets, the search for guests, and the scanner.
 
 pub(crate) mod access;
 mod action;

@@ -9,6 +9,7 @@ use std::fs::File;
 use std::io::Write as _;
 use std::path::Path;
 use tests::buyer::{Buyer, reservation};
+use tests::raw_http::call;
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -116,7 +117,7 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     phone.fill("#token", &read_secret(&shop.region.own_secrets().door_token).unwrap()).await;
     phone.tap("button", "Start scanning").await;
     phone.find("#answer h1", "Valid").await;
-    phone.find("#answer .tier", "front, Child <12").await;
+    phone.find("#answer .tier", "Front seats, Child <12").await;
     phone.find("#answer .proof", "Ask to see: Proof of <b>age</b>").await;
     phone.inspect("valid").await;
     phone.reload().await;
@@ -183,6 +184,52 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     .await;
     phone.find("#answer", "This is not one of our tickets").await;
     scan_legacy_codes(&mut shop, &phone, &camera, [&codes[0], &codes[2]]).await;
+
+    shop.region.nodes[0].start_again(&[]).unwrap();
+    shop.region.wait_until_ready().await.unwrap();
+    sign_in_by_link_and_admit_by_name(&shop, &mut phone).await;
+}
+
+async fn sign_in_by_link_and_admit_by_name(shop: &TestShop, phone: &mut WebPhone) {
+    shop.announce("club", "Club night", json!({ "door_search": true, "unlisted": true })).await;
+    let operate = async |route: &str, body: Value| {
+        let (token, path) =
+            (shop.region.admin().unwrap().token, format!("/v1/concerts/club/{route}"));
+        let answer = call(shop.region.nodes[0].admin, &token, "POST", &path, &body).await;
+        assert!(answer.status < 300, "{}", answer.text());
+        answer.json()
+    };
+    let guest = json!({ "request_id": Uuid::new_v4(), "tier": "front", "quantity": 2,
+        "paid_by": "guest", "reason": "press", "name": "Ann <b>Lee", "anytime": true });
+    operate("issue?format=json", guest).await;
+    let sql = shop.region.sql().await.unwrap();
+    let words = "SELECT FROM contact_word WHERE word = 'ann'";
+    wait_until("the name is indexed", async || sql.execute(words, &[]).await.unwrap() > 0).await;
+
+    let sign_in = operate("door-tokens", json!({})).await;
+    let fragment = sign_in["link"].as_str().unwrap().split_once("/door#").unwrap().1;
+    phone.open("about:blank").await;
+    phone.open(&shop.address(&format!("/door#{fragment}"))).await;
+    phone.find("#chosen", "Club night").await;
+    phone.find("#count", "Inside: 0 of 2").await;
+    assert_eq!(phone.address().await.fragment(), None);
+
+    // The answer about the code before the camera covers the button.
+    phone.find("#answer h1", "Not valid").await;
+    phone.evaluate("document.getElementById('open-search').click()", vec![]).await;
+    phone.find("#scanner:has(#answer[hidden])", "").await;
+    phone.fill("#guest", "ann").await;
+    phone.tap("button", "Search").await;
+    phone.find("#found b", "Ann <b>Lee").await;
+    phone.inspect("search").await;
+    phone.tap("button", "Admit").await;
+    phone.find("#answer .tier", "Front seats").await;
+    phone.tap("#answer button", "Back").await;
+    phone.find("#found", "Already used").await;
+
+    operate("door-tokens/revoke", json!({})).await;
+    phone.reload().await;
+    phone.find("[role=alert]", "or has ended").await;
 }
 
 /// Scans the codes that release afaddab would have issued for a used and a void ticket.

@@ -2,6 +2,7 @@
 
 use harness::TestRegion;
 use harness::cluster::read_secret;
+use region_api::{OrderNumber, ReservationId};
 use serde_json::{Value, json};
 use tests::buyer::Buyer;
 use tests::raw_http::{assert_refused, call};
@@ -141,7 +142,8 @@ async fn a_region_that_returns_learns_who_entered_and_left_before_it_takes_a_tic
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replaced_code_that_the_backup_region_admits_leaves_the_ticket_to_its_owner() {
-    let (mut east, west) = east_and_west_with("", json!({ "transferable": true })).await;
+    let concert = json!({ "transferable": true, "door_search": true });
+    let (mut east, west) = east_and_west_with("", concert).await;
     let (buyer, friend) = (Buyer::new(&east).await, Buyer::new(&east).await);
     let sold = buyer.buy(&west, 3).await;
     let ticket = |at: usize| sold["tickets"][at].as_str().unwrap();
@@ -162,6 +164,11 @@ async fn a_replaced_code_that_the_backup_region_admits_leaves_the_ticket_to_its_
         assert_used(&decided(&west, code).await, true);
     }
     assert_eq!(undo(&west, &old[1], "exit").await["undone"], true);
+    let id = ReservationId::parse_unverified(sold["reservation"].as_str().unwrap()).unwrap();
+    let search = json!({ "concert": "demo", "search": OrderNumber::of(&id).to_string() });
+    let found = ask(&west, "search", search).await;
+    assert_eq!(found["missing_regions"], json!(["east"]));
+    assert_eq!(found["tickets"][0]["ticket"], ticket(1), "the copy that is valid");
 
     backup.batch_execute("ALTER TABLE ticket_copy DROP CONSTRAINT outdated").await.unwrap();
     east.nodes[0].start_again(&[]).unwrap();

@@ -65,6 +65,9 @@ pub(super) async fn show_box_office(
     let head = ConcertHead::read(&context, path.get(0, "concert")?, role, "box-office").await?;
     let mut shown = BoxOfficePage::new(head, &relay, TypedSale::default());
     shown.typed.begin_request();
+    // The first region is preselected, so silent ones come last.
+    let reporting: Vec<_> = context.console.nodes.recent().into_keys().collect();
+    shown.regions.sort_by_key(|region| reporting.iter().all(|it| it.as_str() != region.as_str()));
     Ok(page(StatusCode::OK, &shown))
 }
 

@@ -23,7 +23,7 @@ impl TicketService {
             Some(order) => self.find_order_rows(view, order).await?,
             None => {
                 let words = name_words::split(search);
-                guest_search::find_by_name(&self.db, view.concert_id(), words).await?
+                guest_search::find_by_name(&self.db, view.concert_id(), &words).await?
             }
         };
 

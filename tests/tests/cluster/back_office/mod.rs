@@ -1,6 +1,7 @@
 //! The back office of three regions, in the console and with commands. All subjects share one
 //! cluster. Each uses its own concerts and addresses, and leaves all servers running.
 
+mod door;
 mod drafts;
 mod office;
 mod pictures;
@@ -21,6 +22,7 @@ const SUBJECTS: &[(&str, SubjectSteps)] = &[
     ("pictures", |office| Box::pin(pictures::run(office))),
     ("last seats", |office| Box::pin(last_seats::run(&office.cluster))),
     ("drafts", |office| Box::pin(drafts::run(office))),
+    ("door", |office| Box::pin(door::run(office))),
     ("relay", |office| Box::pin(relay::run(office))),
 ];
 

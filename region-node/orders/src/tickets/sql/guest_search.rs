@@ -7,11 +7,10 @@ use store::db::{Db, DbError, to_i64};
 use uuid::Uuid;
 
 statements! {
-    /// `$2` are the beginnings of words; the index finds the first. Valid tickets come first, so
+    /// `$2` begins a word, and `$3` has a pattern for each typed word. Valid tickets come first, so
     /// that repeated searches reach all of a large order.
     GUESTS_BY_NAME finds [
-        "contact_word_start(word, concert_id)", "contact_word_pkey(concert_id, entry, user_hash)",
-        "contact_pkey(concert_id, entry, user_hash)",
+        "contact_word_start(word, concert_id)", "contact_pkey(concert_id, entry, user_hash)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
     ] returns GuestTicketRow { ticket_id: Uuid, name: Option<String> } = "
 SELECT t.ticket_id, (
@@ -19,18 +18,13 @@ SELECT t.ticket_id, (
     WHERE c.concert_id = $1 AND c.entry = named.entry AND c.user_hash = named.user_hash) AS name
 FROM (
     SELECT DISTINCT entry, user_hash FROM (
-        SELECT entry, user_hash FROM contact_word
-        WHERE word >= ($2::text[])[1] AND word < $2[1] || chr(1114111) AND concert_id = $1
+        SELECT * FROM contact_word WHERE word >= $2 AND word < $2 || chr(1114111)
+            AND concert_id = $1
         ORDER BY word OFFSET 0
-    ) first_word CROSS JOIN LATERAL (
-        SELECT string_agg(' ' || word, '') AS words FROM contact_word w
-        WHERE w.concert_id = $1 AND w.entry = first_word.entry
-            AND w.user_hash = first_word.user_hash
-    ) whole
-    WHERE (SELECT bool_and(strpos(words, ' ' || typed) > 0) FROM unnest($2) typed)
+    ) w WHERE all_words LIKE ALL ($3::text[])
 ) named CROSS JOIN LATERAL (
     SELECT * FROM ticket t WHERE t.concert_id = $1 AND t.entry = named.entry OFFSET 0
-) t ORDER BY t.status <> 'valid', t.owner_hash IS NOT NULL, t.entry, t.number LIMIT $3";
+) t ORDER BY t.status <> 'valid', t.owner_hash IS NOT NULL, t.entry, t.number LIMIT $4";
 
     GUESTS_BY_ORDER finds [
         "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
@@ -67,12 +61,13 @@ WHERE concert = $1 AND refund_owed IS NULL AND region = $2 AND issued_at <= $3
 pub(crate) async fn find_by_name(
     db: &Db,
     concert_id: i32,
-    mut words: Vec<String>,
+    words: &[String],
 ) -> Result<Vec<GuestTicketRow>, DbError> {
     // The longest word has the fewest matches.
-    words.sort_by_key(|word| std::cmp::Reverse(word.len()));
+    let Some(longest) = words.iter().max_by_key(|word| word.len()) else { return Ok(Vec::new()) };
+    let patterns: Vec<String> = words.iter().map(|word| format!("% {word}%")).collect();
     let most = to_i64(DOOR_TICKETS_MAX as u64 + 1);
-    let rows = db.query(GUESTS_BY_NAME.sql, &[&concert_id, &words, &most]).await?;
+    let rows = db.query(GUESTS_BY_NAME.sql, &[&concert_id, longest, &patterns, &most]).await?;
     Ok(rows.iter().map(GuestTicketRow::read).collect())
 }
 
