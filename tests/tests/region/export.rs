@@ -108,6 +108,29 @@ async fn sell_for_cash(region: &TestRegion) {
     assert!(issued.status < 300, "{}", issued.text());
 }
 
+/// Each grouping of the revenue of `demo` must have the sums of its export.
+pub(super) async fn assert_revenue_equals(region: &TestRegion, tickets: &[CsvLine]) {
+    let due = "SELECT count(*) FROM summary_due";
+    wait_until("all orders are summed up", async || query_number(region, due).await == 0).await;
+    let same = ["refunded", "tax", "tax_refunded", "owed", "disputed", "at_provider"];
+    for by in ["tier", "category", "code", "day"] {
+        let report = run_ops(region, &["concert", "revenue", "demo", "--by", by]).await;
+        assert_eq!(report["totals"][0]["tickets"], tickets.len(), "{report}");
+        for row in report["rows"].as_array().unwrap() {
+            let (key, mut lines) = (row["key"].as_str().unwrap(), tickets.to_vec());
+            lines.retain(|line| match by {
+                "code" => key.is_empty(),
+                "day" => line["time"].starts_with(key),
+                _ => line[by] == key,
+            });
+            let renamed = [("paid", "price"), ("fees", "fee")];
+            for (field, column) in renamed.into_iter().chain(same.map(|name| (name, name))) {
+                assert_eq!(row[field], sum(&lines, column), "{field} of {row}");
+            }
+        }
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_export_adds_up_to_the_provider_and_to_the_invoices() {
     let mail_server = MailServer::start().await.unwrap();
@@ -151,6 +174,7 @@ async fn the_export_adds_up_to_the_provider_and_to_the_invoices() {
         (9, "59.99|0.00|")
     );
     assert_eq!(sum(&tickets, "at_provider"), kept_by_provider(region).await);
+    assert_revenue_equals(region, &tickets).await;
 
     let documents = export(region, "demo --invoices --semicolon").await;
     assert_eq!(sum(&documents, "total"), sum(&tickets, "price") - sum(&tickets, "refunded"));

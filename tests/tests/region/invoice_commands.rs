@@ -6,7 +6,7 @@ use tests::buyer::Buyer;
 use tests::crowd::verify_books;
 use tests::wait_until;
 
-use super::export::{CsvLine, cells, export, read_csv, sum, try_command};
+use super::export::{CsvLine, assert_revenue_equals, cells, export, read_csv, sum, try_command};
 use super::fixtures::*;
 
 const SELLER: &str = "\n[seller]\nname = 'Tide'\naddress = 'Quay 1'\ntime_zone = 'Asia/Tokyo'\n";
@@ -61,12 +61,14 @@ async fn sell_in_two_concerts(region: &TestRegion) -> String {
 
 async fn the_archiving_changes_nothing(region: &TestRegion, before: &[CsvLine]) {
     let folder = region.folder().join("books");
+    let tickets = export(region, "demo").await;
     ops(region, "concert close demo").await;
     ops(region, "concert settle demo --yes").await;
     ops(region, &format!("concert archive demo --yes --into {}", folder.display())).await;
     let verified =
         ops(region, &format!("verify --archive {}/demo.archive", folder.display())).await;
     assert_eq!(verified["ok"], true);
+    assert_revenue_equals(region, &tickets).await;
 
     let corrected = ops(region, "invoice correct demo --all --vat-rate 19 --reason r --yes").await;
     assert_eq!(corrected["corrected"], 1);

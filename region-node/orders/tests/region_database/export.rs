@@ -21,7 +21,7 @@ INSERT INTO inherited_region VALUES ('west', '', 0, true);
 INSERT INTO ticket_copy (ticket_id, region, concert, tier, entry, number, quantity, user_hash,
     reservation, code, amount, currency, status, issued_at)
 SELECT gen_random_uuid(), region, 'demo', 'A', 1::bigint << 40 | sequence, number, 2,
-    gen_random_uuid(), '', '', 600, 'EUR', 'valid', to_timestamp(at)
+    md5(region)::uuid, '', '', 600, 'EUR', 'valid', to_timestamp(at)
 FROM (VALUES ('west', 9, 1), ('west', 7, 2), ('west', 8, 2), ('south', 1, 3))
     sold (region, sequence, at), generate_series(1, 2) number;
 INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, reason, done_at)
@@ -37,7 +37,7 @@ SELECT 's', n, 1, n % 2, n, jsonb_build_object('number', 's-' || n) || '{
     "lines": [], "amount": 119, "tax": 19}'
 FROM generate_series(1, 4) n"#;
 
-async fn region_with_sales() -> (TestDatabase, Db) {
+pub(super) async fn region_with_sales() -> (TestDatabase, Db) {
     let database = testing::database().await.unwrap();
     let db = connect(&database).await;
     db.migrate(&east()).await.unwrap();

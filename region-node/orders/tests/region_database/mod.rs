@@ -7,6 +7,7 @@ mod inherited_tickets;
 mod mail_queue;
 mod moved_concerts;
 mod pictures;
+mod revenue;
 mod seat_books;
 
 use harness::local::testing;

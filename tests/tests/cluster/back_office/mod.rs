@@ -3,6 +3,7 @@
 
 mod door;
 mod drafts;
+mod money;
 mod office;
 mod pictures;
 mod relay;
@@ -23,6 +24,7 @@ const SUBJECTS: &[(&str, SubjectSteps)] = &[
     ("last seats", |office| Box::pin(last_seats::run(&office.cluster))),
     ("drafts", |office| Box::pin(drafts::run(office))),
     ("door", |office| Box::pin(door::run(office))),
+    ("money", |office| Box::pin(money::run(office))),
     ("relay", |office| Box::pin(relay::run(office))),
 ];
 
