@@ -67,6 +67,8 @@ pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/{concert}/publish", &[Programme]),
     ("GET /console/concerts/{concert}/edit", &[Programme]),
     ("POST /console/concerts/{concert}/edit", &[Programme]),
+    ("GET /console/concerts/{concert}/messages", &[Programme]),
+    ("POST /console/concerts/{concert}/messages", &[Programme]),
     ("POST /console/concerts/{concert}/notice", &[Programme]),
     ("POST /console/concerts/{concert}/pause", &[Programme]),
     ("POST /console/concerts/{concert}/reopen", &[Programme]),

@@ -157,6 +157,7 @@ async fn the_form_replaces_no_concert_and_no_change_of_another_editor() {
 
     let texts = [
         ("title", "Demo"),
+        ("do", "publish"),
         ("time_zone", "Asia/Seoul"),
         ("sale_opens_at", "2047-01-12T10:00"),
         ("currency", "KRW"),

@@ -13,6 +13,7 @@ use super::export::{self, ExportArgs};
 use super::gate_flags::GateFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
+use super::messages::{self, MailedConcert, MessageArgs};
 use super::picture_upload::upload_picture;
 use super::revenue::{self, RevenueArgs};
 use super::save::{fetch_concert, fetch_stored_definition, save_concert, wait_until_applied};
@@ -100,6 +101,10 @@ enum ConcertSubcommand {
         #[arg(long, conflicts_with = "text")]
         remove: bool,
     },
+    /// Send a mail to all buyers, one for each address
+    Message(MessageArgs),
+    /// List the messages and reminders to buyers, and count their mails
+    Messages(MailedConcert),
     /// List orders above a buyer's ticket limit, which can be sold while a region is away, and
     /// refund them
     Excess(ExcessArgs),
@@ -241,6 +246,8 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::Import(args) => import::run(context, &cluster, args).await,
         ConcertSubcommand::List(args) => list::run(context, &cluster, args).await,
         ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
+        ConcertSubcommand::Message(args) => messages::send(context, &cluster, args).await,
+        ConcertSubcommand::Messages(args) => messages::list(context, &cluster, args).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
         ConcertSubcommand::Revenue(args) => revenue::run(context, &cluster, args).await,
         ConcertSubcommand::Export(args) => export::run(context, &cluster, args).await,

@@ -7,10 +7,6 @@ use region_api::typed_time::TypedTimeError;
 use region_api::wire::ConcertDefinition;
 use region_api::{InvalidField, Timestamp, TypedTime, VenueZone};
 
-/// A sale that closes at most this long before the start, or after it, moves with the start. An
-/// earlier end is a deadline of its own.
-const CLOSING_FOLLOWS_MS: u64 = 24 * 3_600_000;
-
 /// The dates that an operator has typed.
 #[derive(Debug, Default)]
 pub(super) struct TypedDates {
@@ -44,8 +40,8 @@ impl TypedDates {
         let instant = |flag: &str, time| instant_of(flag, time, for_others.as_ref());
         definition.time_zone = offset.or(zone);
 
-        if let Some((old, new)) = definition.starts_at.zip(starts) {
-            follow_start(definition, old, new, !is_sale_over && self.closes.is_none())?;
+        if let Some(new) = definition.starts_at.and(starts) {
+            follow_start(definition, new, !is_sale_over && self.closes.is_none())?;
         }
         let d = definition;
         d.starts_at = starts.or(d.starts_at);
@@ -97,22 +93,10 @@ pub(super) fn instant_of(
 
 fn follow_start(
     definition: &mut ConcertDefinition,
-    old: Timestamp,
     new: Timestamp,
     with_sale: bool,
 ) -> Result<(), InvalidField> {
-    let moved = |at: Timestamp| Timestamp::from_ms((at.ms() + new.ms()).saturating_sub(old.ms()));
-    definition.ends_at = definition.ends_at.map(moved);
-    definition.doors_open_at = definition.doors_open_at.map(moved);
-    // Buyers were promised this deadline, so it stays unless the concert moves before it.
-    if new < old && definition.refundable_until.is_some_and(|until| until > new) {
-        definition.refundable_until = definition.refundable_until.map(moved);
-    }
-
-    let Some(closes) = definition.sale_closes_at.filter(|_| with_sale) else { return Ok(()) };
-    if closes.plus_ms(CLOSING_FOLLOWS_MS) >= old {
-        definition.sale_closes_at = Some(moved(closes));
-    } else if closes > new {
+    if let Some(closes) = definition.move_start(new, with_sale).filter(|closes| *closes > new) {
         let closes = definition.time_text(closes);
         let message = format!("is before the end of the sale, {closes}; give --closes too");
         return Err(InvalidField::new("--starts", message));

@@ -25,6 +25,7 @@ pub mod import;
 pub mod import_file;
 mod limits;
 pub mod list;
+mod messages;
 mod picture_upload;
 mod revenue;
 pub(crate) mod save;

@@ -15,21 +15,9 @@ pub(super) fn of_prices(tiers: &[TypedTier], catalogue: &CatalogueFlags) -> Vec<
 
 /// Doubtful dates and rates that are not stored yet.
 pub(super) fn of_values(new: &ConcertDefinition, old: Option<&ConcertDefinition>) -> Vec<String> {
-    let mistakes = new.likely_mistakes(old).into_iter().map(|it| with_flags(it).to_string());
-    mistakes.chain(old.and_then(|old| of_move_into_past(new, old))).collect()
-}
-
-/// A new start that has passed, or that takes the end of returns into the past.
-fn of_move_into_past(new: &ConcertDefinition, old: &ConcertDefinition) -> Option<String> {
-    let (starts, now) =
-        (new.starts_at.filter(|at| Some(*at) != old.starts_at)?, crate::clock::now());
-    if starts < now {
-        return Some(format!("--starts: {} has passed", new.time_text(starts)));
-    }
-    let (until, former) = new.refundable_until.zip(old.refundable_until)?;
-    (until..former).contains(&now).then(|| {
-        format!("--refundable-until: moves to {}, so returns end at once", new.time_text(until))
-    })
+    let into_past = old.and_then(|old| new.move_into_past(old, crate::clock::now()));
+    let mistakes = new.likely_mistakes(old).into_iter().chain(into_past);
+    mistakes.map(|it| with_flags(it).to_string()).collect()
 }
 
 /// The settings that a repeated `create` takes back to their defaults.

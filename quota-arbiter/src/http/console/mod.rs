@@ -24,6 +24,8 @@ mod export;
 mod gate_tests;
 mod halls_page;
 mod invoices;
+mod mail_notice;
+mod messages_page;
 mod navigation;
 mod order_search;
 mod overview;
@@ -106,6 +108,10 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route(
             "/console/concerts/{concert}/door",
             get(door_page::show_door).post(door_page::submit_door),
+        )
+        .route(
+            "/console/concerts/{concert}/messages",
+            get(messages_page::show_messages).post(messages_page::send_message),
         )
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
         .route("/console/concerts/{concert}/export", post(export::download_export))

@@ -58,6 +58,44 @@ impl ConcertDefinition {
             .collect()
     }
 
+    /// Sets the start, and moves the dates that depend on it. `with_sale`: a sale that closes at
+    /// most a day before the start, or after it, moves too. An earlier end is a deadline of its
+    /// own, which stays and is returned.
+    #[doc(hidden)]
+    pub fn move_start(&mut self, new: Timestamp, with_sale: bool) -> Option<Timestamp> {
+        let old = self.starts_at.replace(new)?;
+        let moved =
+            |at: Timestamp| Timestamp::from_ms((at.ms() + new.ms()).saturating_sub(old.ms()));
+        self.ends_at = self.ends_at.map(moved);
+        self.doors_open_at = self.doors_open_at.map(moved);
+        // Buyers were promised this deadline, so it stays unless the concert moves before it.
+        if new < old && self.refundable_until.is_some_and(|until| until > new) {
+            self.refundable_until = self.refundable_until.map(moved);
+        }
+
+        let closes = self.sale_closes_at.filter(|_| with_sale)?;
+        if closes.plus_ms(DAY_MS) < old {
+            return Some(closes);
+        }
+        self.sale_closes_at = Some(moved(closes));
+        None
+    }
+
+    /// A new start that has passed, or that takes the end of returns into the past.
+    #[doc(hidden)]
+    pub fn move_into_past(&self, before: &Self, now: Timestamp) -> Option<InvalidField> {
+        let starts = self.starts_at.filter(|at| Some(*at) != before.starts_at)?;
+        if starts < now {
+            let message = format!("{} has passed", self.time_text(starts));
+            return Some(InvalidField::new("starts_at", message));
+        }
+        let (until, former) = self.refundable_until.zip(before.refundable_until)?;
+        (until..former).contains(&now).then(|| {
+            let message = format!("moves to {}, so returns end at once", self.time_text(until));
+            InvalidField::new("refundable_until", message)
+        })
+    }
+
     /// The end of returns, if a postponement by more than half a day leaves it behind.
     pub(super) fn unmoved_returns(&self, before: &Self) -> Option<InvalidField> {
         let until = self.refundable_until.filter(|at| Some(*at) == before.refundable_until)?;

@@ -243,7 +243,10 @@ pub static CONCERT_SETTINGS: &[ConcertSetting] = &[
         .only_with_tickets()
         .form(Tickets, 3, "Reason for 0 % VAT")
         .hint("Invoices without VAT must name the exemption."),
-    setting!(picture, Picture, Always).since_format(8).form(Texts, 6, "Poster"),
+    setting!(picture, Picture, Always)
+        .since_format(8)
+        .form(Texts, 0, "Poster")
+        .hint("JPEG, PNG or WebP of up to 10 MB. Square is best."),
     setting!(draft, Flag, Always)
         .since_format(8)
         .form(Rules, 3, "Keep as a draft")

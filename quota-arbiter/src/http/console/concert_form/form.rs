@@ -2,9 +2,13 @@
 
 use arbiter_api::channels::ChannelBooks;
 use quota_protocol::{ConcertId, PoolId};
-use region_api::{Currency, Timestamp, wire::ConcertDefinition};
+use region_api::{Currency, Timestamp, seat_map::ListedSeatMap, wire::ConcertDefinition};
 
-use super::values::{FormRow, FormValues, RowList, field_name, time_settings};
+use super::{
+    draw_and_gate::DRAW_TIMES,
+    hall::SeatChoice,
+    values::{FormRow, FormValues, RowList, field_name, time_settings},
+};
 
 /// What saving the form does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,6 +25,18 @@ pub(super) struct ConcertForm {
     /// The definition that the editor has read; for a new concert, the defaults.
     pub(super) base: ConcertDefinition,
     pub(super) values: FormValues,
+    pub(super) facts: FormFacts,
+}
+
+/// The part of the arbiters' state that decides which choices there are.
+#[derive(Clone, Debug, Default)]
+pub(super) struct FormFacts {
+    pub(super) halls: Vec<ListedSeatMap>,
+    /// In the chosen hall.
+    pub(super) seat_choices: Vec<SeatChoice>,
+    /// The edited concert may have buyers, so it stays published and in its hall.
+    pub(super) has_pools: bool,
+    pub(super) is_sale_over: bool,
 }
 
 impl ConcertForm {
@@ -29,7 +45,7 @@ impl ConcertForm {
         let mut values = FormValues::of(&base);
         values.set("sale_opens_at", "");
         values.set(&RowList::tiers().row(0).field("title"), "");
-        Self { purpose: FormPurpose::Create, base, values }
+        Self { purpose: FormPurpose::Create, base, values, facts: FormFacts::default() }
     }
 
     /// Name, dates and codes begin empty: with the old ones, the copy would go on sale at once,
@@ -37,18 +53,22 @@ impl ConcertForm {
     pub(super) fn copy(base: ConcertDefinition) -> Self {
         let mut values = FormValues::of(&base);
         values.set("concert", "");
-        for field in time_settings().map(field_name) {
+        for field in time_settings().map(field_name).chain(DRAW_TIMES).chain(["draw-name"]) {
             values.set(field, "");
         }
         for code in values.rows(&RowList::codes()) {
             values.set(&code.field("text"), "");
         }
-        values.set_tick("draw", base.draw.is_some());
-        Self { purpose: FormPurpose::Copy, base, values }
+        Self { purpose: FormPurpose::Copy, base, values, facts: FormFacts::default() }
     }
 
     pub(super) fn edit(base: ConcertDefinition) -> Self {
-        Self { purpose: FormPurpose::Edit, values: FormValues::of(&base), base }
+        Self {
+            purpose: FormPurpose::Edit,
+            values: FormValues::of(&base),
+            base,
+            facts: FormFacts::default(),
+        }
     }
 
     pub(super) fn is_edit(&self) -> bool {
@@ -69,13 +89,20 @@ impl ConcertForm {
     /// Does what a button other than Save asks for. Returns the id of the element that gets the
     /// focus.
     pub(super) fn press(&mut self, button: &str) -> String {
+        match button {
+            "use-hall" => self.use_hall(),
+            "remove-picture" => {
+                self.values.set("picture", "");
+                return "picture".to_owned();
+            }
+            _ => {}
+        }
         for list in self.values.lists() {
             let (rows, add_button) = (self.values.rows(&list), format!("add-{}", list.id));
-            if button == add_button && rows.len() < list.rows_max {
-                // With the number of a removed tier, a new one would get its currency.
-                let taken = if list == RowList::tiers() { self.base.tiers.len() } else { 0 };
-                let number = rows.last().map_or(0, |last| last.number + 1).max(taken);
-                let field = list.row(number).field(list.first_field);
+            if button == add_button
+                && let Some(row) = self.next_row(&list)
+            {
+                let field = row.field(list.first_field);
                 self.values.set(&field, "");
                 return field;
             }
@@ -85,6 +112,15 @@ impl ConcertForm {
             }
         }
         button.to_owned()
+    }
+
+    /// `None` if the list is full.
+    pub(super) fn next_row(&self, list: &RowList) -> Option<FormRow> {
+        let rows = self.values.rows(list);
+        // With the number of a removed tier, a new one would get its currency.
+        let taken = if *list == RowList::tiers() { self.base.tiers.len() } else { 0 };
+        let number = rows.last().map_or(0, |last| last.number + 1).max(taken);
+        (rows.len() < list.rows_max).then(|| list.row(number))
     }
 
     /// Removes the rows in which nothing was typed, except for the first tier.

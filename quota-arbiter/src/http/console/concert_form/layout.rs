@@ -7,12 +7,15 @@ use region_api::wire::{
 };
 
 use super::{
+    confirmation::SaveQuestion,
+    following_dates::SHOWN,
     form::{ConcertForm, FormPurpose},
     mistakes::FormMistakes,
     parts::{
         FieldKind::{self, Amount, Line, Number, Paragraphs, Tick, Time, WideLine, Zone},
         FormButton, FormField, FormGroup, FormPart, GroupKind, ListedMistake,
     },
+    preview::PhonePreview,
     values::{FormRow, FormValues, RowList, field_name, form_settings, shown_time},
 };
 
@@ -26,6 +29,8 @@ pub(super) struct ConcertFormPage {
     heading: String,
     /// Address of the form.
     path: String,
+    /// Address for leaving without saving.
+    back: String,
     /// The definition from which the form began, as JSON.
     base: String,
     pub(super) notes: Vec<&'static str>,
@@ -34,6 +39,12 @@ pub(super) struct ConcertFormPage {
     mistakes: Vec<ListedMistake>,
     sections: Vec<FormPart>,
     zones: Vec<String>,
+    /// Names and texts of hidden fields.
+    carried: Vec<(String, String)>,
+    is_draft: bool,
+    is_announced_later: bool,
+    preview: PhonePreview,
+    pub(super) question: Option<SaveQuestion>,
 }
 
 impl ConcertFormPage {
@@ -42,7 +53,7 @@ impl ConcertFormPage {
         let layout = FormLayout { form, shown: FormValues::of(&form.base), mistakes, focus };
         let sections = vec![
             layout.concert(),
-            layout.dates(),
+            section("Dates", "", layout.settings(FormSection::Dates)),
             layout.tickets(),
             layout.codes(),
             layout.rules(),
@@ -59,21 +70,50 @@ impl ConcertFormPage {
         }
         listed.extend(at_fields);
 
-        let name = layout.shown.text("concert");
+        let (name, title) = (layout.shown.text("concert"), &form.base.title);
         let (heading, page) = match form.purpose {
             FormPurpose::Create => ("New concert".to_owned(), "new-concert".to_owned()),
-            FormPurpose::Copy => (format!("Copy {name}"), format!("concerts/{name}/copy")),
-            FormPurpose::Edit => (format!("Edit {name}"), format!("concerts/{name}/edit")),
+            FormPurpose::Copy => (format!("Copy {title}"), format!("concerts/{name}/copy")),
+            FormPurpose::Edit => (format!("Edit {title}"), format!("concerts/{name}/edit")),
         };
+        let values = &form.values;
+        let carried = values.fields().filter(|field| field.starts_with(SHOWN));
         Self {
             heading,
             path: format!("/console/{page}"),
+            back: match form.purpose {
+                FormPurpose::Create => "/console/concerts".to_owned(),
+                _ => format!("/console/concerts/{name}/overview"),
+            },
             base: serde_json::to_string(&form.base).unwrap_or_default(),
             notes: notes(form.purpose, &form.base),
             outcome: "Nothing was saved",
             mistakes: listed,
             sections,
             zones: suggested_zones(),
+            carried: carried.map(|it| (it.to_owned(), values.text(it).to_owned())).collect(),
+            is_draft: values.is_filled("draft"),
+            is_announced_later: values.is_filled("announce_at"),
+            preview: PhonePreview::of(form),
+            question: None,
+        }
+    }
+
+    fn save_label(&self) -> &'static str {
+        match &self.question {
+            Some(SaveQuestion { mails: Some(_), .. }) => "Save and send the mails",
+            Some(_) => "Save anyway",
+            None => "Save",
+        }
+    }
+
+    fn consequence(&self) -> &str {
+        match &self.question {
+            Some(SaveQuestion { mails: Some(mails), .. }) => &mails.heading,
+            Some(_) => "Something may be a mistake",
+            None if self.is_draft => "Buyers do not see a draft until you publish it",
+            None if self.is_announced_later => "Buyers see what you save, from the announcement on",
+            None => "Buyers see what you save at once",
         }
     }
 }
@@ -84,17 +124,12 @@ fn notes(purpose: FormPurpose, base: &ConcertDefinition) -> Vec<&'static str> {
         (
             base.gate.is_some(),
             "This is a gate. Its number of tickets is the number of visitors at once, and its time \
-             to pay is the length of a visit. The shop's address and the rate stay as they are.",
+             to pay is the length of a visit.",
         ),
         (
             purpose == FormPurpose::Edit && base.draw.is_some(),
-            "This concert has a draw, whose settings stay as they are. Tiers and limits cannot \
-             change from the opening of its entry until it is done.",
-        ),
-        (
-            base.seat_map.is_some(),
-            "This concert has numbered seats. Its map and the seats of its tiers stay as they are. \
-             A tier that you add here has no seats.",
+            "This concert has a draw. The draw, tiers and limits cannot change from the opening of \
+             its entry until it is done.",
         ),
     ];
     notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect()
@@ -108,7 +143,7 @@ fn suggested_zones() -> Vec<String> {
     zones
 }
 
-fn group(kind: GroupKind, heading: &str, parts: Vec<FormPart>) -> FormPart {
+pub(super) fn group(kind: GroupKind, heading: &str, parts: Vec<FormPart>) -> FormPart {
     FormPart::Group(FormGroup { kind, heading: heading.to_owned(), note: "", parts })
 }
 
@@ -121,8 +156,8 @@ fn section(heading: &str, note: &'static str, parts: Vec<FormPart>) -> FormPart 
     })
 }
 
-struct FormLayout<'a> {
-    form: &'a ConcertForm,
+pub(super) struct FormLayout<'a> {
+    pub(super) form: &'a ConcertForm,
     /// The texts of the definition from which the form began.
     shown: FormValues,
     mistakes: &'a FormMistakes,
@@ -134,18 +169,9 @@ impl FormLayout<'_> {
         let mut parts = self.settings(FormSection::Texts);
         if !self.form.is_edit() {
             let hint = "Never changes. If empty, it is made from the title.";
-            parts.insert(1, self.field("concert", Line, "Name in the web address", hint));
+            parts.insert(2, self.field("concert", Line, "Name in the web address", hint));
         }
         section("Concert", "", parts)
-    }
-
-    fn dates(&self) -> FormPart {
-        let mut parts = self.settings(FormSection::Dates);
-        if self.form.purpose == FormPurpose::Copy && self.form.base.draw.is_some() {
-            let hint = "Like the original's. Its times move with the first opening of the sale.";
-            parts.push(self.field("draw", Tick, "The copy has a draw of its own", hint));
-        }
-        section("Dates", "", parts)
     }
 
     fn tickets(&self) -> FormPart {
@@ -157,6 +183,12 @@ impl FormLayout<'_> {
         };
         let mut parts = vec![FormPart::from(currency)];
         parts.extend(self.settings(FormSection::Tickets));
+        if !self.form.facts.has_pools && self.form.base.gate.is_none() {
+            let hint = "Each category of its seats becomes a tier. Add halls under “Halls”.";
+            let hall = self.choice("hall", "Hall", hint, self.form.hall_options());
+            let button = self.button("use-hall".to_owned(), "Use this hall");
+            parts.push(group(GroupKind::Line, "", vec![hall, button]));
+        }
 
         let (list, rows) = (RowList::tiers(), self.form.values.rows(&RowList::tiers()));
         parts.extend((1..).zip(&rows).map(|(position, row)| self.tier(position, row, rows.len())));
@@ -181,8 +213,11 @@ impl FormLayout<'_> {
             self.field(&row.field("title"), Line, "Title", ""),
             self.field(&row.field("price"), Amount, &price_label, ""),
             self.total_field(row).into(),
-            group(GroupKind::Fold, "Fee, short name, hiding", rare),
         ];
+        if self.form.hall().is_some() && !(is_saved && self.form.facts.has_pools) {
+            parts.push(self.choice(&row.field("seats"), "Seats", "", self.form.seat_options(row)));
+        }
+        parts.push(group(GroupKind::Fold, "Fee, short name, hiding", rare));
 
         let list = RowList::categories(row);
         for (position, category) in (1..).zip(self.form.values.rows(&list)) {
@@ -279,11 +314,15 @@ impl FormLayout<'_> {
         let mut parts = self.settings(FormSection::Rules);
         parts.push(fold("Conditions for returns", FormSection::Returns));
         parts.push(fold("Limits, time to pay, accounts", FormSection::Limits));
+        parts.push(self.draw());
+        parts.extend(self.gate());
         section("Rules", "", parts)
     }
 
     fn settings(&self, section: FormSection) -> Vec<FormPart> {
-        form_settings().filter(|it| it.section == section).map(|it| self.setting(it)).collect()
+        let is_published = self.form.facts.has_pools && !self.form.base.draft;
+        let settings = form_settings().filter(|it| !(it.name == "draft" && is_published));
+        settings.filter(|it| it.section == section).map(|it| self.setting(it)).collect()
     }
 
     fn setting(&self, setting: &ConcertSetting) -> FormPart {
@@ -293,7 +332,12 @@ impl FormLayout<'_> {
             SettingKind::Line if setting.name == "title" => WideLine,
             SettingKind::Line | SettingKind::Duration(..) => Line,
             SettingKind::Text => Paragraphs,
-            SettingKind::Url | SettingKind::Picture => WideLine,
+            SettingKind::Url if setting.name == "picture_url" => {
+                let field = self.field(setting.name, WideLine, setting.label, setting.hint);
+                return group(GroupKind::Fold, "A picture on another site", vec![field]);
+            }
+            SettingKind::Url => WideLine,
+            SettingKind::Picture => FieldKind::Poster,
             SettingKind::Count(..) => Number,
             SettingKind::Flag => Tick,
             SettingKind::Rate => Amount,
@@ -320,6 +364,7 @@ impl FormLayout<'_> {
             label: label.to_owned(),
             hint: hint.to_owned(),
             value: value.to_owned(),
+            options: Vec::new(),
             mistake: self.mistakes.at(id).map(str::to_owned),
             is_changed: value != self.shown.text(id),
             is_fixed: false,
@@ -327,13 +372,27 @@ impl FormLayout<'_> {
         }
     }
 
-    fn field(&self, id: &str, kind: FieldKind, label: &str, hint: &str) -> FormPart {
+    pub(super) fn choice(
+        &self,
+        id: &str,
+        label: &str,
+        hint: &str,
+        options: Vec<(String, String)>,
+    ) -> FormPart {
+        FormField { options, ..self.plain_field(id, FieldKind::Choice, label, hint) }.into()
+    }
+
+    pub(super) fn field(&self, id: &str, kind: FieldKind, label: &str, hint: &str) -> FormPart {
         self.plain_field(id, kind, label, hint).into()
     }
 
     fn total_field(&self, row: &FormRow) -> FormField {
         let field = self.plain_field(&row.field("total"), Number, "Number of tickets", "");
-        let seated = self.form.base.tiers.get(row.number).filter(|tier| tier.seats.is_some());
+        if self.form.seat_choice(row).is_some() {
+            return FormField { hint: "With seats, always one for each.".to_owned(), ..field };
+        }
+        let is_kept = !self.form.values.is_filled(&row.field("seats"));
+        let seated = self.form.seated_tier(row).filter(|_| is_kept);
         let Some(tier) = seated else { return field };
         let unit = if tier.wheelchair { "wheelchair space" } else { "seat" };
         let program = common::program_name::name();
@@ -352,6 +411,9 @@ impl FormLayout<'_> {
         let original = shown_time(setting, base);
         let hint = match original.filter(|_| self.form.purpose == FormPurpose::Copy) {
             Some(at) => format!("{hint} The original has {}.", base.time_text(at)),
+            None if original.is_some() && matches!(setting.name, "doors_open_at" | "ends_at") => {
+                "Moves with the start, unless you change it too.".to_owned()
+            }
             None => hint.to_owned(),
         };
         self.field(field_name(setting), Time, setting.label, hint.trim_start())

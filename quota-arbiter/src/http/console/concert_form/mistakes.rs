@@ -7,7 +7,9 @@ use super::values::{FormRow, FormValues, RowList};
 use crate::http::Refusal;
 
 /// Parts of the checks' messages, and the form's words for them. They are replaced in this order.
-const WORDS: [(&str, &str); 10] = [
+const WORDS: [(&str, &str); 12] = [
+    ("draw.entry_opens_at", "the opening of the draw's entry"),
+    ("card needs save_card", "a saved card needs the tick “Entries need a card”"),
     ("unless sale_closes_at is set", "unless the sale has an end of its own"),
     ("needs starts_at", "needs the start of the concert"),
     ("starts_at", "the start of the concert"),
@@ -101,9 +103,7 @@ impl FormMistakes {
         let subject = match path.as_str() {
             "tiers" => "the tiers",
             "codes" => "the codes",
-            "draw.entry_opens_at" => "the opening of the draw's entry",
-            "draw.draw_at" => "the time of the draw",
-            _ if path.starts_with("draw") => "the draw",
+            "draw" => "the draw",
             _ => path,
         };
         match field_of(path, values) {
@@ -122,8 +122,12 @@ fn field_of(path: &str, values: &FormValues) -> Option<String> {
         let field = match path {
             "public_opens_at" => "sale_opens_at",
             "sale_opens_at" if values.is_filled("presale_opens_at") => "presale_opens_at",
-            "tiers" | "codes" => return None,
-            _ if path.starts_with("draw") || path.contains(['.', ' ']) => return None,
+            "seat_map" => "hall",
+            "tiers" | "codes" | "draw" => return None,
+            _ if path.starts_with("draw.") || path.starts_with("gate.") => {
+                return Some(path.replace('.', "-"));
+            }
+            _ if path.contains(['.', ' ']) => return None,
             _ => path,
         };
         return Some(field.to_owned());

@@ -1,13 +1,18 @@
 //! The form that creates, copies and edits a concert.
 //!
-//! The server keeps no draft: the page carries the typed texts, and the definition from which they
-//! began. That definition also supplies all settings for which the form has no field.
+//! The server keeps no unsaved form: the page carries the typed texts, and the definition from
+//! which they began. That one also supplies all settings for which the form has no field.
 
+mod confirmation;
+mod draw_and_gate;
+mod following_dates;
 mod form;
+mod hall;
 mod layout;
 mod merge;
 mod mistakes;
 mod parts;
+mod preview;
 mod reader;
 mod row_reader;
 #[cfg(test)]

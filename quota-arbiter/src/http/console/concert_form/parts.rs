@@ -20,6 +20,10 @@ pub(super) enum FieldKind {
     Zone,
     Time,
     Tick,
+    /// A list of options.
+    Choice,
+    /// An upload. The value is the id of the stored picture.
+    Poster,
 }
 
 #[derive(askama::Template)]
@@ -30,6 +34,8 @@ pub(super) struct FormField {
     pub(super) label: String,
     pub(super) hint: String,
     pub(super) value: String,
+    /// Values and labels of a choice.
+    pub(super) options: Vec<(String, String)>,
     pub(super) mistake: Option<String>,
     /// Whether the editor has changed it.
     pub(super) is_changed: bool,
@@ -78,6 +84,10 @@ pub(super) struct ListedMistake {
 }
 
 impl FormField {
+    fn poster(&self) -> String {
+        super::preview::poster_path(&self.value)
+    }
+
     /// A date field takes no offset and drops what it cannot show, so those need a text field.
     fn input_type(&self) -> &'static str {
         let has_picker_form = self.value.len() == "2031-06-12T20:00".len()

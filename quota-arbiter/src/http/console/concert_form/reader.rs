@@ -14,7 +14,7 @@ use region_api::{
     body::Checked as _,
     search_text::fold,
     wire::{
-        ConcertDefinition, DrawDefinition, TierDefinition, VatRate,
+        ConcertDefinition, TierDefinition, VatRate,
         setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind},
     },
 };
@@ -56,7 +56,10 @@ impl<'a> FormReader<'a> {
         }
         self.read_dates(&mut definition, is_sale_over);
         self.check_rules(&definition);
-        definition.tiers = self.read_tiers();
+        definition.gate = self.read_gate();
+        let is_new_gate = definition.gate.is_some() && self.form.base.gate.is_none();
+        definition.tiers = if is_new_gate { vec![self.read_visits()] } else { self.read_tiers() };
+        definition.seat_map = self.read_hall(&definition.tiers);
         definition.codes = self.read_codes(&definition.tiers);
 
         if self.mistakes.is_empty() {
@@ -147,9 +150,7 @@ impl<'a> FormReader<'a> {
         }
         definition.sale_opens_at = presale.or(sale).unwrap_or(base.sale_opens_at);
         definition.public_opens_at = presale.and(sale);
-        if !self.form.is_edit() {
-            definition.draw = self.copied_draw(definition.sale_opens_at);
-        }
+        definition.draw = self.read_draw(definition.sale_opens_at, zone.as_ref());
 
         if presale.zip(sale).is_some_and(|(presale, sale)| presale >= sale) {
             self.mistakes.add("presale_opens_at", "must be before the sale opens");
@@ -174,7 +175,7 @@ impl<'a> FormReader<'a> {
     }
 
     /// Another zone moves a time, unless the concert had none and its times were shown in UTC.
-    fn read_time(
+    pub(super) fn read_time(
         &mut self,
         field: &str,
         stored: Option<Timestamp>,
@@ -187,23 +188,6 @@ impl<'a> FormReader<'a> {
         }
         let utc = VenueZone::from_stored("UTC".to_owned());
         self.parse(field, |text| text.parse::<TypedTime>()?.instant(zone.or(Some(&utc))))
-    }
-
-    /// A draw like the original's, but shared with no concert, and moved with the sale.
-    fn copied_draw(&self, sale_opens_at: Timestamp) -> Option<DrawDefinition> {
-        let base = &self.form.base;
-        let draw = base.draw.clone().filter(|_| self.form.values.is_filled("draw"))?;
-        let moved = |at: Timestamp| {
-            let ms = at.ms() + sale_opens_at.ms();
-            Timestamp::from_ms(ms.saturating_sub(base.sale_opens_at.ms()))
-        };
-        Some(DrawDefinition {
-            name: None,
-            entry_opens_at: moved(draw.entry_opens_at),
-            entry_closes_at: draw.entry_closes_at.map(moved),
-            draw_at: draw.draw_at.map(moved),
-            ..draw
-        })
     }
 
     fn check_rules(&mut self, definition: &ConcertDefinition) {
@@ -283,12 +267,11 @@ pub(super) fn plain_definition() -> ConcertDefinition {
 
 /// Whether regions no longer take this field once the sale is over.
 fn is_of_sale(field: &str) -> bool {
-    let is_of_row = field.starts_with("tier-") || field.starts_with("code-") || field == "currency";
-    is_of_row
+    ["tier-", "code-", "currency", "hall", "draw", "gate-"].iter().any(|it| field.starts_with(it))
         || CONCERT_SETTINGS.iter().any(|it| field_name(it) == field && !it.changes_after_sale())
 }
 
-fn parse_duration_ms(text: &str, least: u64, most: u64) -> Result<u64, String> {
+pub(super) fn parse_duration_ms(text: &str, least: u64, most: u64) -> Result<u64, String> {
     let duration = humantime::parse_duration(&fold(text)).ok();
     let ms = duration.and_then(|duration| u64::try_from(duration.as_millis()).ok());
     ms.filter(|ms| (least..=most).contains(ms)).ok_or_else(|| {

@@ -39,7 +39,6 @@ impl FormReader<'_> {
             let TypedPrice { amount, fee } = self.read_price(row, currency);
             let currency_or_any = currency.unwrap_or(plain_definition().tiers[0].price.currency);
             let taken: Vec<_> = tiers.iter().map(|it| it.tier.to_string()).collect();
-            self.require(&row.field("total"), "enter how many tickets there are");
             let tier = TierDefinition {
                 tier: self.read_row_name(row, &rows, "tier", &taken),
                 title: self.line(&row.field("title"), stored.map_or("", |it| &it.title)),
@@ -48,10 +47,10 @@ impl FormReader<'_> {
                 fee,
                 prices: self.read_categories(row, currency, &tiers),
                 hidden: form.values.is_filled(&row.field("hidden")),
-                seats: stored.and_then(|it| it.seats.clone()),
-                wheelchair: stored.is_some_and(|it| it.wheelchair),
+                seats: None,
+                wheelchair: false,
             };
-            tiers.push(tier);
+            tiers.push(self.read_seats(row, tier));
         }
         tiers
     }

@@ -95,7 +95,7 @@ impl FormValues {
         self.set(field, if is_ticked { "on" } else { "" });
     }
 
-    fn set_optional(&mut self, field: &str, value: Option<impl ToString>) {
+    pub(super) fn set_optional(&mut self, field: &str, value: Option<impl ToString>) {
         self.set(field, &value.map(|value| value.to_string()).unwrap_or_default());
     }
 
@@ -141,6 +141,7 @@ impl FormValues {
             values.show_setting(setting, definition);
         }
         values.set_optional("currency", definition.tiers.first().map(|it| it.price.currency));
+        values.show_draw_and_gate(definition);
 
         for (number, tier) in definition.tiers.iter().take(TIERS_PER_CONCERT_MAX).enumerate() {
             values.show_tier(&RowList::tiers().row(number), tier);
@@ -246,7 +247,7 @@ pub(super) fn duration_text(ms: u64) -> String {
 }
 
 /// A time as a browser's date field has it. One that occurs twice also gets its offset.
-fn time_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
+pub(super) fn time_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
     let local = venue_time(zone, &TimeZone::UTC, at);
     let text = local.strftime("%Y-%m-%dT%H:%M").to_string();
     let instant = text.parse::<TypedTime>().and_then(|time| time.instant(zone));
