@@ -45,10 +45,6 @@ impl RegionCall {
         Self::new(Method::GET, path.into(), Some(String::new()))
     }
 
-    pub(in crate::http) fn delete(path: impl Into<String>) -> Self {
-        Self { method: Method::DELETE, ..Self::get(path) }
-    }
-
     pub(in crate::http) fn post(path: impl Into<String>, body: &impl Serialize) -> Self {
         let json = serde_json::to_string(body).expect("the bodies of the API are JSON");
         Self::new(Method::POST, path.into(), Some(json))
