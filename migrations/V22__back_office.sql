@@ -2,7 +2,35 @@
 
 -- Orders: search, changed addresses and void tickets.
 
+-- One row for each word in the name of a paid order's buyer.
+CREATE TABLE contact_word (
+    concert_id integer NOT NULL,
+    entry      bigint NOT NULL,
+    user_hash  uuid NOT NULL,
+    word       text COLLATE "C" NOT NULL,  -- without case and accents
+    all_words  text COLLATE "C" NOT NULL,  -- sorted, each after a space
+    sold_at    timestamptz NOT NULL,       -- with all_words, a search needs no other row
+    PRIMARY KEY (concert_id, entry, user_hash, word),
+    FOREIGN KEY (concert_id, entry, user_hash) REFERENCES contact ON DELETE CASCADE
+);
+CREATE INDEX contact_word_start ON contact_word (word, concert_id);
 
+CREATE INDEX operator_action_order ON operator_action ((details -> 'concert_id'), (details -> 'entry'))
+    WHERE details ? 'entry';
+
+ALTER TABLE ticket ADD COLUMN voided_at timestamptz;  -- by staff, without a refund
+ALTER TABLE ticket_copy ADD COLUMN voided_at timestamptz;
+
+-- A won dispute makes the tickets of its payment valid again, also at a node of an earlier version.
+CREATE FUNCTION keep_void() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    NEW.status := 'void';
+    RETURN NEW;
+END $$;
+CREATE TRIGGER keep_void BEFORE UPDATE ON ticket FOR EACH ROW
+    WHEN (NEW.voided_at IS NOT NULL) EXECUTE FUNCTION keep_void();
+CREATE TRIGGER keep_void BEFORE UPDATE ON ticket_copy FOR EACH ROW
+    WHEN (NEW.voided_at IS NOT NULL) EXECUTE FUNCTION keep_void();
 
 
 -- Summaries of orders, and revenue. Triggers only note that an order has changed. A task computes

@@ -2,7 +2,9 @@
 -- Run it with `psql --no-psqlrc --no-align --tuples-only` on the database that count-sales.sql counted.
 SELECT (to_jsonb(t) || jsonb_build_object(
            'region', (SELECT region FROM region), 'currency', price_currency, 'code', '',
-           'reservation', coalesce(signed_id, ''), 'refunded', refund_id IS NOT NULL))::text AS ticket
+           'reservation', coalesce(signed_id, ''), 'refunded', refund_id IS NOT NULL,
+           'voided_at', (SELECT to_jsonb(v) -> 'voided_at' FROM ticket v WHERE v.ticket_id = t.ticket_id)))::text AS ticket
 FROM ticket_with_seat t
 UNION ALL
-SELECT (to_jsonb(t) || '{"code": ""}')::text FROM written_off_ticket t
+SELECT (to_jsonb(t) || to_jsonb(c) || '{"code": ""}')::text
+FROM written_off_ticket t JOIN ticket_copy c USING (ticket_id)

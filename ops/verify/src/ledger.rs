@@ -289,8 +289,8 @@ pub fn invariant_sales_rollup(books: &ConcertBooks, problems: &mut ProblemList) 
 }
 
 /// Checks that sold reservations have exactly their numbered tickets, owned by the buyer
-/// unless they were transferred, and others have no valid tickets. Refunded tickets and those of a
-/// disputed payment are void.
+/// unless they were transferred, and others have no valid tickets. Refunded and voided tickets and
+/// those of a disputed payment are void.
 pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
     use region_api::wire::TicketStatus;
     const INVARIANT: &str = "invariant_tickets";
@@ -301,6 +301,8 @@ pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
     let mut refunded: HashMap<i64, Vec<i16>> = HashMap::new();
     let disputed = books.payments.iter().filter(|payment| payment.disputed);
     let disputed: HashSet<&String> = disputed.map(|payment| &payment.intent).collect();
+    let voided = books.tickets.iter().filter(|ticket| ticket.voided_at.is_some());
+    let voided: HashSet<(i64, i16)> = voided.map(|ticket| (ticket.entry, ticket.number)).collect();
     for ticket in &books.tickets {
         let Some(row) = reservations.get(&ticket.entry) else {
             let detail = format!("ticket {} has no reservation", ticket.ticket_id);
@@ -336,8 +338,9 @@ pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
         let refunded = refunded.remove(&row.entry).unwrap_or_default();
         let is_disputed = row.intent.as_ref().is_some_and(|intent| disputed.contains(intent));
         let admits = row.state == ReservationRowState::Sold && !is_disputed;
+        let has_ended = |it: i16| refunded.contains(&it) || voided.contains(&(row.entry, it));
         let expected: Vec<i16> =
-            (1..=row.quantity).filter(|number| admits && !refunded.contains(number)).collect();
+            (1..=row.quantity).filter(|number| admits && !has_ended(*number)).collect();
         if numbers != expected || refunded.len() != row.refunded_tickets as usize {
             let ReservationRow { entry, state, quantity, refunded_tickets, .. } = row;
             let detail = format!(

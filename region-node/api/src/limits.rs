@@ -72,6 +72,12 @@ pub const DIFFICULTY_BITS_MAX: u8 = 32;
 pub const RETURN_URL_MAX_BYTES: usize = 2_000;
 /// A request body, in bytes.
 pub const BODY_MAX_BYTES: usize = 16 * 1024;
+/// Orders on one page of a list, unless the request names a number.
+pub(crate) const ORDER_PAGE_DEFAULT: u16 = 50;
+/// Most orders on one page: about 400 kB of JSON.
+pub(crate) const ORDER_PAGE_MAX: u16 = 1_000;
+/// Longest search for an order, bytes. The link in a mail fits.
+pub(crate) const ORDER_SEARCH_MAX_BYTES: usize = 1_000;
 
 /// Longest text of a message to all buyers: about a page. The arbiters' snapshots hold it.
 #[doc(hidden)]

@@ -49,4 +49,4 @@ ticket-received = This ticket was given to you. If the concert is cancelled, the
 mine-received = <b>1 ticket</b>, given to you
 mine-given = { $given } given away
 mine-some-given = <b>{ tickets }</b>, { $given } given away
-door-transferred = This code was replaced when the ticket was given to somebody else. Ask for the new code.
+door-transferred = This code was replaced when the ticket was given to somebody else or sent to another address. Ask for the new code.

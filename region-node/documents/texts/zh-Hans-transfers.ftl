@@ -49,4 +49,4 @@ ticket-received = 此票由他人转赠给您。如演出取消，票款退还�
 mine-received = <b>1 张票</b>，他人转赠
 mine-given = 已转赠 { $given } 张
 mine-some-given = <b>{ tickets }</b>，已转赠 { $given } 张
-door-transferred = 此票已转赠他人，这个二维码已被替换。请对方出示新的二维码。
+door-transferred = 此票已转赠他人或改发到其他邮箱，这个二维码已被替换。请对方出示新的二维码。

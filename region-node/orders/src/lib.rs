@@ -1,6 +1,8 @@
 //! Money and tickets: payments, refunds, tickets, notifications and the settlement.
 
 #[doc(hidden)]
+pub mod back_office;
+#[doc(hidden)]
 pub mod continuation;
 #[deprecated = "kept for programs written against earlier releases"]
 mod deprecated;

@@ -163,6 +163,14 @@ pub(crate) const MESSAGE_CONTACTS_PER_BATCH: usize = 1_000;
 pub(crate) const MESSAGE_PEER_WAIT: Duration = Duration::from_secs(600);
 /// Names and e-mail addresses are removed so many days after the concert.
 pub const CONTACT_DAYS: i32 = 30;
+/// Words of a name by which staff can find it. Each is a row.
+pub(crate) const NAME_WORDS_MAX: usize = 12;
+/// Characters of such a word that count. An entry of an index must be short.
+pub(crate) const NAME_WORD_MAX_CHARS: usize = 40;
+/// Matches that a search counts for each typed word to choose the rarest: a few milliseconds.
+pub(crate) const NAME_MATCHES_COUNTED_MAX: i64 = 10_000;
+/// The newest mails, and actions of staff, that the details of an order have.
+pub(crate) const ORDER_EVENTS_SHOWN_MAX: i64 = 100;
 /// Payment ids of an archived concert are kept this long: card networks allow disputes for up to
 /// 540 days.
 pub const ARCHIVED_PAYMENT_MONTHS: i32 = 18;

@@ -6,6 +6,10 @@ use store::db::statements::SaleStatement;
 pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("archive", crate::settlement::archive::STATEMENTS),
     ("archived_draws", crate::settlement::archived_draws::STATEMENTS),
+    ("back_office::changes", crate::back_office::changes::STATEMENTS),
+    ("back_office::details", crate::back_office::details::STATEMENTS),
+    ("back_office::name_words", crate::back_office::name_words::STATEMENTS),
+    ("back_office::search", crate::back_office::search::STATEMENTS),
     ("buyer_overview", crate::history::buyer_overview::STATEMENTS),
     ("console", crate::history::console::STATEMENTS),
     ("admitted_codes", crate::tickets::sql::admitted_codes::STATEMENTS),

@@ -390,6 +390,7 @@ impl TicketService {
             refund_id: row.refund_id,
             issued_at: row.issued_at,
             used_at: row.used_at,
+            voided_at: row.voided_at,
             concert,
         })
     }

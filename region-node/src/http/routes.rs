@@ -167,6 +167,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/draws/{draw}/beacon", put(draws::operators::put_beacon))
         .merge(published_draws())
         .merge(crate::pictures::api::routes())
+        .merge(crate::operators::paid_orders::routes())
         .merge(seats::routes())
         .merge(settlement::routes())
         .fallback(unknown_route)

@@ -9,6 +9,7 @@ pub(crate) mod export;
 mod ledger_snapshot;
 pub(crate) mod messages;
 pub(crate) mod order_history;
+pub(crate) mod paid_orders;
 pub(crate) mod revenue;
 pub(crate) mod route_roles;
 pub(crate) mod sale_changes;

@@ -242,7 +242,8 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
         LedgerTable::Ticket => {
             let plain =
                 "ticket_id, entry, number, tier, seat, holder_hash, owner_hash, status, refund_id";
-            ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
+            let columns = [plain, at!("issued_at"), at!("used_at"), at!("voided_at")];
+            (columns.join(", "), "ticket_id", uuid()?)
         }
         LedgerTable::WrittenOffTicket => {
             let plain =

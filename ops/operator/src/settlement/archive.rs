@@ -169,7 +169,9 @@ fn new_archive(
     let formats = records.books.iter().map(|books| books.state.definition.format_version());
     let documents = records.books.iter().flat_map(|books| &books.invoices);
     let corrections = documents.filter(|row| row.is_correction).map(|_| CORRECTION_FORMAT_VERSION);
-    let format = formats.chain(corrections).max().unwrap_or(1);
+    let tickets = records.books.iter().flat_map(|books| &books.tickets);
+    let voided = tickets.filter(|row| row.voided_at.is_some()).map(|_| CORRECTION_FORMAT_VERSION);
+    let format = formats.chain(corrections).chain(voided).max().unwrap_or(1);
     ConcertArchive {
         version: match has_draw {
             _ if format > SEAT_FORMAT_VERSION => format,

@@ -35,7 +35,8 @@ pub(super) const CATALOGUE_FORMAT_VERSION: u32 = 5;
 pub const LATEST_FORMAT_VERSION: u32 = CATALOGUE_FORMAT_VERSION;
 /// The version for a concert with numbered seats: also has `seat_maps` and the seats of all rows.
 pub const SEAT_FORMAT_VERSION: u32 = 6;
-/// The version for books with a corrected invoice, which earlier readers would take for a refund.
+/// The version for books with a corrected invoice, which earlier readers would take for a refund,
+/// or with a ticket that staff have voided.
 pub(super) const CORRECTION_FORMAT_VERSION: u32 = 7;
 
 /// Whether the books have something that a reader of version 4 would refuse or overlook.

@@ -80,6 +80,8 @@ pub enum ExportedState {
     Refunded,
     /// A payment that bought no ticket, and whose balance at the provider is not 0.
     NoTicket,
+    /// Voided by staff, and still paid.
+    Void,
 }
 
 impl ExportedState {
@@ -91,6 +93,7 @@ impl ExportedState {
             Self::Disputed => "disputed",
             Self::Refunded => "refunded",
             Self::NoTicket => "no_ticket",
+            Self::Void => "void",
         }
     }
 }

@@ -27,7 +27,9 @@ mod invoice_correction;
 pub mod ledger;
 #[doc(hidden)]
 pub mod messages;
+mod order_details;
 pub mod order_history;
+mod order_list;
 pub mod payment;
 pub mod people;
 mod price_category;
@@ -81,7 +83,14 @@ pub use invoice::{
 };
 pub use invoice_correction::{CorrectedInvoice, InvoiceCorrection};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
+pub use order_details::{
+    AddressChange, OrderChanged, OrderDetails, OrderMail, OrderedTicket, ResendRequest,
+    StaffAction, VoidRequest,
+};
 pub use order_history::{GrantSource, OrderHistory, OrderStep};
+pub use order_list::{
+    ListedOrder, OrderCursor, OrderCursorError, OrderList, OrderSearch, PaidOrderState,
+};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
 pub use price_category::{
     CategoryName, FULL_PRICE, OrderLine, PriceCategory, PricesRequest, price_of_ticket,

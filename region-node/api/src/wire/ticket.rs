@@ -60,7 +60,7 @@ impl Ticket {
 pub enum TicketStatus {
     /// The ticket admits its holder.
     Valid,
-    /// The ticket was refunded or its payment charged back.
+    /// The ticket was refunded or voided by staff, or its payment charged back.
     Void,
     /// The ticket was checked at the door.
     Used,

@@ -133,6 +133,9 @@ pub struct SoldTicket {
     pub issued_at: Timestamp,
     /// Time of the first check at the entrance.
     pub used_at: Option<Timestamp>,
+    /// When staff voided it without a refund; missing if they did not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub voided_at: Option<Timestamp>,
 }
 
 impl SoldTicket {

@@ -21,9 +21,10 @@ use uuid::Uuid;
 
 statements! {
     BOOKED_TICKETS finds ["ticket_pkey(ticket_id)"] returns BookedTicket {
-        ticket_id: Uuid, is_refunded: bool, is_used: bool, transfers: Option<i32>,
+        ticket_id: Uuid, is_refunded: bool, is_used: bool, is_voided: bool, transfers: Option<i32>,
     } = "
-SELECT ticket_id, refund_id IS NOT NULL AS is_refunded, used_at IS NOT NULL AS is_used, transfers
+SELECT ticket_id, refund_id IS NOT NULL AS is_refunded, used_at IS NOT NULL AS is_used, transfers,
+       voided_at IS NOT NULL AS is_voided
 FROM ticket WHERE ticket_id = ANY ($1::uuid[])";
 
     /// `$5` is the copy of the first ticket. Changes nothing if the entry is another order by now.
@@ -58,6 +59,9 @@ UPDATE ticket SET owner_hash = $2, holder_hash = $3, transfers = $4, offer_key =
     transferred_at = now()
 WHERE ticket_id = $1 AND coalesce(transfers, 0) < $4";
 
+    RESTORE_VOID finds ["ticket_pkey(ticket_id)"] = "
+UPDATE ticket SET status = 'void', voided_at = coalesce(voided_at, $2) WHERE ticket_id = $1";
+
     /// Skips an admission that was taken back, or that had a void or replaced code.
     RESTORE_USE finds ["ticket_pkey(ticket_id)", "door_event_pkey(ticket_id)"] = "
 UPDATE ticket SET status = CASE status WHEN 'valid' THEN 'used' ELSE status END, used_at = $2
@@ -70,6 +74,7 @@ impl BookedTicket {
     fn is_behind(&self, copy: &SoldTicket) -> bool {
         copy.refund_id.is_some() && !self.is_refunded
             || copy.used_at.is_some() && !self.is_used
+            || copy.voided_at.is_some() && !self.is_voided
             || copy.transfers > self.transfers.map(i32::unsigned_abs)
     }
 }
@@ -196,6 +201,9 @@ async fn apply_changes(
         }
         if let Some(used_at) = copy.used_at {
             execute(tx, RESTORE_USE.sql, &[ticket_id, &used_at.to_datetime(), &count]).await?;
+        }
+        if let Some(voided_at) = copy.voided_at {
+            execute(tx, RESTORE_VOID.sql, &[ticket_id, &voided_at.to_datetime()]).await?;
         }
         if let Some(refund_id) = copy.refund_id
             && booked.get(ticket_id).is_none_or(|own| !own.is_refunded)

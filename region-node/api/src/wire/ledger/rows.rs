@@ -405,6 +405,9 @@ pub struct TicketRow {
     pub issued_at: Timestamp,
     /// When it was checked at the door.
     pub used_at: Option<Timestamp>,
+    /// When staff voided it without a refund; missing if they did not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub voided_at: Option<Timestamp>,
     /// The refund that returned it; null if there was none.
     #[serde(default)]
     pub refund_id: Option<Uuid>,

@@ -44,7 +44,7 @@ SELECT DISTINCT ON (ticket_id) * FROM json_populate_recordset(NULL::ticket_copy,
 WHERE (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
 ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status,
     used_at = coalesce(known.used_at, excluded.used_at), refunded = excluded.refunded,
-    refund_id = excluded.refund_id
+    refund_id = excluded.refund_id, voided_at = coalesce(known.voided_at, excluded.voided_at)
 WHERE NOT known.refunded AND (excluded.refunded OR (known.status, excluded.status)
     IN (('valid', 'used'), ('valid', 'void'), ('used', 'void')))
 RETURNING ticket_id";

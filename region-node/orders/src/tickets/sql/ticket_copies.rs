@@ -22,8 +22,13 @@ pub use crate::deprecated::ticket_copies::{check_in, check_in_scan, follow_payme
 
 statements! {
     /// Includes all tickets of the last transaction.
-    CHANGES finds ["ticket_changed(changed_in)", "reservation_pkey(concert_id, entry)"] = "
-SELECT * FROM ticket_with_seat
+    CHANGES finds [
+        "ticket_changed(changed_in)", "reservation_pkey(concert_id, entry)",
+        "ticket_pkey(ticket_id)",
+    ] = "
+SELECT t.*, CASE WHEN t.status = 'void' THEN
+    (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at
+FROM ticket_with_seat t
 WHERE changed_in > $1
 ORDER BY changed_in FETCH FIRST ($2) ROWS WITH TIES";
 
@@ -98,7 +103,8 @@ WHERE (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NU
 ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = excluded.used_at,
     intent = excluded.intent, code = excluded.code, refunded = excluded.refunded,
     refund_id = excluded.refund_id, owner_hash = excluded.owner_hash,
-    holder_hash = excluded.holder_hash, transfers = excluded.transfers
+    holder_hash = excluded.holder_hash, transfers = excluded.transfers,
+    voided_at = coalesce(known.voided_at, excluded.voided_at)
 WHERE known.use_to_report IS NULL AND (excluded.refunded, coalesce(excluded.transfers, 0))
     >= (known.refunded, coalesce(known.transfers, 0))";
 

@@ -18,7 +18,9 @@ pub use crate::deprecated::tickets::{check_in, check_in_scan};
 
 statements! {
     READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
-SELECT asked.n, t.* FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
+SELECT asked.n, t.*, CASE WHEN t.status = 'void' THEN
+    (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at
+FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
 CROSS JOIN LATERAL (
     SELECT * FROM ticket_with_seat t WHERE t.ticket_id = asked.ticket_id LIMIT 1
 ) t";
@@ -73,6 +75,9 @@ pub struct TicketRow {
     pub issued_at: Timestamp,
     /// Time of the first check at the entrance.
     pub used_at: Option<Timestamp>,
+    /// When staff voided it.
+    #[doc(hidden)]
+    pub voided_at: Option<Timestamp>,
     /// Queue entry of the reservation.
     pub entry: Entry,
     /// Arrival time of the reservation, milliseconds since 1970.
@@ -114,6 +119,7 @@ impl TicketRow {
         let amount: Option<i64> = row.get("amount");
         let corrupt = |error: tokio_postgres::Error| DbError::Corrupt(error.to_string());
         let used_at: Option<OffsetDateTime> = row.try_get("used_at").map_err(corrupt)?;
+        let voided_at: Option<OffsetDateTime> = row.try_get("voided_at").map_err(corrupt)?;
         Ok(Self {
             ticket: row.get("ticket_id"),
             concert: row.get("concert"),
@@ -125,6 +131,7 @@ impl TicketRow {
             refund_id: row.get("refund_id"),
             issued_at: Timestamp::from_datetime(row.try_get("issued_at").map_err(corrupt)?),
             used_at: used_at.map(Timestamp::from_datetime),
+            voided_at: voided_at.map(Timestamp::from_datetime),
             entry: row.entry()?,
             arrival_ms: row.number("arrival_ms"),
             user: row.user(),

@@ -10,12 +10,13 @@ statements! {
     /// The heir then sends the money, as for a refund that the lost region had not sent.
     REFUND_COPY finds ["ticket_copy_pkey(ticket_id)"] = "
 UPDATE ticket_copy t SET status = 'void', refunded = true, refund_id = gen_random_uuid()
-WHERE ticket_id = $1 AND status <> 'void'
+WHERE ticket_id = $1
+    AND (status <> 'void' OR voided_at IS NOT NULL AND NOT refunded AND refund_owed IS NULL)
     AND (SELECT settling_since FROM concert c WHERE c.concert = t.concert) IS NULL";
 }
 
-/// Voids an inherited ticket for good. Returns `false` if it is void already, or if the settlement
-/// of its concert has begun.
+/// Voids an inherited ticket for good. Returns `false` if it is refunded or disputed, or if the
+/// settlement of its concert has begun.
 pub async fn refund(
     db: &Db,
     ticket: &SoldTicket,

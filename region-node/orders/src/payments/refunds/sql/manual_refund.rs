@@ -40,7 +40,7 @@ pub enum ManualRefundError {
     #[error("ticket {0} was used at the door and cannot be returned")]
     Used(Uuid),
     /// Only an operator can refund it.
-    #[error("ticket {0} cannot be returned while its payment is disputed")]
+    #[error("ticket {0} cannot be returned while its payment is disputed, or if it was voided")]
     Disputed(Uuid),
     /// Only an operator can refund it alone.
     #[error("the other tickets need one that is sold on its own: keep it, or return them too")]

@@ -1,0 +1,189 @@
+//! The routes below `/v1/concerts/{concert}/orders/{number}`: one paid order as staff see it, and
+//! their changes to it.
+//!
+//! Types with a buyer's name or address have no `Debug`, so that no log can contain them.
+
+use super::admin::check_reason;
+use super::{Contact, Invoice, OrderHistory, PaidBy, PaidOrderState};
+use crate::body::{Checked, InvalidField};
+use crate::export::ExportedState;
+use crate::title::{clean_line, clean_paragraphs};
+use crate::{ConcertName, EmailAddress, Money, RegionName, TicketSeat, Timestamp, VenueZone};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+/// Answer to `GET …/details`. Has no code and no link that opens the order.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct OrderDetails {
+    /// Its number, as on the receipt.
+    pub order: String,
+    /// The region that sold it.
+    pub region: RegionName,
+    /// Its queue entry, for `refund-order`.
+    pub entry: i64,
+    /// Whether its region was written off. The heir has only the tickets, and can refund them.
+    pub inherited: bool,
+    /// Name of the concert.
+    pub concert: ConcertName,
+    /// Title of the concert.
+    pub concert_title: String,
+    /// Zone of the venue.
+    pub time_zone: Option<VenueZone>,
+    /// Title of the tier.
+    pub tier_title: String,
+    /// Time of the sale.
+    pub sold_at: Timestamp,
+    /// Its state.
+    pub state: PaidOrderState,
+    /// The buyer's name.
+    pub name: Option<String>,
+    /// The buyer's e-mail address.
+    pub email: Option<String>,
+    /// Whether the region can send mails about it.
+    pub can_mail: bool,
+    /// Price of all tickets.
+    pub total: Money,
+    /// Money that is back with the buyer or on its way there.
+    pub refunded: Money,
+    /// Money that has to go back, and is not on its way.
+    pub owed: Money,
+    /// How it was paid, if the box office has sold it.
+    pub paid_by: Option<PaidBy>,
+    /// The provider's id of the payment.
+    pub payment: Option<String>,
+    /// Its tickets, by their numbers.
+    pub tickets: Vec<OrderedTicket>,
+    /// Its invoices and credit notes, the oldest first.
+    pub invoices: Vec<Invoice>,
+    /// The mails to its buyer, the oldest first.
+    pub mails: Vec<OrderMail>,
+    /// Its entries in the audit log, the oldest first.
+    pub actions: Vec<StaffAction>,
+    /// All its steps. Null for an inherited order.
+    pub history: Option<OrderHistory>,
+}
+
+/// A ticket in [`OrderDetails`].
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct OrderedTicket {
+    /// Its id.
+    pub ticket: Uuid,
+    /// Its position in the order, from 1.
+    pub number: u16,
+    /// Its state.
+    pub state: ExportedState,
+    /// Whether the buyer has given it to somebody else.
+    pub transferred: bool,
+    /// When it admitted its holder.
+    pub used_at: Option<Timestamp>,
+    /// Its seat.
+    pub seat: Option<TicketSeat>,
+    /// Title of its price category; null for the tier's own price.
+    pub category: Option<String>,
+    /// Its price.
+    pub price: Money,
+}
+
+/// A mail about an order.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct OrderMail {
+    /// When it was stored.
+    pub at: Timestamp,
+    /// Its cause, such as `order.paid`.
+    pub event: String,
+    /// `waiting`, `delivered` or `failed`.
+    pub state: String,
+}
+
+/// An operator's action on an order.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct StaffAction {
+    /// Its time.
+    pub at: Timestamp,
+    /// Name of the operator.
+    pub operator: String,
+    /// Its name in the audit log, such as `void tickets`.
+    pub action: String,
+    /// The reason that the operator gave.
+    pub reason: Option<String>,
+}
+
+/// Body of `POST …/resend`.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ResendRequest {
+    /// Requests with the same id send one mail.
+    pub request_id: Option<Uuid>,
+}
+
+impl Checked for ResendRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        Ok(())
+    }
+}
+
+/// Body of `PUT …/contact`.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AddressChange {
+    /// The address that gets the tickets and all later mails.
+    pub email: String,
+    /// The buyer's name. It stays if this is missing.
+    pub name: Option<String>,
+    /// A repeated request does not take back a later change.
+    pub request_id: Option<Uuid>,
+}
+
+impl AddressChange {
+    /// The address as it is stored.
+    #[doc(hidden)]
+    pub fn address(&self) -> Result<EmailAddress, InvalidField> {
+        Contact { name: String::new(), email: self.email.clone() }.address()
+    }
+}
+
+impl Checked for AddressChange {
+    fn check(&self) -> Result<(), InvalidField> {
+        self.address()?;
+        self.name.as_deref().map_or(Ok(()), Contact::check_name)
+    }
+
+    fn clean_texts(&mut self) {
+        self.name = self.name.as_deref().map(clean_line);
+    }
+}
+
+/// Body of `POST …/void`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct VoidRequest {
+    /// Positions of the tickets in the order, from 1. By default all.
+    pub ticket_numbers: Option<Vec<u16>>,
+    /// Stored in the audit log.
+    pub reason: String,
+}
+
+impl Checked for VoidRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        if self.ticket_numbers.as_ref().is_some_and(Vec::is_empty) {
+            let message = "must not be empty; leave it out to void all tickets";
+            return Err(InvalidField::new("ticket_numbers", message));
+        }
+        check_reason(&self.reason)
+    }
+
+    fn clean_texts(&mut self) {
+        self.reason = clean_paragraphs(&self.reason);
+    }
+}
+
+/// Answer to `resend`, `contact` and `void`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderChanged {
+    /// False if the request was repeated, or the order was as requested.
+    pub changed: bool,
+    /// Whether a mail with the tickets was stored.
+    pub mailed: bool,
+    /// How many tickets were voided, or got a new code.
+    pub tickets: u64,
+}

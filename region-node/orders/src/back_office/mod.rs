@@ -1,0 +1,6 @@
+//! Paid orders for the seller's staff: search, details and changes.
+
+pub mod changes;
+pub mod details;
+pub mod name_words;
+pub mod search;

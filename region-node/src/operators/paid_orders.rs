@@ -1,0 +1,150 @@
+//! The routes with which staff find a paid order and help its buyer.
+
+use axum::Router;
+use axum::extract::{FromRequestParts, Path, State};
+use axum::response::{IntoResponse as _, Response};
+use axum::routing::{get, post, put};
+use bytes::Bytes;
+use common::http::Refusal;
+use documents::ticket_pdf::TicketPdf;
+use http::StatusCode;
+use http::request::Parts;
+use inventory::catalog::concert_view::ConcertView;
+use orders::back_office::changes::{OrderChangeError, OrderEditor};
+use orders::back_office::details::StaffOrder;
+use orders::back_office::search;
+use orders::history::order_state;
+use orders::notifications::sql::contact::load_guest_name;
+use region_api::wire::{
+    AddressChange, OrderList, OrderSearch, ResendRequest, Ticket, TicketStatus, VoidRequest,
+};
+use region_api::{Entry, Money, OrderNumber};
+use std::sync::Arc;
+use store::concerts::concert_lock::FencingSource as _;
+
+use crate::app::AppState;
+use crate::concerts::lookup::{find_concert, parse_concert_name};
+use crate::requests::credentials::OperatorName;
+use crate::requests::handler_helpers::json_response;
+use crate::tickets::action::wait_for_backup_report;
+
+/// The routes of this file.
+pub(crate) fn routes() -> Router<Arc<AppState>> {
+    Router::new()
+        .route("/v1/orders/search", post(search_orders))
+        .route("/v1/concerts/{concert}/orders/{number}/details", get(get_details))
+        .route("/v1/concerts/{concert}/orders/{number}/pdf", get(get_pdf))
+        .route("/v1/concerts/{concert}/orders/{number}/resend", post(resend_tickets))
+        .route("/v1/concerts/{concert}/orders/{number}/contact", put(change_address))
+        .route("/v1/concerts/{concert}/orders/{number}/void", post(void_tickets))
+}
+
+/// The order in the path of a request, and the operator who asks.
+struct RequestedOrder {
+    app: Arc<AppState>,
+    view: Arc<ConcertView>,
+    order: StaffOrder,
+    operator: String,
+}
+
+impl FromRequestParts<Arc<AppState>> for RequestedOrder {
+    type Rejection = Refusal;
+
+    async fn from_request_parts(parts: &mut Parts, app: &Arc<AppState>) -> Result<Self, Refusal> {
+        let path = Path::<(String, String)>::from_request_parts(parts, app).await;
+        let Path((concert, number)) = path.map_err(|_| Refusal::not_found("order"))?;
+        let number =
+            number.parse::<OrderNumber>().map_err(|error| Refusal::invalid("number", error))?;
+        let operator = parts.extensions.get::<OperatorName>().map(|name| name.0.to_string());
+        let operator = operator.ok_or_else(|| Refusal::internal("no operator"))?;
+
+        let (name, view) = (parse_concert_name(&concert)?, find_concert(app, &concert).await?);
+        let (region, is_whole) = (&app.config.region, number.has_check_letters());
+        let order =
+            StaffOrder::find(&app.db, &app.tickets, region, view.concert_id(), &name, number);
+        match Box::pin(order).await? {
+            Some(order) => Ok(Self { app: app.clone(), view, order, operator }),
+            None if is_whole => Err(Refusal::not_found("paid order")),
+            None => {
+                Err(Refusal::invalid("number", "lacks its last four letters; a search finds them"))
+            }
+        }
+    }
+}
+
+impl RequestedOrder {
+    fn editor(&self) -> OrderEditor<'_> {
+        let fencing = self.app.services.fencing_token(self.view.concert_id());
+        OrderEditor { db: &self.app.db, order: &self.order, operator: &self.operator, fencing }
+    }
+}
+
+async fn search_orders(State(app): State<Arc<AppState>>, body: Bytes) -> Result<Response, Refusal> {
+    let mut asked: OrderSearch = region_api::body::parse(&body)?;
+    if let Some(code) = app.tickets.verify_code(&asked.search) {
+        asked.search = code.ticket.to_string();
+    }
+
+    let is_behind = orders::revenue::catch_up(&app.db, &app.shop_zone()).await?;
+    let list = search::find(&app.db, &app.config.region, &asked).await?;
+    Ok(json_response(StatusCode::OK, &OrderList { is_behind, ..list }))
+}
+
+async fn get_details(requested: RequestedOrder) -> Result<Response, Refusal> {
+    let RequestedOrder { app, view, order, .. } = &requested;
+    orders::revenue::catch_up(&app.db, &app.shop_zone()).await?;
+    let concert = view.whole_concert(app.catalog.now_ms());
+    let details = order.load_details(&app.db, view, &concert).await?;
+    Ok(json_response(StatusCode::OK, &details))
+}
+
+/// The file of the buyer's mail. A ticket that was given away has no code in it.
+async fn get_pdf(requested: RequestedOrder) -> Result<Response, Refusal> {
+    let RequestedOrder { app, view, order, .. } = &requested;
+    let tickets: Vec<Ticket> = order.tickets().iter().map(|it| view.show_ticket(it)).collect();
+    if tickets.iter().all(|ticket| ticket.status == TicketStatus::Void) {
+        return Err(OrderChangeError::NoTickets.into());
+    }
+    requested.editor().record_print().await?;
+
+    let first = order.first();
+    let state = order_state::load_refunds(&app.db, order.tickets()).await?;
+    let pdf = TicketPdf {
+        language: order.load_language(&app.db).await?,
+        buyer: load_guest_name(&app.db, view.concert_id(), first).await?,
+        time_zone: app.pages.time_zone().clone(),
+        concert: view.whole_concert(app.catalog.now_ms()),
+        seller: app.seller.clone(),
+        tickets,
+        first_number: 1,
+        quantity: first.quantity,
+        amount: Money { amount: first.amount, currency: first.currency },
+    };
+    let file = pdf.render_with(state).await.map_err(Refusal::internal)?;
+    Ok(([("content-type", "application/pdf"), ("cache-control", "no-store")], file).into_response())
+}
+
+async fn resend_tickets(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {
+    let request: ResendRequest =
+        if body.is_empty() { ResendRequest::default() } else { region_api::body::parse(&body)? };
+    let done = requested.editor().resend(request.request_id).await?;
+    Ok(json_response(StatusCode::OK, &done))
+}
+
+async fn change_address(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {
+    let change: AddressChange = region_api::body::parse(&body)?;
+    let RequestedOrder { app, view, order, .. } = &requested;
+    wait_for_backup_report(app, order.first().ticket_id).await?;
+
+    let done = requested.editor().change_address(&change).await?;
+    if let Some(entry) = Entry::from_i64(order.first().entry) {
+        app.status_reader.invalidate(view.concert_id(), entry);
+    }
+    Ok(json_response(StatusCode::OK, &done))
+}
+
+async fn void_tickets(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {
+    let request: VoidRequest = region_api::body::parse(&body)?;
+    let done = requested.editor().void(&request).await?;
+    Ok(json_response(StatusCode::OK, &done))
+}
