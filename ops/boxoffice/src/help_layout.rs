@@ -7,8 +7,8 @@ const COMMAND_GROUPS: [(&str, &str); 4] = [
     ("Install", "plan init serve doctor edge keys certificate token upgrade completions"),
     (
         "Sell",
-        "concert seats draw ticket invoice refund status dashboard quota channel mail webhook \
-         trace people door",
+        "concert seats draw order ticket invoice refund status dashboard quota channel mail \
+         webhook trace people door",
     ),
     ("Recover", "backup region arbiter verify"),
     ("Try", "up down load sandbox mail-viewer"),

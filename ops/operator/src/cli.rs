@@ -62,7 +62,10 @@ pub enum OperatorCommand {
     MailViewer(crate::mail_viewer::MailViewerArgs),
     /// Show one buyer's way from the click to the ticket, with times
     Trace(crate::trace::TraceArgs),
-    /// Issue, check and refund tickets
+    /// Find orders, send their tickets again, and change their address
+    #[doc(hidden)]
+    Order(crate::order::OrderArgs),
+    /// Issue, check, refund and void tickets
     Ticket(crate::ticket::TicketArgs),
     /// Print, export and correct invoices and credit notes
     #[doc(hidden)]
@@ -112,6 +115,7 @@ impl OperatorCommand {
             Self::Sandbox(args) => crate::sandbox::run(context, args).await,
             Self::MailViewer(args) => crate::mail_viewer::run(context, args).await,
             Self::Refund(args) => crate::refund::run(context, args).await,
+            Self::Order(args) => crate::order::run(context, args).await,
             Self::Ticket(args) => crate::ticket::run(context, args).await,
             Self::Invoice(args) => crate::invoice::run(context, args).await,
             Self::Trace(args) => crate::trace::run(context, args).await,

@@ -41,6 +41,8 @@ pub mod load_command;
 mod local_schema;
 mod lost_database;
 pub mod mail_viewer;
+#[doc(hidden)]
+pub mod order;
 pub mod output;
 pub mod packages;
 pub mod people;

@@ -4,6 +4,7 @@
 //! [`ticket_refund`] has `ops ticket refund`.
 
 use crate::legacy::ticket_check::LegacyTicketCheck;
+use crate::order::{VoidTicketArgs, void_tickets};
 use crate::ticket_copies::{self, RefundCopyArgs};
 use crate::ticket_issue::{self, IssueArgs};
 use crate::ticket_refund::{self, RefundArgs};
@@ -31,6 +32,8 @@ enum TicketSubcommand {
     Refund(RefundArgs),
     /// Void and refund one ticket of a region that was written off
     RefundCopy(RefundCopyArgs),
+    /// Make tickets invalid for good, without a refund
+    Void(VoidTicketArgs),
 }
 
 #[derive(Debug, clap::Args)]
@@ -54,6 +57,7 @@ pub async fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
         TicketSubcommand::Issue(args) => ticket_issue::run(context, *args).await,
         TicketSubcommand::Refund(args) => ticket_refund::run(context, args).await,
         TicketSubcommand::RefundCopy(args) => ticket_copies::refund(context, args).await,
+        TicketSubcommand::Void(args) => void_tickets(context, args).await,
     }
 }
 

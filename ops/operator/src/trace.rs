@@ -4,34 +4,47 @@ use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::client::AdminClient;
-use region_api::ReservationId;
 use region_api::wire::{OrderHistory, OrderStep};
+use region_api::{OrderNumber, ReservationId};
 use serde_json::json;
 
 /// Arguments of `ops trace`.
 #[derive(Debug, clap::Args)]
 pub struct TraceArgs {
-    /// Id of the reservation, or the address of its page (…/r/ID)
+    /// Id of the reservation, the address of its page (…/r/ID), or the number of a paid order
     #[arg(value_name = "RESERVATION")]
     reservation: String,
 }
 
 /// Asks the reservation's region and prints its answer.
 pub async fn run(context: &CommandContext, args: TraceArgs) -> Result<()> {
-    let text = id_in(&args.reservation);
-    let id = ReservationId::parse_unverified(text).map_err(|_| {
-        let help = "this is no reservation id; copy it from the address of the buyer's page, \
-                    after /r/, or give the whole address";
-        CommandFailure::Usage(help.to_owned())
-    })?;
-    let cluster = ClusterFile::read(&context.home)?;
-    let client = AdminClient::of(cluster.region(Some(&id.region))?)?;
-    let history: OrderHistory = client.get(&format!("/v1/reservations/{text}/history")).await?;
+    let history = match args.reservation.parse::<OrderNumber>() {
+        Ok(order) => load_by_number(context, &order).await?,
+        Err(_) => load_by_id(context, id_in(&args.reservation)).await?,
+    };
     if context.json {
         return output::json(&history);
     }
     output::line(describe(&history));
     Ok(())
+}
+
+async fn load_by_id(context: &CommandContext, text: &str) -> Result<OrderHistory> {
+    let id = ReservationId::parse_unverified(text).map_err(|_| {
+        let help = "this is no reservation id; copy it from the address of the buyer's page, \
+                    after /r/, or give the whole address or an order number";
+        CommandFailure::Usage(help.to_owned())
+    })?;
+    let cluster = ClusterFile::read(&context.home)?;
+    let client = AdminClient::of(cluster.region(Some(&id.region))?)?;
+    client.get(&format!("/v1/reservations/{text}/history")).await
+}
+
+async fn load_by_number(context: &CommandContext, order: &OrderNumber) -> Result<OrderHistory> {
+    let cluster = ClusterFile::read(&context.home)?;
+    let client = AdminClient::of(cluster.region(Some(&order.region))?)?;
+    let concert = crate::order::find_concert(&client, order).await?;
+    client.get(&format!("/v1/concerts/{concert}/orders/{order}")).await
 }
 
 /// The id itself, or the one in the address of a reservation.

@@ -81,6 +81,22 @@ pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     // The search tells whether an e-mail address has bought tickets.
     ("GET /console/order", &[Finance, BoxOffice]),
     ("POST /console/order", &[Finance, BoxOffice]),
+    ("GET /console/orders", &[Finance, BoxOffice]),
+    ("POST /console/orders", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders", &[Finance, BoxOffice]),
+    ("POST /console/concerts/{concert}/orders", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}/pdf", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}/resend", &[Finance, BoxOffice]),
+    ("POST /console/concerts/{concert}/orders/{number}/resend", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}/contact", &[Finance, BoxOffice]),
+    ("POST /console/concerts/{concert}/orders/{number}/contact", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}/refund", &[Finance]),
+    ("POST /console/concerts/{concert}/orders/{number}/refund", &[Finance]),
+    ("GET /console/concerts/{concert}/orders/{number}/void", &[Finance]),
+    ("POST /console/concerts/{concert}/orders/{number}/void", &[Finance]),
+    ("GET /console/concerts/{concert}/orders/{number}/correct-invoice", &[Finance]),
+    ("POST /console/concerts/{concert}/orders/{number}/correct-invoice", &[Finance]),
 ]);
 
 /// Refuses a role that may not use the route of a request.

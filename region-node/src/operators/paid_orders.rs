@@ -16,7 +16,7 @@ use orders::back_office::search;
 use orders::history::order_state;
 use orders::notifications::sql::contact::load_guest_name;
 use region_api::wire::{
-    AddressChange, OrderList, OrderSearch, ResendRequest, Ticket, TicketStatus, VoidRequest,
+    AddressChange, OrderSearch, ResendRequest, Ticket, TicketStatus, VoidRequest,
 };
 use region_api::{Entry, Money, OrderNumber};
 use std::sync::Arc;
@@ -85,9 +85,9 @@ async fn search_orders(State(app): State<Arc<AppState>>, body: Bytes) -> Result<
         asked.search = code.ticket.to_string();
     }
 
-    let is_behind = orders::revenue::catch_up(&app.db, &app.shop_zone()).await?;
+    orders::revenue::catch_up(&app.db, &app.shop_zone()).await?;
     let list = search::find(&app.db, &app.config.region, &asked).await?;
-    Ok(json_response(StatusCode::OK, &OrderList { is_behind, ..list }))
+    Ok(json_response(StatusCode::OK, &list))
 }
 
 async fn get_details(requested: RequestedOrder) -> Result<Response, Refusal> {

@@ -7,4 +7,4 @@ mod pdf;
 
 pub use command::InvoiceArgs;
 pub(crate) use command::run;
-pub(crate) use pdf::fetch_pdf;
+pub(crate) use pdf::{DocumentClient, fetch_pdf, require_new, write_new};

@@ -73,7 +73,7 @@ pub(super) async fn run(context: &CommandContext, args: InvoicePdfArgs) -> Resul
     Ok(())
 }
 
-pub(super) fn require_new(path: &Path, flag: &str) -> Result<(), CommandFailure> {
+pub(crate) fn require_new(path: &Path, flag: &str) -> Result<(), CommandFailure> {
     let why = format!("nothing was done: {} exists; choose another {flag}", path.display());
     if path.symlink_metadata().is_ok() { Err(CommandFailure::Usage(why)) } else { Ok(()) }
 }
@@ -83,7 +83,7 @@ pub(super) fn folder_of(path: &Path) -> &Path {
 }
 
 /// Writes a whole file or none. Only its owner can read it, because it may name a buyer.
-pub(super) fn write_new(file: &Path, content: &[u8]) -> std::io::Result<()> {
+pub(crate) fn write_new(file: &Path, content: &[u8]) -> std::io::Result<()> {
     let mut draft = NamedTempFile::new_in(folder_of(file))?;
     draft.write_all(content)?;
     draft.persist_noclobber(file).map(drop).map_err(|failure| failure.error)
@@ -99,19 +99,29 @@ pub(crate) async fn fetch_pdf(
 }
 
 /// Fetches the documents of one region over shared connections.
-pub(super) struct DocumentClient {
+pub(crate) struct DocumentClient {
     http: reqwest::Client,
     access: AdminAccess,
 }
 
 impl DocumentClient {
-    pub(super) fn of(region: &RegionAccess) -> Result<Self> {
+    pub(crate) fn of(region: &RegionAccess) -> Result<Self> {
         Ok(Self { http: http_trusting(&region.admin_ca_file)?, access: AdminAccess::of(region)? })
     }
 
     pub(super) async fn fetch(&self, number: &str, language: &str) -> Result<Vec<u8>> {
+        self.download(&format!("/v1/invoices/{number}/pdf"), number, language).await
+    }
+
+    /// Fetches the file of a route. `number` names it in an error.
+    pub(crate) async fn download(
+        &self,
+        route: &str,
+        number: &str,
+        language: &str,
+    ) -> Result<Vec<u8>> {
         let Self { http, access } = self;
-        let url = format!("{}/v1/invoices/{number}/pdf", access.node_url(http).await);
+        let url = format!("{}{route}", access.node_url(http).await);
         let unreachable = |error: reqwest::Error| {
             CommandFailure::Unreachable(format!(
                 "GET {url}: {}; only {} has the document, and after a write-off only its backups",

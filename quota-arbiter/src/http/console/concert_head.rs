@@ -91,7 +91,7 @@ impl ConcertHead {
         poster_path(&self.order)
     }
 
-    fn date_and_venue(&self) -> String {
+    pub(super) fn date_and_venue(&self) -> String {
         let definition = &self.order.definition;
         let zone = definition.time_zone.as_ref();
         let date = |at| format!("{}, {}", day_text(zone, at), hour_text(zone, at));

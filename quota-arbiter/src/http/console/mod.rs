@@ -28,6 +28,7 @@ mod mail_notice;
 mod messages_page;
 mod navigation;
 mod order_search;
+mod orders;
 mod overview;
 mod overview_page;
 mod pictures;
@@ -121,6 +122,17 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/invoices/{number}/pdf", get(invoices::download_pdf))
         .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
+        .route("/console/orders", get(orders::show_orders).post(orders::find_orders))
+        .route(
+            "/console/concerts/{concert}/orders",
+            get(orders::show_orders).post(orders::find_orders),
+        )
+        .route("/console/concerts/{concert}/orders/{number}", get(orders::show_order))
+        .route("/console/concerts/{concert}/orders/{number}/pdf", get(orders::download_tickets))
+        .route(
+            "/console/concerts/{concert}/orders/{number}/{action}",
+            get(orders::show_action).post(orders::run_action),
+        )
         .route("/console/order", get(order_search::show_form).post(order_search::find_order))
         .route("/console/halls", get(halls_page::show_halls).post(halls_page::receive_hall))
         .route("/console/halls/{map}", get(halls_page::show_hall))

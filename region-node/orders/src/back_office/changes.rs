@@ -152,7 +152,7 @@ impl OrderEditor<'_> {
         }
         let sql = SET_CONTACT.sql;
         execute(&tx, sql, &[&concert_id, entry, user_hash, reservation, name, &email]).await?;
-        name_words::index(&tx, &[concert_id], &[*entry]).await?;
+        name_words::index(&tx, concert_id, &[*entry]).await?;
 
         let mut done = OrderChanged { changed: true, ..OrderChanged::default() };
         if !email.eq_ignore_ascii_case(&former_email) {
@@ -185,7 +185,8 @@ impl OrderEditor<'_> {
             return Ok(OrderChanged::default());
         }
         let tickets = execute(&tx, VOID_TICKETS.sql, &[&ids]).await?;
-        self.commit(tx, "void tickets", json!({ "tickets": ids, "reason": request.reason })).await?;
+        self.commit(tx, "void tickets", json!({ "tickets": ids, "reason": request.reason }))
+            .await?;
         Ok(OrderChanged { changed: true, mailed: false, tickets })
     }
 

@@ -4,8 +4,8 @@ use futures::future::try_join_all;
 use inventory::catalog::concert_view::ConcertView;
 use region_api::export::ExportedState;
 use region_api::wire::{
-    Concert, Invoice, OrderDetails, OrderMail, OrderedTicket, PaidOrderState, SoldTicket,
-    StaffAction, TicketStatus,
+    Concert, ConcertState, Invoice, OrderDetails, OrderMail, OrderedTicket, PaidOrderState,
+    SoldTicket, StaffAction, TicketStatus,
 };
 use region_api::{ConcertName, Money, OrderNumber, RegionName, Timestamp};
 use store::db::statements::statements;
@@ -170,7 +170,7 @@ impl StaffOrder {
         let first = self.first();
         let money = |amount| Money { amount, currency: first.currency };
         // The copies of a cancelled concert are void, and their money follows.
-        let is_cancelled = self.is_inherited && concert.cancelled_at.is_some();
+        let is_cancelled = self.is_inherited && concert.state == ConcertState::Cancelled;
         let describe = |sold: &SoldTicket| OrderedTicket {
             ticket: sold.ticket_id,
             number: sold.number,

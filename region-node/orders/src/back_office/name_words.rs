@@ -16,18 +16,18 @@ statements! {
     BUYER_NAMES finds [
         "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
     ] returns BuyerName { concert_id: i32, entry: i64, user_hash: Uuid, name: String } = "
-SELECT k.* FROM unnest($1::integer[], $2::bigint[]) o (concert_id, entry) CROSS JOIN LATERAL (
+SELECT k.* FROM unnest($2::bigint[]) o (entry) CROSS JOIN LATERAL (
     SELECT concert_id, entry, user_hash, name FROM contact k
-    WHERE k.concert_id = o.concert_id AND k.entry = o.entry AND k.user_hash = (
-        SELECT user_hash FROM reservation r WHERE r.concert_id = o.concert_id AND r.entry = o.entry)
+    WHERE k.concert_id = $1 AND k.entry = o.entry AND k.user_hash = (
+        SELECT user_hash FROM reservation r WHERE r.concert_id = $1 AND r.entry = o.entry)
     LIMIT 1 FOR KEY SHARE SKIP LOCKED
 ) k";
 
     DELETE_WORDS finds ["contact_word_pkey(concert_id, entry)"] = "
 DELETE FROM contact_word WHERE ctid = ANY (ARRAY(
-    SELECT w.ctid FROM unnest($1::integer[], $2::bigint[]) o (concert_id, entry)
+    SELECT w.ctid FROM unnest($2::bigint[]) o (entry)
     CROSS JOIN LATERAL (
-        SELECT ctid FROM contact_word w WHERE w.concert_id = o.concert_id AND w.entry = o.entry
+        SELECT ctid FROM contact_word w WHERE w.concert_id = $1 AND w.entry = o.entry
         ORDER BY w.user_hash OFFSET 0
     ) w))";
 
@@ -55,13 +55,13 @@ pub fn split(text: &str) -> Vec<String> {
     words
 }
 
-/// Replaces the words of these orders. Both lists have one item for each order.
-pub async fn index(
+/// Replaces the words of these orders.
+pub(crate) async fn index(
     tx: &Transaction<'_>,
-    concert_ids: &[i32],
+    concert_id: i32,
     entries: &[i64],
 ) -> Result<(), DbError> {
-    let rows = query(tx, BUYER_NAMES.sql, &[&concert_ids, &entries]).await?;
+    let rows = query(tx, BUYER_NAMES.sql, &[&concert_id, &entries]).await?;
     if rows.is_empty() {
         return Ok(());
     }
@@ -73,7 +73,7 @@ pub async fn index(
             "concert_id": concert_id, "entry": entry, "user_hash": user_hash, "words": split(&name),
         }));
     }
-    execute(tx, DELETE_WORDS.sql, &[&concert_ids, &entries]).await?;
+    execute(tx, DELETE_WORDS.sql, &[&concert_id, &entries]).await?;
     execute(tx, STORE_WORDS.sql, &[&Value::Array(names)]).await?;
     Ok(())
 }

@@ -112,6 +112,10 @@ UNION ALL
 SELECT concert, entry, region, user_hash FROM ticket_copy WHERE intent = $2
 LIMIT 1";
 
+    ANY_SUMMARY_DUE finds ["summary_due_pkey(concert_id)"] = "
+SELECT FROM summary_due WHERE concert_id BETWEEN coalesce($1, 0) AND coalesce($1, 2147483647)
+ORDER BY concert_id, due_id LIMIT 1";
+
     /// One row for each order, in the same order. The entry of an inherited order is NULL.
     ORDER_TEXTS finds [
         "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
@@ -143,6 +147,7 @@ pub async fn find(db: &Db, region: &RegionName, asked: &OrderSearch) -> Result<O
         concert_id = row.get("concert_id");
     }
 
+    let is_behind = db.query_opt(ANY_SUMMARY_DUE.sql, &[&concert_id]).await?.is_some();
     let start =
         OrderCursor { sold_at: Timestamp::MAX, region: region.clone(), concert_id: 0, entry: 0 };
     let after = asked.after.clone().unwrap_or(start);
@@ -151,7 +156,7 @@ pub async fn find(db: &Db, region: &RegionName, asked: &OrderSearch) -> Result<O
     let rows = page.search(region, asked.search.trim()).await?;
 
     let orders = add_texts(db, &rows).await?;
-    Ok(OrderList::merge(vec![OrderList { orders, ..OrderList::default() }], asked.page_size()))
+    Ok(OrderList::merge(vec![OrderList { orders, next: None, is_behind }], asked.page_size()))
 }
 
 /// The parameters that all searches share.

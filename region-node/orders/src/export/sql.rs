@@ -20,7 +20,8 @@ WITH page AS MATERIALIZED (
 )
 SELECT t.entry AS position, (SELECT region FROM region) AS region, t.ticket_id, t.entry, t.number,
        t.status, t.issued_at, t.used_at, t.refund_id IS NOT NULL AS refunded,
-       t.owner_hash IS NOT NULL AS transferred, r.lines -> (t.number - 1) AS line, r.amount,
+       (t.transferred_at IS NOT NULL OR t.owner_hash <> r.user_hash) IS TRUE AS transferred,
+       t.voided_at IS NOT NULL AS voided, r.lines -> (t.number - 1) AS line, r.amount,
        r.quantity, r.intent, r.paid_by, r.arrival_ms, NULL::text AS reservation, n.name AS tier,
        n.price_currency AS currency, c.name, c.email, d.invoice, d.documented, t.seat,
        r.user_hash
@@ -63,7 +64,7 @@ WITH inherited AS MATERIALIZED (
         AND t.concert = (SELECT c.concert FROM concert c WHERE c.concert_id = $1)
 )
 SELECT page.position, t.region, t.ticket_id, t.entry, t.number, t.status, t.issued_at, t.used_at,
-       t.refunded OR t.refund_owed IS NOT NULL AS refunded,
+       t.refunded OR t.refund_owed IS NOT NULL AS refunded, t.voided_at IS NOT NULL AS voided,
        t.owner_hash IS NOT NULL AS transferred, t.line, t.amount, t.quantity, t.intent, t.paid_by,
        NULL::bigint AS arrival_ms, t.reservation, t.tier, t.currency, NULL::text AS name,
        NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented, t.seat,

@@ -192,6 +192,7 @@ impl TicketReader<'_> {
             time: Timestamp::from_datetime(row.get("issued_at")),
             state: match (row.get("refunded"), row.get::<_, &str>("status")) {
                 (true, _) => ExportedState::Refunded,
+                (false, "void") if row.get("voided") => ExportedState::Void,
                 (false, "void") => ExportedState::Disputed,
                 (false, "used") => ExportedState::Used,
                 (false, _) => ExportedState::Valid,

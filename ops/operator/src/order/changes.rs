@@ -1,0 +1,86 @@
+//! `ops order resend`, `ops order change-address` and `ops ticket void`.
+
+use super::show::{NamedOrder, describe};
+use crate::confirmation::Confirmation;
+use crate::{CommandContext, output};
+use anyhow::Result;
+use region_api::EmailAddress;
+use region_api::wire::{AddressChange, OrderChanged, ResendRequest, VoidRequest};
+
+/// Runs `ops order resend`.
+pub(super) async fn resend(context: &CommandContext, named: &NamedOrder) -> Result<()> {
+    let (region, order) = named.load(context).await?;
+    let done = region.post(&named.route("resend"), &ResendRequest::default()).await?;
+    let to = order.email.unwrap_or_default();
+    report(context, done, &format!("the tickets are being sent to {to}"))
+}
+
+/// Arguments of `ops order change-address`.
+#[derive(Debug, clap::Args)]
+pub(super) struct ChangeAddressArgs {
+    #[command(flatten)]
+    named: NamedOrder,
+    /// The address that gets the tickets and all later mails
+    #[arg(long, value_name = "ADDRESS")]
+    email: EmailAddress,
+    /// The buyer's name [default: as before]
+    #[arg(long)]
+    name: Option<String>,
+}
+
+/// Runs `ops order change-address`.
+pub(super) async fn change_address(
+    context: &CommandContext,
+    args: ChangeAddressArgs,
+) -> Result<()> {
+    let ChangeAddressArgs { named, email, name } = args;
+    let (region, _) = named.load(context).await?;
+    let change = AddressChange { email: email.as_str().to_owned(), name, request_id: None };
+    let done: OrderChanged = region.put(&named.route("contact"), &change).await?;
+
+    let mail = if done.mailed { "the tickets are being sent there" } else { "no mail was sent" };
+    let text = format!("the address is {}; {mail}; new codes: {}", change.email, done.tickets);
+    report(context, done, &text)
+}
+
+/// Arguments of `ops ticket void`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct VoidTicketArgs {
+    #[command(flatten)]
+    named: NamedOrder,
+    /// Void only this ticket: 2 for "Ticket 2 of 4". May be repeated [default: all]
+    #[arg(long = "ticket", value_name = "NUMBER")]
+    tickets: Vec<u16>,
+    /// Reason for voiding. Stored in the region's audit log
+    #[arg(long)]
+    reason: String,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+/// Runs `ops ticket void`.
+pub(crate) async fn void_tickets(context: &CommandContext, args: VoidTicketArgs) -> Result<()> {
+    let VoidTicketArgs { named, tickets, reason, confirmation } = args;
+    let (region, order) = named.load(context).await?;
+    let which =
+        if tickets.is_empty() { "All tickets".to_owned() } else { format!("Tickets {tickets:?}") };
+    let what = format!(
+        "{}\n{which} of this order will be void for good. No money goes back, and they are not \
+         sold again.",
+        describe(&order)
+    );
+    confirmation.ask(&what, named.concert.as_str())?;
+
+    let request = VoidRequest { ticket_numbers: (!tickets.is_empty()).then_some(tickets), reason };
+    let done: OrderChanged = region.post(&named.route("void"), &request).await?;
+    report(context, done, &format!("voided tickets: {}", done.tickets))
+}
+
+fn report(context: &CommandContext, done: OrderChanged, change: &str) -> Result<()> {
+    if context.json {
+        return output::json(&done);
+    }
+    let text = if done.changed { change } else { "nothing was changed: this was done already" };
+    output::line(format_args!("✓ {text}"));
+    Ok(())
+}

@@ -1,0 +1,39 @@
+//! The subcommands of `ops order`.
+
+use super::changes::{self, ChangeAddressArgs};
+use super::list::{self, OrderListArgs};
+use super::show::{self, NamedOrder, OrderPdfArgs};
+use crate::CommandContext;
+use anyhow::Result;
+
+/// Arguments of `ops order`.
+#[derive(Debug, clap::Args)]
+pub struct OrderArgs {
+    #[command(subcommand)]
+    command: OrderSubcommand,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum OrderSubcommand {
+    /// List or search the paid orders of all regions, the newest first
+    List(OrderListArgs),
+    /// Show the buyer, tickets, money and mails of an order
+    Show(NamedOrder),
+    /// Mail the tickets to the buyer again
+    Resend(NamedOrder),
+    /// Mail the tickets to another address, and end the former links and codes
+    ChangeAddress(ChangeAddressArgs),
+    /// Write the tickets of an order to a PDF file
+    Pdf(OrderPdfArgs),
+}
+
+/// Runs the subcommand.
+pub(crate) async fn run(context: &CommandContext, args: OrderArgs) -> Result<()> {
+    match args.command {
+        OrderSubcommand::List(args) => list::run(context, args).await,
+        OrderSubcommand::Show(named) => show::run(context, &named).await,
+        OrderSubcommand::Resend(named) => changes::resend(context, &named).await,
+        OrderSubcommand::ChangeAddress(args) => changes::change_address(context, args).await,
+        OrderSubcommand::Pdf(args) => show::write_pdf(context, args).await,
+    }
+}

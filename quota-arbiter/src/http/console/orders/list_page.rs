@@ -1,0 +1,139 @@
+//! `/console/orders`, and the same list for one concert.
+//!
+//! A search is a `POST`, so that no address, log or browser history has a buyer's name.
+
+use std::sync::Arc;
+
+use axum::{extract::State, response::Response};
+use http::StatusCode;
+use quota_protocol::ConcertId;
+use region_api::{
+    body::Checked as _,
+    wire::{ListedOrder, OrderCursor, OrderList, OrderSearch},
+};
+
+use super::words::{OrderTag, time_text};
+use crate::{
+    http::{
+        ApiContext, Refusal,
+        body::PathSegments,
+        console::{
+            concert_head::{ConcertHead, poster_path},
+            contents::layout::page,
+            relay::{RegionCall, Relay},
+            roles::ConsoleRole,
+            sessions::ConsoleForm,
+        },
+    },
+    node::ReadConsistency,
+};
+
+#[derive(askama::Template, Default)]
+#[template(path = "orders.html")]
+struct OrderListPage {
+    head: Option<ConcertHead>,
+    /// The address of this page.
+    path: String,
+    search: String,
+    mistake: Option<String>,
+    missing: Vec<String>,
+    is_behind: bool,
+    /// Whether some orders have no name, because their region was written off.
+    has_write_off: bool,
+    rows: Vec<OrderListRow>,
+    next: Option<OrderCursor>,
+}
+
+struct OrderListRow {
+    order: ListedOrder,
+    /// Name, address and number, as far as they are known: the first, and the others.
+    heading: String,
+    below: String,
+    poster: String,
+    tag: OrderTag,
+    time: String,
+}
+
+impl OrderListRow {
+    fn new(order: ListedOrder, poster: String) -> Self {
+        let mut names = order.name.iter().chain(&order.email).chain([&order.order]).cloned();
+        let heading = names.next().unwrap_or_default();
+        let below = names.collect::<Vec<_>>().join(" · ");
+        let tag = OrderTag::of(order.state, order.total.amount == 0);
+        let time = time_text(order.time_zone.as_ref(), order.sold_at);
+        Self { order, heading, below, poster, tag, time }
+    }
+}
+
+/// `GET /console/orders` and `GET /console/concerts/{concert}/orders`
+pub(in crate::http::console) async fn show_orders(
+    State(context): State<Arc<ApiContext>>,
+    role: ConsoleRole,
+    relay: Relay,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    list(&context, role, &relay, &path, OrderSearch::default()).await
+}
+
+/// `POST` to the same addresses: a search, or the next page.
+pub(in crate::http::console) async fn find_orders(
+    State(context): State<Arc<ApiContext>>,
+    role: ConsoleRole,
+    relay: Relay,
+    path: PathSegments,
+    form: ConsoleForm,
+) -> Result<Response, Refusal> {
+    let after = Some(form.text("after")).filter(|text| !text.is_empty());
+    let after = after.map(str::parse::<OrderCursor>).transpose();
+    let after = after.map_err(|error| Refusal::invalid("after", error))?;
+    let asked = OrderSearch { search: form.text("q").to_owned(), after, ..OrderSearch::default() };
+    list(&context, role, &relay, &path, asked).await
+}
+
+async fn list(
+    context: &ApiContext,
+    role: ConsoleRole,
+    relay: &Relay,
+    path: &PathSegments,
+    mut asked: OrderSearch,
+) -> Result<Response, Refusal> {
+    let mut shown = OrderListPage {
+        path: "/console/orders".to_owned(),
+        search: asked.search.clone(),
+        has_write_off: !relay.written_off().is_empty(),
+        ..OrderListPage::default()
+    };
+    if !path.text(0).is_empty() {
+        let concert: ConcertId = path.get(0, "concert")?;
+        asked.concert = Some(path.get(0, "concert")?);
+        shown.path = format!("/console/concerts/{concert}/orders");
+        shown.head = Some(ConcertHead::read(context, concert, role, "orders").await?);
+    }
+    if let Err(mistake) = asked.check() {
+        shown.mistake = Some(format!("The search {}.", mistake.message));
+        return Ok(page(StatusCode::BAD_REQUEST, &shown));
+    }
+
+    let answers = relay.ask_all::<OrderList>(&RegionCall::post(OrderSearch::PATH, &asked)).await;
+    shown.missing = answers.notices("orders");
+    let pages = answers.answers.into_iter().map(|(_, part)| part).collect();
+    let OrderList { orders, next, is_behind } = OrderList::merge(pages, asked.page_size());
+
+    let posters = read_posters(context, &orders).await?;
+    let rows = orders.into_iter().zip(posters).map(|(it, poster)| OrderListRow::new(it, poster));
+    Ok(page(StatusCode::OK, &OrderListPage { rows: rows.collect(), next, is_behind, ..shown }))
+}
+
+/// One address for each order; empty if the arbiters lack its concert.
+async fn read_posters(
+    context: &ApiContext,
+    orders: &[ListedOrder],
+) -> Result<Vec<String>, Refusal> {
+    let concerts: Vec<Option<ConcertId>> =
+        orders.iter().map(|order| order.concert.as_str().parse().ok()).collect();
+    let read = context.node.read(ReadConsistency::Leader, move |view| {
+        let known = concerts.iter().map(|id| view.state().concert(id.as_ref()?).map(poster_path));
+        known.map(Option::unwrap_or_default).collect::<Vec<String>>()
+    });
+    Ok(read.await?)
+}
