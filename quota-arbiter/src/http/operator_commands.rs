@@ -95,7 +95,7 @@ pub(super) async fn cancel_concert(request: CommandRequest) -> CommandResponse {
 /// `POST /v1/concerts/{concert}/messages`
 pub(super) async fn send_message(mut request: CommandRequest) -> CommandResponse {
     let concert = request.path.get(0, "concert")?;
-    let mail = request.body().await?;
+    let mail: region_api::wire::messages::MailText = request.body().await?;
     request.execute(OperatorCommand::SendMessage { concert, mail }).await
 }
 

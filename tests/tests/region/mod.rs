@@ -40,6 +40,7 @@ mod key_ring;
 mod lost_entries;
 mod mails;
 mod many_concerts;
+mod messages;
 mod migrations;
 mod more_time;
 mod openapi;

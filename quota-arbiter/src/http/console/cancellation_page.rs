@@ -6,11 +6,12 @@ use std::sync::Arc;
 use axum::{extract::State, response::Response};
 use http::StatusCode;
 use quota_protocol::ConcertId;
-use region_api::revenue::RevenueGrouping;
+use region_api::{revenue::RevenueGrouping, wire::messages::MailedChange};
 
 use super::{
     concert_head::ConcertHead,
     contents::layout::{count_text, page},
+    mail_notice::MailNotice,
     relay::Relay,
     roles::ConsoleRole,
     sessions::ConsoleOperator,
@@ -24,6 +25,8 @@ struct CancellationPage {
     head: ConcertHead,
     /// `None` if no region has answered.
     account: Option<String>,
+    /// `None` once it is cancelled.
+    mails: Option<MailNotice>,
     missing: Vec<String>,
 }
 
@@ -50,6 +53,10 @@ pub(super) async fn show_cancellation(
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let head = ConcertHead::read(&context, concert, role, "cancellation").await?;
+    let mails = match head.order.cancelled_at {
+        Some(_) => None,
+        None => Some(MailNotice::ask(&relay, concert, MailedChange::Cancellation).await),
+    };
     let takings =
         ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &[concert.as_str()]).await;
 
@@ -57,5 +64,5 @@ pub(super) async fn show_cancellation(
     let is_behind = takings.is_behind();
     let mut missing = takings.missing;
     missing.extend(is_behind.then(|| "The latest sales and refunds are not counted yet.".into()));
-    Ok(page(StatusCode::OK, &CancellationPage { head, account, missing }))
+    Ok(page(StatusCode::OK, &CancellationPage { head, account, mails, missing }))
 }

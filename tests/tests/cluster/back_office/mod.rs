@@ -3,6 +3,7 @@
 
 mod door;
 mod drafts;
+mod messages;
 mod money;
 mod office;
 mod pictures;
@@ -25,6 +26,7 @@ const SUBJECTS: &[(&str, SubjectSteps)] = &[
     ("drafts", |office| Box::pin(drafts::run(office))),
     ("door", |office| Box::pin(door::run(office))),
     ("money", |office| Box::pin(money::run(office))),
+    ("messages", |office| Box::pin(messages::run(office))),
     ("relay", |office| Box::pin(relay::run(office))),
 ];
 

@@ -8,7 +8,9 @@ use region_api::{Code, Timestamp, body::Checked as _, wire::ConcertDefinition};
 use serde_json::{Value, json};
 
 use super::{
+    confirmation::{mailed_change, warnings},
     form::{ConcertForm, with_whole_hall},
+    hall::SeatChoice,
     layout::ConcertFormPage,
     merge::merge,
     mistakes::FormMistakes,
@@ -380,6 +382,101 @@ fn an_edit_and_a_copy_keep_the_seats_and_show_their_number_as_fixed() {
     assert_eq!(html.matches(" seats move").count(), 2);
     let mistakes = read(&typed(edit, &[("tier-0-total", "7")])).unwrap_err();
     assert_eq!(mistakes.at("tier-0-total"), Some("Must be 6, as many as its seats."));
+}
+
+#[test]
+fn a_hall_gives_a_tier_for_each_category_and_for_its_wheelchair_spaces() {
+    let plan = json!({ "version": 1, "blocks": [{ "row": "A", "seats": [1, 1, 8] }],
+        "categories": [{ "name": "Stalls", "seats": "0-3" }, { "name": "Rear", "seats": "4-7" }],
+        "wheelchair_spaces": [{ "space": 6, "companions": "7" }] });
+    let map = region_api::SeatMap::from_json(plan.to_string().as_bytes()).unwrap();
+    let mut form = typed(new_form(), &[("hall", &map.id().to_string())]);
+    form.facts.seat_choices = SeatChoice::all_in(&map);
+    assert!(read(&form).unwrap_err().at("hall").unwrap().contains("Use this hall"));
+
+    form.press("use-hall");
+    form.press("use-hall");
+    let seated = read(&typed(form, &[("tier-1-price", "20"), ("tier-2-price", "10")])).unwrap();
+    let tiers = Vec::from_iter(seated.tiers.iter().map(|it| (&*it.title, it.total, it.wheelchair)));
+    assert_eq!(tiers, [("Stalls", 4, false), ("Rear", 2, false), ("Wheelchair space", 1, true)]);
+    assert_eq!((seated.seat_map, seated.check_seats_in(&map)), (Some(map.id()), Ok(())));
+
+    let standing = read(&typed(ConcertForm::edit(seated), &[("hall", "none")])).unwrap();
+    assert!(standing.seat_map.is_none() && standing.tiers.iter().all(|it| it.seats.is_none()));
+}
+
+#[test]
+fn a_new_concert_can_have_a_draw_or_be_a_gate() {
+    let form = typed(new_form(), &[("draw-entry_opens_at", "2047-01-10T10:00")]);
+    assert!(read(&form).unwrap_err().at("draw").is_some());
+    let form = typed(form, &[("draw", "on"), ("draw-per", "card")]);
+    assert!(read(&form).unwrap_err().at("draw-per").unwrap().starts_with("A saved card needs"));
+    let draw = read(&typed(form, &[("draw-save_card", "on")])).unwrap().draw;
+    let expected = json!({ "entry_opens_at": "2047-01-10T09:00:00.000Z", "wait_ms": 120_000,
+        "per": "card", "save_card": true });
+    assert_eq!(json!(draw), expected);
+
+    let texts = [
+        ("gate-shop_url", "https://shop.example/"),
+        ("gate-admit_per_min", "60"),
+        ("gate-capacity", "500"),
+    ];
+    let mut form = typed(new_form(), &texts);
+    assert!(read(&form).unwrap_err().at("gate-shop_url").unwrap().contains("sells nothing"));
+    form.press("remove-tier-0");
+    let gate = read(&form).unwrap();
+    assert_eq!(gate.gate_capacity(), Some(500));
+    assert_eq!(read(&ConcertForm::edit(gate.clone())), Ok(gate));
+}
+
+/// Starts at 20:00, an hour after its doors open.
+fn with_doors_and_returns() -> ConcertDefinition {
+    ConcertDefinition {
+        venue: "Bay Hall".to_owned(),
+        address: "Quay 1-2".to_owned(),
+        doors_open_at: "2047-06-12T17:00:00Z".parse().ok(),
+        refundable: true,
+        refundable_until: "2047-06-05T18:00:00Z".parse().ok(),
+        ..stored()
+    }
+}
+
+#[test]
+fn the_doors_follow_each_new_start_unless_they_are_typed_and_returns_get_a_warning() {
+    let mut form = ConcertForm::edit(with_doors_and_returns());
+    for (field, text, doors) in [
+        ("starts_at", "2047-06-12T21:00", "2047-06-12T20:00"),
+        ("doors_open_at", "2047-06-12T19:00", "2047-06-12T19:00"),
+        ("starts_at", "soon", "2047-06-12T19:00"),
+        ("starts_at", "2047-12-05T20:00", "2047-12-05T18:00"),
+    ] {
+        form.values.set(field, text);
+        form.follow_start();
+        assert_eq!(form.values.text("doors_open_at"), doors, "{field}: {text}");
+    }
+    let found = warnings(&form, &read(&form).unwrap(), Timestamp::from_ms(0));
+    assert!(found.concat().starts_with("“Returns end” stays at 2047-06-05"), "{found:?}");
+}
+
+#[test]
+fn the_form_knows_which_changes_send_mails() {
+    let (old, now) = (with_doors_and_returns(), "2047-06-11T00:00:00Z".parse().unwrap());
+    for (field, text, expected) in [
+        ("title", "Another", "None"),
+        ("venue", "bay-hall,", "None"),
+        ("address", "", "None"),
+        ("address", "Quay 12", "Some(NewPlace"),
+        ("ends_at", "2047-06-12T23:00", "None"),
+        ("doors_open_at", "2047-06-12T18:00", "Some(NewTime"),
+        ("time_zone", "Europe/Paris", "None"),
+        ("time_zone", "Europe/London", "Some(NewTime"),
+        ("remind_before_ms", "24h", "None"),
+        ("remind_before_ms", "48h", "Some(Reminder"),
+    ] {
+        let new = read(&typed(ConcertForm::edit(old.clone()), &[(field, text)])).unwrap();
+        let change = format!("{:?}", mailed_change(&old, &new, now));
+        assert!(change.starts_with(expected), "{field}: {text}: {change}");
+    }
 }
 
 proptest! {
