@@ -1,6 +1,6 @@
 //! `/console/concerts/{concert}/messages`: writes to all buyers, and shows how far the mails are.
 //!
-//! A message is sent only from its preview. Every refusal shows the typed texts again.
+//! A message is sent only from its preview. One that is refused is shown again as it was typed.
 
 use std::{sync::Arc, time::Duration};
 

@@ -102,6 +102,7 @@ impl ConcertFormPage {
     fn save_label(&self) -> &'static str {
         match &self.question {
             Some(SaveQuestion { mails: Some(_), .. }) => "Save and send the mails",
+            Some(_) if !self.is_draft => "Save and publish anyway",
             Some(_) => "Save anyway",
             None => "Save",
         }

@@ -31,7 +31,8 @@ impl MessageMail<'_> {
         }
         let at = Timestamp::from_datetime(at);
         let is_ahead = self.order.starts_at == Some(at) && at.ms() > store::clock::now_ms();
-        Ok((is_ahead && !self.order.is_cancelled).then(|| self.write_reminder()))
+        let has_tickets = !(self.state.kept.is_empty() && self.state.given.is_empty());
+        Ok((is_ahead && has_tickets && !self.order.is_cancelled).then(|| self.write_reminder()))
     }
 
     pub(super) fn write_reminder(&self) -> BuyerMail {
