@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use arbiter_api::{CommandReply, ConcertOrder, ReplyMeta, deletion::ConcertUsage};
 use axum::Json;
-use quota_protocol::{ConcertId, RegionId, issuer::RegionState};
+use quota_protocol::{ConcertId, RegionId};
 use region_api::{
     Code, ConcertName,
     wire::settlement::{SettlementRequest, SettlementStage},
@@ -17,6 +17,7 @@ use tokio::time::{sleep, timeout};
 use super::{
     ApiContext, Refusal,
     command_request::{CommandRequest, CommandResponse, execute, new_id},
+    console::relay::living_regions,
 };
 use crate::{
     limits::{CONCERT_CHANGE_POLL, DELETION_STEP_TIMEOUT},
@@ -59,7 +60,7 @@ pub(super) async fn delete_concert(
     let emptied = emptied.map_err(|elapsed| {
         let detail = format!(
             "the sale of {concert} is closed, but not all regions have confirmed that yet; repeat \
-             the deletion"
+             the deletion, or reopen the sale"
         );
         Refusal::unavailable(detail, elapsed)
     })?;
@@ -144,15 +145,10 @@ fn check_deletable(view: &NodeView<'_>, concert: ConcertId) -> Result<DeletableC
         return Err(refusal(concert, why));
     }
 
-    let issuer = state.issuer();
-    let living = issuer.regions().iter().filter(|(region, record)| {
-        record.state != RegionState::WrittenOff
-            && issuer.current_registration(region).identity.is_some()
-    });
     Ok(DeletableConcert {
         order: order.clone(),
         meta,
-        regions: living.map(|(region, _)| *region).collect(),
+        regions: living_regions(view).into_iter().collect(),
         has_all_tickets_back: state.final_figures_missing(&concert).is_empty(),
     })
 }

@@ -3,7 +3,7 @@
 //! An older arbiter would stop at the entry. An older node would understand no answer to its
 //! heartbeats any more, once one has a definition of a later format.
 
-use std::{collections::BTreeMap, time::Instant};
+use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Instant};
 
 use http::HeaderMap;
 use parking_lot::Mutex;
@@ -50,8 +50,18 @@ pub(super) async fn wait_for_support(
             context.console.check_nodes_read(feature.version())?;
         }
 
+        let shown_format = &context.console.shown_format;
         match support {
-            ServerSupport::Shown => return Ok(()),
+            ServerSupport::Shown => {
+                if let LogFeature::NewerSetting(format) = feature {
+                    shown_format.fetch_max(format, Relaxed);
+                }
+                return Ok(());
+            }
+            // A format goes out of use again when the only draft is published.
+            ServerSupport::Unknown(_) if feature.version() <= shown_format.load(Relaxed) => {
+                return Ok(());
+            }
             ServerSupport::Unknown(_) if began.elapsed() < SUPPORT_WAIT => {
                 tokio::time::sleep(SUPPORT_POLL).await;
             }

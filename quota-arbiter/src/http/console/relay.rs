@@ -86,7 +86,7 @@ struct KnownRegions {
 }
 
 /// The regions that can have orders: they are not written off, and have had a database.
-pub(super) fn living_regions(view: &NodeView<'_>) -> Vec<RegionId> {
+pub(in crate::http) fn living_regions(view: &NodeView<'_>) -> Vec<RegionId> {
     let issuer = view.state().issuer();
     let is_awaited = |region: &RegionId| issuer.recovering().is_some_and(|it| it.contains(region));
     let living = issuer.regions().iter().filter(|(region, known)| {

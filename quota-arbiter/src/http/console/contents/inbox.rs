@@ -27,6 +27,8 @@ pub struct ConsoleInbox {
     pub(crate) concert_index: Arc<tokio::sync::Mutex<ConcertIndex>>,
     /// The latest version of log entries that each other arbiter reads.
     pub(crate) log_versions: parking_lot::Mutex<BTreeMap<u64, u32>>,
+    /// The latest format of definitions that all servers have shown this leader.
+    pub(crate) shown_format: std::sync::atomic::AtomicU32,
     /// Held from the check of a command about a draw, a gate or a channel until its commit.
     pub(crate) draw_commands: tokio::sync::Mutex<()>,
     /// Held by the one call of a channel that holds or waits for `draw_commands`.
