@@ -263,6 +263,16 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
         assert_eq!(sale.scan(EAST, &order.codes[1]).await, REFUSED);
     }
     sale.wait_for_rows(EAST, "refund WHERE amount = 400 AND done_at IS NOT NULL", 1).await;
+    let (search, mut found) = (format!("order list --search {}", uncopied.intent), json!(null));
+    wait_until("the heir lists the order", async || {
+        found = sale.ops.json(&search).await["orders"][0].clone();
+        found["state"] == "partly_refunded"
+    })
+    .await;
+    let order = format!("far {}", found["order"].as_str().unwrap());
+    let shown = sale.ops.json(&format!("order show {order}")).await;
+    assert!(shown["inherited"] == true && shown["tickets"][1]["state"] == "refunded", "{shown}");
+    sale.ops.refused(&format!("order resend {order}"), "can only be refunded").await;
 
     // West starts again, and inherits its own former tickets.
     sale.cluster.partition_proxy.heal();

@@ -46,6 +46,7 @@ mod more_time;
 mod openapi;
 mod opening;
 mod operators;
+mod order_changes;
 mod order_links;
 mod order_numbers;
 mod other_regions;

@@ -11,7 +11,7 @@ use super::forwarding::east_and_west_with;
 use super::mails::{ADDRESS, assert_about, give_address, mail_config, region_with_mail};
 
 /// Path and query of the link in a mail.
-fn link(mail: &ReceivedMail) -> String {
+pub(super) fn link(mail: &ReceivedMail) -> String {
     let link = &mail.content[mail.content.find("/r/").unwrap()..];
     link.lines().next().unwrap().replacen("=3D", "=", 1)
 }
@@ -23,7 +23,7 @@ async fn visit(region: &TestRegion, method: &str, path: &str, form: &str) -> Raw
 }
 
 /// Opens a link, and follows one redirect.
-async fn open(region: &TestRegion, link: &str) -> RawAnswer {
+pub(super) async fn open(region: &TestRegion, link: &str) -> RawAnswer {
     let answer = visit(region, "GET", link, "").await;
     let Some(target) = answer.header("location") else { return answer };
     visit(region, "GET", target, "").await

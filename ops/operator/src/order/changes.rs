@@ -21,8 +21,8 @@ pub(super) struct ChangeAddressArgs {
     #[command(flatten)]
     named: NamedOrder,
     /// The address that gets the tickets and all later mails
-    #[arg(long, value_name = "ADDRESS")]
-    email: EmailAddress,
+    #[arg(long, value_name = "ADDRESS", required_unless_present = "name")]
+    email: Option<EmailAddress>,
     /// The buyer's name [default: as before]
     #[arg(long)]
     name: Option<String>,
@@ -35,11 +35,12 @@ pub(super) async fn change_address(
 ) -> Result<()> {
     let ChangeAddressArgs { named, email, name } = args;
     let (region, _) = named.load(context).await?;
-    let change = AddressChange { email: email.as_str().to_owned(), name, request_id: None };
+    let email = email.map(|address| address.as_str().to_owned());
+    let change = AddressChange { email, name, request_id: None };
     let done: OrderChanged = region.put(&named.route("contact"), &change).await?;
 
-    let mail = if done.mailed { "the tickets are being sent there" } else { "no mail was sent" };
-    let text = format!("the address is {}; {mail}; new codes: {}", change.email, done.tickets);
+    let mail = if done.mailed { "the tickets are being sent" } else { "no mail was sent" };
+    let text = format!("saved; {mail}; new codes: {}", done.tickets);
     report(context, done, &text)
 }
 

@@ -4,7 +4,7 @@ use crate::invoice::{DocumentClient, require_new, write_new};
 use crate::{CommandContext, living_regions, output};
 use anyhow::{Context as _, Result, anyhow};
 use cluster::ClusterFile;
-use cluster::client::AdminClient;
+use cluster::client::{AdminClient, ErrorAnswer};
 use region_api::venue_zone::venue_time_text;
 use region_api::wire::OrderDetails;
 use region_api::{ConcertName, OrderNumber};
@@ -36,16 +36,18 @@ impl NamedOrder {
         let mut regions = living_regions::fetch(&cluster).await;
         regions.sort_by_key(|it| it.region != self.order.region);
 
-        let (route, mut first_error) = (self.route("details"), None);
+        let (route, mut errors) = (self.route("details"), Vec::new());
         for region in regions {
             let client = AdminClient::of(region)?;
             let answer = client.get::<OrderDetails>(&route).await;
             match answer {
                 Ok(order) => return Ok((client, order)),
-                Err(error) => first_error = first_error.or(Some(error)),
+                Err(error) => errors.push(error),
             }
         }
-        Err(first_error.unwrap_or_else(|| anyhow!("the profile has no region in service")))
+        // A region that does not answer may have the order.
+        let error = errors.into_iter().min_by_key(|error| error.is::<ErrorAnswer>());
+        Err(error.unwrap_or_else(|| anyhow!("the profile has no region in service")))
     }
 }
 

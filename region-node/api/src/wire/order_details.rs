@@ -126,8 +126,8 @@ impl Checked for ResendRequest {
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AddressChange {
-    /// The address that gets the tickets and all later mails.
-    pub email: String,
+    /// The address that gets the tickets and all later mails. It stays if this is missing.
+    pub email: Option<String>,
     /// The buyer's name. It stays if this is missing.
     pub name: Option<String>,
     /// A repeated request does not take back a later change.
@@ -137,14 +137,16 @@ pub struct AddressChange {
 impl AddressChange {
     /// The address as it is stored.
     #[doc(hidden)]
-    pub fn address(&self) -> Result<EmailAddress, InvalidField> {
-        Contact { name: String::new(), email: self.email.clone() }.address()
+    pub fn address(&self) -> Result<Option<EmailAddress>, InvalidField> {
+        self.email.clone().map(|email| Contact { name: String::new(), email }.address()).transpose()
     }
 }
 
 impl Checked for AddressChange {
     fn check(&self) -> Result<(), InvalidField> {
-        self.address()?;
+        if self.address()?.is_none() && self.name.is_none() {
+            return Err(InvalidField::new("email", "is missing"));
+        }
         self.name.as_deref().map_or(Ok(()), Contact::check_name)
     }
 

@@ -6,7 +6,7 @@
 use common::http::Refusal;
 use deadpool_postgres::Transaction;
 use region_api::wire::{AddressChange, OrderChanged, SoldTicket, VoidRequest};
-use region_api::{Code, InvalidField};
+use region_api::{Code, EmailAddress, InvalidField};
 use serde_json::{Value, json};
 use store::concerts::concert_lock::{FencingToken, check_may_write, record_operator_action};
 use store::db::statements::statements;
@@ -14,7 +14,6 @@ use store::db::{Db, DbError, execute, query, query_one, query_opt, write_error};
 use uuid::Uuid;
 
 use super::details::{ORDER_CONTACT, OrderContact, StaffOrder};
-use super::name_words;
 
 statements! {
     LOCK_PAID_ORDER finds ["reservation_pkey(concert_id, entry)"] = "
@@ -44,10 +43,13 @@ SELECT EXISTS (
 INSERT INTO notification (notification_id, channel, event, concert_id, entry)
 VALUES ($3, 'mail', 'order.paid', $1, $2)";
 
-    /// Also ends the link to the invoices that outlasts a deleted contact.
+    /// Another address also ends the link to the invoices that outlasts a deleted contact.
     SET_CONTACT finds ["invoice_recipient_user(user_hash)"] = "
 WITH ended AS (
     DELETE FROM invoice_recipient WHERE user_hash = $3 AND concert_id = $1 AND entry = $2
+        AND $6 <> '' AND email_hash <> hash_email($6)
+), name_words AS (
+    INSERT INTO summary_due (concert_id, entry) VALUES ($1, $2)
 )
 INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
 VALUES ($1, $2, $3, $4, $5, $6, 'en')
@@ -122,11 +124,11 @@ impl OrderEditor<'_> {
             return Ok(OrderChanged::default());
         }
 
-        if self.load_recipient(&tx).await?.is_none_or(|contact| contact.email.is_empty()) {
-            return Err(OrderChangeError::NoAddress);
-        }
         if !self.mail_tickets(&tx, &tickets).await? {
             return Err(OrderChangeError::NoTickets);
+        }
+        if self.load_contact(&tx).await?.is_none_or(|contact| contact.email.is_empty()) {
+            return Err(OrderChangeError::NoAddress);
         }
         self.commit(tx, "resend tickets", json!({ "request_id": request_id })).await?;
         Ok(OrderChanged { changed: true, mailed: true, tickets: 0 })
@@ -143,16 +145,16 @@ impl OrderEditor<'_> {
         let tx = client.transaction().await.map_err(DbError::from)?;
         let tickets = self.lock(&tx).await?;
 
-        let former = self.load_recipient(&tx).await?.map(|it| (it.name, it.email));
+        let former = self.load_contact(&tx).await?.map(|it| (it.name, it.email));
         let (former_name, former_email) = former.unwrap_or_default();
-        let (name, email) = (change.name.as_ref().unwrap_or(&former_name), address.as_str());
+        let name = change.name.as_ref().unwrap_or(&former_name);
+        let email = address.as_ref().map_or(former_email.as_str(), EmailAddress::as_str);
         let is_same = *name == former_name && email == former_email;
         if is_same || self.is_repeated(&tx, change.request_id).await? {
             return Ok(OrderChanged::default());
         }
         let sql = SET_CONTACT.sql;
         execute(&tx, sql, &[&concert_id, entry, user_hash, reservation, name, &email]).await?;
-        name_words::index(&tx, concert_id, &[*entry]).await?;
 
         let mut done = OrderChanged { changed: true, ..OrderChanged::default() };
         if !email.eq_ignore_ascii_case(&former_email) {
@@ -223,14 +225,7 @@ impl OrderEditor<'_> {
         Ok(row.get("is_repeated"))
     }
 
-    /// The contact, in a region that sends mails.
-    async fn load_recipient(
-        &self,
-        tx: &Transaction<'_>,
-    ) -> Result<Option<OrderContact>, OrderChangeError> {
-        if !self.db.enabled_channels().mail {
-            return Err(OrderChangeError::NoMails);
-        }
+    async fn load_contact(&self, tx: &Transaction<'_>) -> Result<Option<OrderContact>, DbError> {
         let concert_id = self.order.concert_id;
         let SoldTicket { entry, user_hash, .. } = self.order.first();
         let row = query_opt(tx, ORDER_CONTACT.sql, &[&concert_id, entry, user_hash]).await?;
@@ -242,7 +237,10 @@ impl OrderEditor<'_> {
         &self,
         tx: &Transaction<'_>,
         tickets: &[LockedTicket],
-    ) -> Result<bool, DbError> {
+    ) -> Result<bool, OrderChangeError> {
+        if !self.db.enabled_channels().mail {
+            return Err(OrderChangeError::NoMails);
+        }
         if !tickets.iter().any(|ticket| ticket.is_buyers && ticket.status != "void") {
             return Ok(false);
         }

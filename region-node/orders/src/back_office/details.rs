@@ -135,6 +135,9 @@ impl StaffOrder {
         if let Some(money) = row.as_ref().map(ReturnedMoney::read) {
             (details.refunded.amount, details.owed.amount) = (money.refunded, money.owed);
         }
+        // In a rush, the summary may lack the latest refund.
+        let due: i64 = self.tickets.iter().filter(|it| it.refunded).map(SoldTicket::price).sum();
+        details.owed.amount = details.owed.amount.max(due - details.refunded.amount);
         if self.is_inherited {
             return Ok(details);
         }

@@ -6,6 +6,7 @@ mod drafts;
 mod messages;
 mod money;
 mod office;
+mod orders;
 mod pictures;
 mod relay;
 
@@ -27,6 +28,7 @@ const SUBJECTS: &[(&str, SubjectSteps)] = &[
     ("door", |office| Box::pin(door::run(office))),
     ("money", |office| Box::pin(money::run(office))),
     ("messages", |office| Box::pin(messages::run(office))),
+    ("orders", |office| Box::pin(orders::run(office))),
     ("relay", |office| Box::pin(relay::run(office))),
 ];
 

@@ -53,7 +53,7 @@ impl OrderAction {
         let has_tickets = order.tickets.iter().any(|ticket| self.applies_to(ticket));
         match self {
             Self::Resend => has_tickets && order.can_mail && order.email.is_some(),
-            Self::ChangeAddress => order.can_mail,
+            Self::ChangeAddress => !order.inherited,
             Self::Refund => has_tickets,
             Self::Void => has_tickets && !order.inherited,
             Self::CorrectInvoice => !order.invoices.is_empty(),
@@ -92,7 +92,12 @@ impl OrderAction {
     fn explain(self, order: &OrderDetails) -> Vec<String> {
         let effect = match self {
             Self::Resend => "The codes of the tickets stay the same.",
-            Self::ChangeAddress if order.email.is_none() => "The address gets the tickets by mail.",
+            Self::ChangeAddress if !order.can_mail => {
+                "This shop sends no mails, so only the name can change."
+            }
+            Self::ChangeAddress if order.email.is_none() => {
+                "If you add an address, it gets the tickets by mail."
+            }
             Self::ChangeAddress => {
                 "A new address gets the tickets by mail. The links in earlier mails stop working, \
                  and so do the former codes of unused tickets, unless they need an identity \
@@ -188,7 +193,7 @@ impl OrderActionForm {
             name,
             label,
             value: order.map(|order| present_value(action, order, name)).unwrap_or_default(),
-            is_required: matches!(name, "email" | "reason"),
+            is_required: name == "reason",
             has_lines: name == "address",
             is_wrong: false,
         });

@@ -85,7 +85,10 @@ impl SentOrderForm<'_> {
                 Ok(self.change(&call).await?.changed.then_some("resend"))
             }
             OrderAction::ChangeAddress => {
-                let (email, name) = (self.text("email"), self.changed_text(action, "name"));
+                let [email, name] = ["email", "name"].map(|it| self.changed_text(action, it));
+                if email.is_none() && name.is_none() {
+                    return Ok(None);
+                }
                 let change = AddressChange { email, name, request_id };
                 let done = self.change(&RegionCall::put(named.route("contact"), &change)).await?;
                 Ok(done.changed.then_some(if done.mailed { "address" } else { "contact" }))

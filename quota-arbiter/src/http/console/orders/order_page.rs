@@ -6,11 +6,7 @@ use axum::{
     extract::{FromRequestParts, State},
     response::{IntoResponse as _, Response},
 };
-use http::{
-    StatusCode, Uri,
-    header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE},
-    request::Parts,
-};
+use http::{StatusCode, Uri, request::Parts};
 use quota_protocol::ConcertId;
 use region_api::{
     Code, ConcertName, OrderNumber, RegionName,
@@ -29,6 +25,7 @@ use crate::http::{
     console::{
         concert_head::{ConcertHead, poster_path},
         contents::layout::page,
+        export::attachment,
         relay::{RegionCall, Relay},
         roles::ConsoleRole,
     },
@@ -214,6 +211,10 @@ pub(in crate::http::console) async fn show_order(
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let head = ConcertHead::read(&context, concert, role, "orders").await?;
+    if head.order.archived_at.is_some() {
+        let detail = "the concert is archived, so only the invoices of its orders are left";
+        return Err(Refusal::new(Code::NotFound, detail));
+    }
     let (_, order) = named.load().await?;
     let shown = PaidOrderPage {
         order,
@@ -233,11 +234,5 @@ pub(in crate::http::console) async fn download_tickets(
 ) -> Result<Response, Refusal> {
     let call = RegionCall::get(named.route("pdf")).slow();
     let file = named.relay.ask_bytes(&named.number.region, &call).await?;
-    let attachment = format!("attachment; filename=\"{}.pdf\"", named.number);
-    let headers = [
-        (CONTENT_TYPE, "application/pdf"),
-        (CONTENT_DISPOSITION, attachment.as_str()),
-        (CACHE_CONTROL, "no-store"),
-    ];
-    Ok((headers, file).into_response())
+    Ok(attachment(&format!("{}.pdf", named.number), "application/pdf", file))
 }
