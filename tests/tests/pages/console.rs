@@ -64,7 +64,7 @@ async fn buy(cluster: &TestCluster, region: usize, email: &str) -> [String; 4] {
 async fn go_through_readiness(cluster: &TestCluster, browser: &mut WebPhone, console: &str) {
     browser.open(&format!("{console}/concerts/{CONCERT}/readiness")).await;
     browser.find(".failed-checks h2", "Books, not known").await;
-    browser.find(".failed-checks code", "cargo ops backup create").await;
+    browser.find(".failed-checks details", "cargo ops backup create").await;
     // The page makes the regions call the provider, and shows the result by itself.
     browser.find(".failed h2", "but in test mode").await;
     browser.find(".failed h2", "has \u{50000} (U+50000)").await;
@@ -99,7 +99,8 @@ async fn find_order(browser: &mut WebPhone, console: &str, texts: &[String; 4]) 
 }
 
 async fn download_exports(cluster: &TestCluster, browser: &WebPhone, console: &str, ticket: &str) {
-    browser.open(&format!("{console}/concerts")).await;
+    browser.open(&format!("{console}/concerts/{CONCERT}/overview")).await;
+    browser.tap("summary", "Export").await;
     let tickets = browser.download("Download the tickets", "night-ferries-tickets.csv").await;
     assert!(
         tickets.starts_with("\u{feff}order,time,") && tickets.lines().count() == 3,
@@ -134,11 +135,18 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.tap("button", "Show the message").await;
     browser.find("p", "Buyers now see: “Doors open late”").await;
     browser.tap("button", "Pause the sale").await;
-    browser.wait_for_heading("The sale is paused").await;
+    browser.find(".headline", "The sale is paused").await;
     browser.tap("button", "Resume the sale").await;
     browser.find("button", "Pause the sale").await;
     find_order(&mut browser, &console, &order).await;
     download_exports(&cluster, &browser, &console, &order[1]).await;
+    browser.tap("summary", "Cancellation").await;
+    browser.tap("a", "Cancel the concert").await;
+    browser.fill("#concert", "another").await;
+    browser.tap("button", "Cancel the concert").await;
+    browser.wait_for_heading("This was not done").await;
+    browser.open(&format!("{console}/concerts/unknown/overview")).await;
+    browser.wait_for_heading("This was not found").await;
     let logs = [cluster.arbiters[0].log(), cluster.regions[1].node.log()];
     let logs = logs.map(|file| std::fs::read_to_string(file).unwrap()).concat();
     assert!(logs.contains("console.order_searched"), "{logs}");
@@ -150,21 +158,20 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.find(".alarm code", "cargo ops status").await;
     browser.find(".regions li:first-child .unhealthy", "no report for").await;
     browser.find(".regions li:first-child .supply", "0 to ").await;
+    browser.prefer_dark().await;
     browser.inspect_wide("lost-region").await;
 
-    browser.tap("summary", "Cancel the concert").await;
-    browser.fill("#concert", "another").await;
-    browser.tap("button", "Cancel the concert").await;
-    browser.wait_for_heading("This was not done").await;
-    browser.open(&console).await;
     browser.tap("summary", "Close the sale").await;
     browser.tap("button", "Close the sale").await;
-    browser.wait_for_heading("Done").await;
-    browser.open(&format!("{console}/concerts?name=night")).await;
-    browser.inspect_wide("concerts").await;
-    browser.tap("a", LONG_TITLE).await;
+    browser.find("h1 .tag", "Sale over").await;
+    browser.find(".alarm", "east does not answer").await;
+    browser.find(".figures b", "€240.00").await;
+    browser.inspect_wide("incomplete-overview").await;
+    browser.tap("summary", "Export").await;
+    browser.tap("button", "Download the tickets").await;
+    browser.find("p", "Nothing was exported. Region east: no node answers").await;
+    browser.open(&format!("{console}/concerts/{CONCERT}/report")).await;
     browser.find(".big", "2 of 110 sold").await;
-    browser.find("td", "€240.00").await;
     browser.find(".notice", "No report from east").await;
     let report = browser.text().await;
     assert!(report.contains(" KST") && !report.contains(" UTC"), "{report}");
@@ -174,9 +181,6 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.inspect_wide("region").await;
     browser.tap("summary", "Write off east").await;
     browser.inspect_wide("write-off").await;
-    browser.open(&format!("{console}/concerts?name=night")).await;
-    browser.tap("button", "Download the tickets").await;
-    browser.find("p", "Nothing was exported. Region east: no node answers").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -242,6 +246,7 @@ async fn an_operator_watches_a_draw_and_changes_a_total_only_after_it() {
     let is_late = |alarm: &arbiter_api::overview::ConsoleAlarm| alarm.heading.contains("beacon");
     let has_alarm = async || overview(&cluster).await.alarms.iter().any(is_late);
     tests::wait_within(Duration::from_secs(120), "the beacon is late", has_alarm).await;
+    browser.tap("#draws summary", "For engineers").await;
     browser.find("#draws td", "sealed").await;
     browser.inspect_wide("draw-without-beacon").await;
 

@@ -32,8 +32,8 @@ async fn an_operator_sees_the_sold_seats_of_all_regions() {
 
     let (mut browser, console) = log_in(&cluster, "console-seats").await;
     browser.open(&format!("{console}/concerts/play")).await;
-    browser.tap("a", "map of sold seats").await;
-    browser.wait_for_heading("Seats: The Tempest").await;
+    browser.tap(".tabs a", "Seats").await;
+    browser.find("caption", "Seats by section").await;
     let shows = async |text: &str| {
         browser.reload().await;
         browser.text().await.contains(text)

@@ -9,6 +9,7 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests")]
 
 mod accessibility;
+mod back_office;
 mod codes;
 mod console;
 mod console_seats;

@@ -1,14 +1,17 @@
 //! Without a terminal, a promoter creates a concert with a presale. A family buys two tickets and
-//! gives one away, and the export adds up to the provider's money.
+//! gives one away, and the export adds up to the provider's money. The back office's steps follow
+//! on the same cluster.
 
 use harness::cluster::read_secret;
 use harness::local::testing::temporary_folder;
+use harness::mail_server::MailServer;
 use harness::sandbox::ProviderPaymentsPage;
 use harness::{TestCluster, TestClusterSpec};
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::time::Duration;
 use tests::{wait_until, wait_until_stocked};
 
 use super::console::log_in;
@@ -20,18 +23,21 @@ const TITLE: &str = "<Night> Ferries";
 const SELLER: &str =
     "\n[seller]\nname = 'Tide Concerts'\naddress = 'Example Pier 2, Rotterdam'\nvat_id = 'XX1'\n";
 
-async fn start_cluster() -> TestCluster {
-    let spec = TestClusterSpec { regions: vec!["east"], arbiters: 1, ..Default::default() };
+async fn start_cluster(mail: &MailServer) -> TestCluster {
+    let spec = TestClusterSpec { arbiters: 1, ..Default::default() };
     let folder = temporary_folder("cluster").unwrap();
     let mut cluster = TestCluster::start_without_nodes(spec, folder).await.unwrap();
-    let config = cluster.regions[0].node.config();
-    std::fs::write(config, std::fs::read_to_string(config).unwrap() + SELLER).unwrap();
-    cluster.restart_node(0).unwrap();
+    let more = format!("{SELLER}[mail]\nsmtp_url = '{}'\nfrom = 'shop@example.org'\n", mail.url());
+    for region in &cluster.regions {
+        let config = region.node.config();
+        std::fs::write(config, std::fs::read_to_string(config).unwrap() + &more).unwrap();
+    }
+    (0..cluster.regions.len()).for_each(|region| cluster.restart_node(region).unwrap());
     cluster.wait_until_ready().await.unwrap();
     cluster
 }
 
-async fn fill_all(browser: &WebPhone, texts: &[(&str, &str)]) {
+pub(super) async fn fill_all(browser: &WebPhone, texts: &[(&str, &str)]) {
     for (field, text) in texts {
         browser.fill(&format!("#{field}"), text).await;
     }
@@ -73,8 +79,7 @@ async fn fill_form(browser: &WebPhone) {
 }
 
 async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
-    browser.tap("a", "Concerts").await;
-    browser.tap("a", "Create a concert").await;
+    browser.tap("a", "New concert").await;
     browser.wait_for_heading("New concert").await;
     browser.inspect_wide("empty-form").await;
     fill_form(browser).await;
@@ -89,8 +94,8 @@ async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
     browser.tap("[role=alert] a", "Tier 1, Price").await;
     browser.press_at("Number of tickets", Key::Enter).await;
     browser.find("[role=status]", "The concert is saved").await;
-    browser.find("p", "In presale until 2047-01-12 10:00 CET").await;
-    browser.inspect_wide("saved").await;
+    browser.tap("button", "Publish").await;
+    browser.find("h1 .tag", "Presale until 12 Jan").await;
 
     let path = format!("/v1/concerts/{CONCERT}");
     let read = async || cluster.operator().unwrap().get::<Value>(&path).await.unwrap();
@@ -104,15 +109,16 @@ async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
     assert_eq!(definition["codes"], json!([{ "code": "FANS-47", "presale": true }]));
     assert_eq!(definition["tiers"][0]["prices"][0]["needs_full_price"], true);
 
-    browser.tap("a", "Edit night-ferries").await;
-    browser.wait_for_heading("Edit night-ferries").await;
+    browser.tap(".head a", "Edit").await;
+    browser.wait_for_heading("Edit <Night> Ferries").await;
     browser.inspect_wide("edit").await;
     browser.tap("button", "Save").await;
-    browser.tap("a", "Copy night-ferries").await;
+    browser.tap("a", "Duplicate").await;
     assert_eq!(read().await, created, "an untouched form changes nothing");
     browser.find(".hint", "The original has FANS-47").await;
     browser.inspect_wide("copy").await;
     browser.tap("a", "Leave without saving").await;
+    browser.find("h2", "By tier").await;
 }
 
 /// Buys for an adult and a child, and gives a ticket to `friend`. Returns the invoice as text.
@@ -132,6 +138,7 @@ async fn buy_and_give(
     phone.fill("#price-2", "child").await;
     phone.tap("button", "Update the total").await;
     phone.find("button", "Pay €79.50").await;
+    phone.fill("#email", "family@example.org").await;
     phone.photograph("held").await;
     phone.tap("button", "Pay €79.50").await;
     pay_with(phone, "pm_card_visa").await;
@@ -183,7 +190,7 @@ fn sum_cents(column: &[String]) -> i64 {
     column.iter().map(|amount| amount.replace('.', "").parse::<i64>().unwrap()).sum()
 }
 
-async fn provider_cents(cluster: &TestCluster) -> i64 {
+pub(super) async fn provider_cents(cluster: &TestCluster) -> i64 {
     let sandbox = cluster.cluster_file().sandbox.unwrap();
     let request = cluster.http().get(format!("{}/control/payments", sandbox.url));
     let answer = request.bearer_auth(read_secret(&sandbox.control_token_file).unwrap()).send();
@@ -193,7 +200,8 @@ async fn provider_cents(cluster: &TestCluster) -> i64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_money() {
-    let cluster = start_cluster().await;
+    let mail = MailServer::start().await.unwrap();
+    let cluster = start_cluster(&mail).await;
     let (mut browser, _) = log_in(&cluster, "promoter").await;
     create_concert(&cluster, &mut browser).await;
     wait_until_stocked(&cluster, CONCERT).await;
@@ -201,7 +209,7 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
 
     let mut phone = WebPhone::start("promoter-buyer", "en-GB", true).await;
     // The promoter's browser has no session at the shop, so it can be the friend's.
-    let list = browser.address().await;
+    let overview = browser.address().await;
     let invoice = buy_and_give(&cluster, &mut phone, &mut browser).await;
     // 9 % in €79.50 are €6.56.
     for part in ["Tide Concerts", "Child", "€72.94", "€6.56", "€79.50"] {
@@ -209,7 +217,8 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
     }
 
     let folder = tempfile::tempdir().unwrap();
-    browser.open(list.join("/console/concerts").unwrap().as_str()).await;
+    browser.open(overview.as_str()).await;
+    browser.tap("summary", "Export").await;
     browser.download_to(folder.path()).await;
     let tickets = download(&browser, folder.path(), "tickets").await;
     let invoices = download(&browser, folder.path(), "invoices").await;
@@ -222,6 +231,9 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
         assert_eq!(sum_cents(column), 7_950, "{tickets:?} {invoices:?}");
     }
     assert_eq!([sum_cents(&tickets["tax"]), sum_cents(&invoices["tax"])], [656, 656]);
+
+    super::back_office::run(&cluster, &mail, &mut browser).await;
+    cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     let books = cluster.verify().await.unwrap();
     assert!(books.ok, "{:#?}", books.problems);
 }

@@ -176,6 +176,12 @@ impl WebPhone {
         self.command("Emulation.setScriptExecutionDisabled", json!({ "value": !allowed })).await;
     }
 
+    /// Lets no further page run its scripts.
+    pub(crate) async fn turn_scripts_off(&mut self) {
+        self.has_scripts = false;
+        self.allow_scripts(false).await;
+    }
+
     /// Runs a script as the developer tools do, also where pages may run none.
     pub(crate) async fn evaluate(&self, script: &str, values: Vec<Value>) -> Value {
         self.send("execute/sync", json!({ "script": script, "args": values })).await
@@ -276,6 +282,23 @@ impl WebPhone {
         self.evaluate(FILL, vec![selector.into(), text.into()]).await;
     }
 
+    /// Chooses the file of an upload.
+    pub(crate) async fn choose_file(&self, selector: &str, file: &Path) {
+        self.find(selector, "").await;
+        let expression = format!("document.querySelector({})", json!(selector));
+        let field = self.command("Runtime.evaluate", json!({ "expression": expression })).await;
+        let files = [file.canonicalize().unwrap()];
+        let choice = json!({ "objectId": field["result"]["objectId"], "files": files });
+        assert_eq!(self.command("DOM.setFileInputFiles", choice).await, json!({}));
+    }
+
+    /// Waits until a picture is loaded.
+    pub(crate) async fn wait_for_picture(&self, selector: &str) {
+        const IS_LOADED: &str = "return document.querySelector(arguments[0])?.naturalWidth > 0";
+        let is_loaded = async || self.evaluate(IS_LOADED, vec![selector.into()]).await == true;
+        tests::wait_until(selector, is_loaded).await;
+    }
+
     /// Presses the tabulator key until the field, button or link with this text has the focus, and
     /// then `key`. Fails if the page does not show where the focus is.
     pub(crate) async fn press_at(&self, text: &str, key: Key) {
@@ -309,6 +332,12 @@ return [text, getComputedStyle(focused).outlineStyle];";
                                 "text": if kind == "keyDown" { text } else { "" } });
             self.command("Input.dispatchKeyEvent", event).await;
         }
+    }
+
+    /// Applies the dark theme.
+    pub(crate) async fn prefer_dark(&self) {
+        let scheme = json!({ "name": "prefers-color-scheme", "value": "dark" });
+        self.command("Emulation.setEmulatedMedia", json!({ "features": [scheme] })).await;
     }
 
     /// Applies the styles for paper.
@@ -391,7 +420,9 @@ return Math.max(...[...document.querySelectorAll('html, #scanner')].map(box => b
         if wants_photos() {
             std::fs::write(self.next_photo_file(state), self.take_photo(true).await).unwrap();
         }
+        self.allow_scripts(true).await;
         assert_eq!(self.find_barriers().await, json!([]), "{state}");
+        self.allow_scripts(self.has_scripts).await;
     }
 
     /// With text of twice the size, the page must fit the screen, and each text its box.

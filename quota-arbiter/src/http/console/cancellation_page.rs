@@ -35,10 +35,13 @@ fn account_text(sums: &CurrencySums) -> String {
     if orders == 0 {
         return "No orders, so no money goes back.".to_owned();
     }
-    let mut text =
-        format!("{}, {} goes back.", count_text(orders, "order"), sums.money(|it| it.paid));
+    let open = sums.money(|it| it.paid - it.refunded - it.disputed);
+    let mut text = format!("{}, {open} goes back.", count_text(orders, "order"));
     if sums.count(|it| it.refunded) > 0 {
-        text += &format!(" Of this, {} is refunded already.", sums.money(|it| it.refunded));
+        text += &format!(" Refunded so far: {}.", sums.money(|it| it.refunded));
+    }
+    if sums.count(|it| it.disputed) > 0 {
+        text += &format!(" In disputes: {}.", sums.money(|it| it.disputed));
     }
     text
 }

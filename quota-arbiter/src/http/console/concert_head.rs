@@ -111,6 +111,7 @@ impl ConcertHead {
             "/readiness" => !self.order.has_ended(self.now),
             "/revenue" => definition.gate.is_none(),
             _ if self.order.archived_at.is_some() => false,
+            "/box-office" if definition.draft || self.order.cancelled_at.is_some() => false,
             "/seats" => definition.seat_map.is_some(),
             _ => definition.gate.is_none(),
         };

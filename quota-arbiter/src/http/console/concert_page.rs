@@ -8,6 +8,7 @@ use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
 use region_api::{
     Money,
+    preview::ShopLinks,
     revenue::{RevenueGrouping, RevenueSums},
     wire::TierDefinition,
 };
@@ -21,7 +22,7 @@ use super::{
     },
     controls::ConcertControls,
     day_chart::DayChart,
-    relay::Relay,
+    relay::{RegionCall, Relay},
     roles::ConsoleRole,
     sessions::ConsoleOperator,
     takings::{ConcertTakings, CurrencySums},
@@ -45,6 +46,7 @@ struct ConcertSummaryPage {
     today: CurrencySums,
     chart: Option<DayChart>,
     tiers: Vec<TierSummary>,
+    shop_url: Option<String>,
 }
 
 struct TierSummary {
@@ -111,6 +113,13 @@ async fn read_tiers(context: &ApiContext, concert: ConcertId) -> Result<Vec<Tier
     Ok(read.await?)
 }
 
+/// Only regions know the shop's address. All are asked, so that silent ones take no extra time.
+async fn fetch_shop_url(relay: &Relay, concert: ConcertId) -> Option<String> {
+    let call = RegionCall::get(format!("/v1/concerts/{concert}/preview"));
+    let answers = relay.ask_all::<ShopLinks>(&call).await.answers;
+    answers.into_iter().next().map(|(_, links)| links.public_url)
+}
+
 /// `GET /console/concerts/{concert}/overview`
 pub(super) async fn show_summary(
     State(context): State<Arc<ApiContext>>,
@@ -127,7 +136,8 @@ pub(super) async fn show_summary(
     let definition = &head.order.definition;
     let has_books = definition.gate.is_none() && !definition.draft;
     let names = if has_books { vec![concert.as_str()] } else { Vec::new() };
-    let (mut takings, by_tier, by_day) = tokio::join!(
+    let (shop_url, mut takings, by_tier, by_day) = tokio::join!(
+        fetch_shop_url(&relay, concert),
         ConcertTakings::ask(&relay, role, RevenueGrouping::Today, &names),
         ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names),
         ConcertTakings::ask(&relay, role, RevenueGrouping::Day, &names),
@@ -149,6 +159,7 @@ pub(super) async fn show_summary(
         chart: by_day.report.and_then(|report| DayChart::of(&report, definition, head.now)),
         takings,
         tiers,
+        shop_url,
         head,
     };
     Ok(page(StatusCode::OK, &shown))

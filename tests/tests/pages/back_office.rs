@@ -1,0 +1,200 @@
+//! A promoter's work in a browser without scripts: from a hall and a draft, through sales in three
+//! regions, to a revenue that equals the provider's.
+
+use harness::TestCluster;
+use harness::mail_server::MailServer;
+use serde_json::json;
+use std::path::Path;
+use tests::buyer::{Buyer, pay, reservation};
+use tests::{wait_until, wait_until_stocked};
+use uuid::Uuid;
+
+use super::promoter::{fill_all, provider_cents};
+use super::web_phone::WebPhone;
+
+const CONCERT: &str = "paper-comets";
+const TITLE: &str = "Paper Comets";
+/// One buyer in each region. The second mistypes her address.
+const BUYERS: [(&str, &str); 3] = [
+    ("Ann Lee", "ann@example.org"),
+    ("Béa Novak", "bae@example.org"),
+    ("Cem Ada", "cem@example.org"),
+];
+const CORRECTED: &str = "bea@example.org";
+
+/// Begins at a page of the console.
+pub(super) async fn run(cluster: &TestCluster, mail: &MailServer, browser: &mut WebPhone) {
+    let earlier_cents = provider_cents(cluster).await;
+    browser.turn_scripts_off().await;
+    store_hall(browser).await;
+    draft_and_publish(browser).await;
+    sell(cluster).await;
+    correct_and_refund(browser).await;
+    add_guest(browser).await;
+    write_to_buyers(browser, mail).await;
+
+    // Six tickets at €49.50, of which one is refunded.
+    let is_refunded = async || provider_cents(cluster).await - earlier_cents == 24_750;
+    wait_until("the provider has refunded the ticket", is_refunded).await;
+    read_money(browser, "€247.50").await;
+}
+
+/// Follows a link of the navigation or of a concert's tabs.
+async fn go_to(browser: &WebPhone, menu: &str, name: &str) {
+    browser.tap(&format!("{menu} a"), name).await;
+    browser.find(&format!("{menu} [aria-current]"), name).await;
+}
+
+/// For figures that the regions add up in the background.
+async fn reload_until(browser: &WebPhone, text: &str) {
+    wait_until(text, async || {
+        browser.reload().await;
+        browser.text().await.contains(text)
+    })
+    .await;
+}
+
+async fn store_hall(browser: &mut WebPhone) {
+    let folder = tempfile::tempdir().unwrap();
+    let (file, mut table) = (folder.path().join("hall.csv"), "row,seat,category\n".to_owned());
+    table.extend((0..120).map(|seat| format!("{},{},Stalls\n", seat / 10 + 1, seat % 10 + 1)));
+    std::fs::write(&file, table).unwrap();
+
+    go_to(browser, ".side", "Halls").await;
+    browser.inspect_wide("halls").await;
+    browser.choose_file("#hall", &file).await;
+    browser.tap("button", "Preview the hall").await;
+    browser.wait_for_picture("main img").await;
+    browser.inspect_wide("hall").await;
+    browser.tap("button", "Store this hall").await;
+}
+
+async fn draft_and_publish(browser: &mut WebPhone) {
+    browser.tap("a", "New concert in this hall").await;
+    let fields = [
+        ("title", TITLE),
+        ("venue", "Lantern Theatre"),
+        ("starts_at", "2047-03-20T20:00"),
+        ("sale_opens_at", "2020-01-10T10:00"),
+        ("vat_rate", "9"),
+        ("tier-0-price", "49.50"),
+    ];
+    fill_all(browser, &fields).await;
+    let poster = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/purchase-concert.png");
+    browser.choose_file("#picture", &poster).await;
+    browser.tap("label", "Door staff may search").await;
+    browser.tap("button", "Save").await;
+    browser.find("h1 .tag", "Draft").await;
+    browser.wait_for_picture("img[src*=pictures]").await;
+    browser.inspect_wide("draft").await;
+
+    let overview = browser.address().await;
+    browser.tap("a", "Preview").await;
+    browser.find(".notice", "This is a preview").await;
+    browser.wait_for_heading(TITLE).await;
+    browser.open(overview.as_str()).await;
+    browser.tap("a", "Delete").await;
+    browser.wait_for_heading("Delete Paper Comets?").await;
+    browser.inspect_wide("delete").await;
+    browser.tap("a", "Go back").await;
+    browser.tap("button", "Publish").await;
+    browser.find("h1 .tag", "On sale").await;
+}
+
+async fn sell(cluster: &TestCluster) {
+    wait_until_stocked(cluster, CONCERT).await;
+    cluster.wait_until_shown(CONCERT).await.unwrap();
+    for (region, (name, email)) in cluster.regions.iter().zip(BUYERS) {
+        let buyer = Buyer::at(region.node.public).await;
+        let id = reservation(&buyer.ask_for(CONCERT, "stalls", Uuid::new_v4(), 2).await);
+        buyer.until(&id, &["held"]).await;
+        let contact = json!({ "name": name, "email": email });
+        let given = buyer.call("PUT", &format!("/v1/reservations/{id}/contact"), &contact).await;
+        assert!(given.status < 300, "{}", given.text());
+        pay(cluster.http(), &cluster.sandbox_url, &buyer.payment(&id).await).await;
+        buyer.until(&id, &["sold"]).await;
+    }
+}
+
+async fn correct_and_refund(browser: &mut WebPhone) {
+    go_to(browser, ".side", "Orders").await;
+    for (name, _) in BUYERS {
+        reload_until(browser, name).await;
+    }
+    browser.inspect_wide("orders").await;
+    browser.fill("#q", "bea nov").await;
+    browser.tap("button", "Find").await;
+    browser.find("#q[value='bea nov']", "").await;
+    browser.tap("tr:only-child .row-link", "").await;
+
+    browser.tap("a", "Change address").await;
+    browser.fill("#email", CORRECTED).await;
+    browser.tap("button", "Change address").await;
+    browser.find(".panel", CORRECTED).await;
+    browser.tap(".pass a", "Refund").await;
+    browser.fill("#reason", "Cannot come").await;
+    browser.inspect_wide("refund").await;
+    browser.tap("button", "Refund").await;
+    browser.find(".pass[data-state=ended]", "").await;
+    browser.find(".pass[data-state=sold]", "").await;
+    browser.inspect_wide("order").await;
+}
+
+async fn add_guest(browser: &mut WebPhone) {
+    go_to(browser, ".side", "Box office").await;
+    browser.tap("a", TITLE).await;
+    fill_all(browser, &[("count-1", "1"), ("name", "Gus Friend")]).await;
+    browser.tap("label", "Guest").await;
+    browser.tap("button", "Issue tickets").await;
+    browser.find(".notice.done a", "Tickets as PDF").await;
+    browser.inspect_wide("box-office").await;
+
+    go_to(browser, ".tabs", "Door").await;
+    browser.fill("[name=search]", "Novak").await;
+    browser.tap("button", "Search").await;
+    browser.find("button", "Admit").await;
+    browser.inspect_wide("door").await;
+    browser.tap("button", "Show a QR code").await;
+    browser.find(".qr svg", "").await;
+    browser.inspect_wide("door-code").await;
+}
+
+async fn write_to_buyers(browser: &mut WebPhone, mail: &MailServer) {
+    go_to(browser, ".tabs", "Messages").await;
+    fill_all(browser, &[("subject", "No parking"), ("text", "Please come by tram.")]).await;
+    browser.tap("button", "Preview").await;
+    browser.find("h2", "This mails 3 buyers").await;
+    browser.find("blockquote", "Please come by tram.").await;
+    browser.tap("button", "Send now").await;
+    browser.find(".notice.done", "").await;
+    browser.inspect_wide("messages").await;
+
+    let has_message =
+        |to: &str| mail.mails_to(to).iter().any(|it| it.header("Subject").contains("No parking"));
+    for address in [BUYERS[0].1, CORRECTED, BUYERS[2].1] {
+        wait_until(address, async || has_message(address)).await;
+    }
+    assert!(!has_message(BUYERS[1].1));
+}
+
+async fn read_money(browser: &mut WebPhone, revenue: &str) {
+    go_to(browser, ".tabs", "Revenue").await;
+    reload_until(browser, &format!("At the payment provider\n{revenue}")).await;
+    browser.find(".figures > :first-child b", revenue).await;
+    browser.inspect_wide("revenue").await;
+    go_to(browser, ".side", "Invoices").await;
+    browser.inspect_wide("invoices").await;
+    go_to(browser, ".side", "Concerts").await;
+    browser.find("td", revenue).await;
+    browser.inspect_wide("concerts").await;
+
+    browser.tap("a", TITLE).await;
+    browser.find(".rows .sum", revenue).await;
+    browser.inspect_wide("overview").await;
+    browser.prefer_dark().await;
+    browser.inspect_wide("overview-dark").await;
+    browser.tap("summary", "Cancellation").await;
+    browser.tap("a", "Cancel the concert").await;
+    browser.find(".lead", &format!("4 orders, {revenue} goes back.")).await;
+    browser.inspect_wide("cancellation-dark").await;
+}
