@@ -32,7 +32,6 @@ CREATE TRIGGER keep_void BEFORE UPDATE ON ticket FOR EACH ROW
 CREATE TRIGGER keep_void BEFORE UPDATE ON ticket_copy FOR EACH ROW
     WHEN (NEW.voided_at IS NOT NULL) EXECUTE FUNCTION keep_void();
 
-
 -- Summaries of orders, and revenue. Triggers only note that an order has changed. A task computes
 -- its summary afterwards, so that sales share no counter.
 
@@ -200,19 +199,6 @@ CREATE TRIGGER note_concert_summaries AFTER UPDATE OF time_zone ON concert FOR E
     WHEN (OLD.time_zone IS DISTINCT FROM NEW.time_zone AND NEW.archived_at IS NULL)
     EXECUTE FUNCTION note_concert_summaries();
 
-
-
-
--- Box office and door.
-
-
-
-
--- Drafts.
-
-
-
-
 -- Pictures.
 
 CREATE TABLE picture (
@@ -237,9 +223,6 @@ CREATE TRIGGER note_picture AFTER INSERT OR UPDATE OF settings ON concert FOR EA
 CREATE TRIGGER revise_concert_picture BEFORE UPDATE OF settings ON concert FOR EACH ROW
     WHEN (OLD.settings -> 'picture' IS DISTINCT FROM NEW.settings -> 'picture')
     EXECUTE FUNCTION revise_concert();
-
-
-
 
 -- Messages to buyers.
 
