@@ -76,6 +76,10 @@ async fn answer(
     router: Router,
     RelayedCall { id, method, path, token, json }: RelayedCall,
 ) -> Result<(), ArbiterClientError> {
+    // Wrong tokens get no delay here, so only derived ones count: they cannot be guessed.
+    if token.len() != 64 || !token.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        return client.answer_call(id, StatusCode::UNAUTHORIZED, Bytes::new()).await;
+    }
     let body = match json {
         Some(json) => Bytes::from(json),
         None => client.fetch_upload(id).await?,

@@ -3,10 +3,14 @@
 //! Invariant: at most one node gets a call, and only while its page waits. So a region that returns
 //! never runs a call of which the operator has read that nothing was done.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use arbiter_api::calls::RelayedCall;
 use bytes::Bytes;
+use parking_lot::Mutex;
 use region_api::RegionName;
 use tokio::{
     sync::{Semaphore, oneshot, watch},
@@ -19,6 +23,9 @@ use crate::limits::{CALL_TAKEN_TIMEOUT, OPEN_CALLS_MAX};
 pub(crate) struct OpenCalls {
     open: watch::Sender<BTreeMap<u64, OpenCall>>,
     places: Semaphore,
+    /// Regions that have missed a call and have not asked since. Their calls fail at once, so that
+    /// a long outage neither slows every page nor fills the places.
+    silent: Mutex<BTreeSet<RegionName>>,
 }
 
 struct OpenCall {
@@ -58,7 +65,8 @@ impl Drop for CallGuard<'_> {
 
 impl Default for OpenCalls {
     fn default() -> Self {
-        Self { open: watch::Sender::default(), places: Semaphore::new(OPEN_CALLS_MAX) }
+        let places = Semaphore::new(OPEN_CALLS_MAX);
+        Self { open: watch::Sender::default(), places, silent: Mutex::default() }
     }
 }
 
@@ -71,6 +79,9 @@ impl OpenCalls {
         upload: Bytes,
         patience: Duration,
     ) -> Result<CallAnswer, CallFailure> {
+        if self.silent.lock().contains(region) {
+            return Err(CallFailure::NotTaken);
+        }
         let (id, begun) = (call.id, Instant::now());
         let taken_by = begun + CALL_TAKEN_TIMEOUT.min(patience);
         let Ok(Ok(_place)) = timeout_at(taken_by, self.places.acquire()).await else {
@@ -85,6 +96,9 @@ impl OpenCalls {
             return answer.map_err(|_| CallFailure::Unanswered);
         }
         if self.remove_if(id, |open| open.call.is_some()).is_some() {
+            self.silent.lock().insert(region.clone());
+            // Wakes a node that has just begun to wait.
+            self.open.send_modify(|_| {});
             return Err(CallFailure::NotTaken);
         }
         let answer = timeout_at(begun + patience, answered).await;
@@ -95,6 +109,7 @@ impl OpenCalls {
     pub(crate) async fn take(&self, region: &RegionName) -> Vec<RelayedCall> {
         let (mut changes, mut taken) = (self.open.subscribe(), Vec::new());
         loop {
+            self.silent.lock().remove(region);
             self.open.send_if_modified(|open| {
                 let of_region = open.values_mut().filter(|it| it.region == *region);
                 taken.extend(of_region.filter_map(|it| it.call.take()));
@@ -172,7 +187,11 @@ mod tests {
     async fn no_node_gets_a_call_that_has_failed_or_was_abandoned() {
         let calls = OpenCalls::default();
         assert_eq!(send(&calls, 1, SHORT).await, Err(CallFailure::NotTaken));
-        assert!(send(&calls, 2, LONG).now_or_never().is_none());
+        assert_eq!(send(&calls, 2, LONG).now_or_never(), Some(Err(CallFailure::NotTaken)));
+        assert_eq!(count_taken(&calls, "east"), 0);
+
+        // The region has asked again, so a call waits for it.
+        assert!(send(&calls, 3, LONG).now_or_never().is_none());
         assert_eq!(count_taken(&calls, "east"), 0);
     }
 
