@@ -30,6 +30,7 @@ impl Rule {
     pub(crate) const INVOICES: Self = Self("document_kept", "invoices outlast the archiving");
     pub(crate) const CORRECTION: Self =
         Self("document_kept", "a correction credits and bills what the seller keeps");
+    pub(crate) const REVENUE: Self = Self("manual", "the revenue is the sum of the export");
     pub(crate) const ANSWER: Self = Self("manual", "a request has its documented result");
 
     pub(crate) fn broken(self, detail: impl fmt::Display) -> Breach {

@@ -10,6 +10,7 @@ mod breach;
 mod clients;
 mod model;
 mod plan;
+mod revenue;
 mod setup;
 mod shrink;
 mod steps;

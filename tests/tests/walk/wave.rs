@@ -93,6 +93,7 @@ impl WalkCluster {
         }
         // After all waves, because a mail that a killed node had claimed waits for minutes.
         advance(&mut walks, async |walk| documents::check_mails(walk).await).await;
+        advance(&mut walks, async |walk| crate::revenue::check(walk).await).await;
         self.run_archiving(&mut walks).await;
         walks.into_iter().map(|walk| walk.report).collect()
     }
