@@ -9,7 +9,7 @@ use cluster::client::{AdminAccess, ErrorAnswer};
 use cluster::{ClusterFile, RegionAccess};
 use region_api::limits::PICTURE_UPLOAD_MAX_BYTES;
 use region_api::picture::StoredPicture;
-use region_api::{PictureId, RegionName};
+use region_api::{PictureId, PictureSize, RegionName};
 use std::io::Read as _;
 
 /// Replaces the name of a file by the id of its picture. `region` counts only without arbiters.
@@ -19,15 +19,16 @@ pub(super) async fn upload_picture(
     flags: &mut CatalogueFlags,
 ) -> Result<()> {
     let Some(Setting::Set(typed)) = &mut flags.picture else { return Ok(()) };
-    if typed.parse::<PictureId>().is_ok() {
-        return Ok(());
-    }
-    let prefix = format!("--picture {typed}");
-    let file = read_file(typed).map_err(|why| CommandFailure::Usage(format!("{prefix}: {why}")))?;
     let regions = match cluster.arbiters.is_empty() {
         true => vec![cluster.region(region)?],
         false => living_regions::fetch(cluster).await,
     };
+    if let Ok(id) = typed.parse::<PictureId>() {
+        return check_is_stored(cluster, &regions, id).await;
+    }
+
+    let prefix = format!("--picture {typed}");
+    let file = read_file(typed).map_err(|why| CommandFailure::Usage(format!("{prefix}: {why}")))?;
 
     let mut failure = anyhow!("no region can store it");
     for region in regions {
@@ -45,6 +46,26 @@ pub(super) async fn upload_picture(
         }
     }
     Err(failure.context(prefix))
+}
+
+/// Refuses an id that every region denies. A silent region may have the picture.
+async fn check_is_stored(
+    cluster: &ClusterFile,
+    regions: &[&RegionAccess],
+    id: PictureId,
+) -> Result<()> {
+    let http = cluster.http()?;
+    for region in regions {
+        let access = AdminAccess::of(region)?;
+        let node = access.node_url(&http).await;
+        let url = format!("{node}/v1{}", id.path(PictureSize::Small));
+        let answer = http.get(url).bearer_auth(&access.token).send().await;
+        let is_denied = answer.is_ok_and(|answer| answer.status() == 404);
+        if !is_denied {
+            return Ok(());
+        }
+    }
+    Err(CommandFailure::Usage(format!("--picture: no region has {id}; name its file")).into())
 }
 
 fn read_file(path: &str) -> Result<Vec<u8>> {

@@ -63,6 +63,9 @@ async fn upload_poster(cluster: &TestCluster) -> PictureId {
         let said = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.code() == Some(2) && said.contains(cause), "{said}");
     }
+    let unknown = PictureId::of(b"unknown").to_string();
+    let output = run_ops(cluster, &["concert", "change", "poster", "--picture", &unknown]).await;
+    assert!(String::from_utf8_lossy(&output.stderr).contains("no region has"), "{output:?}");
 
     let pixels = Vec::from_iter((0..7_200_u32).map(|at| (at / 30) as u8)).repeat(1_120);
     let mut png = Vec::new();
