@@ -236,8 +236,10 @@ pub const EVENTS_CADENCE: Duration = Duration::from_secs(1);
 pub const EVENTS_KEEPALIVE: Duration = Duration::from_secs(15);
 /// Longest life of an event stream. Browsers reconnect automatically.
 pub const EVENTS_LIFE: Duration = Duration::from_secs(30 * 60);
-/// Time for each region's part of a search or count at a door.
+/// Time for another region's part of a search or count at a door.
 pub(crate) const DOOR_REGION_WAIT: Duration = Duration::from_secs(3);
+/// The same for this region's own part. The door page and the console wait 10 s.
+pub(crate) const DOOR_DATABASE_WAIT: Duration = Duration::from_secs(8);
 /// Shortest bearer token of operators, monitoring and door staff: 16 random bytes in Base64.
 pub const TOKEN_MIN_BYTES: usize = 22;
 /// Operators with their own tokens: each request is compared with all of them.

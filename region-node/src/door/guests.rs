@@ -21,7 +21,7 @@ use super::access::DoorAccess;
 use super::action::{ask_in_turn, decide_where_sold};
 use super::api::DoorListQuery;
 use crate::app::AppState;
-use crate::limits::DOOR_REGION_WAIT;
+use crate::limits::{DOOR_DATABASE_WAIT, DOOR_REGION_WAIT};
 use crate::requests::handler_helpers::json_response;
 use crate::requests::{caller, peer_regions};
 use crate::tickets::action::regions_away;
@@ -187,7 +187,7 @@ async fn ask_all<T: DeserializeOwned + Default>(
             others.push(ask_region::<T>(app, parts, body, region));
         }
     }
-    let here = tokio::time::timeout(DOOR_REGION_WAIT, here);
+    let here = tokio::time::timeout(DOOR_DATABASE_WAIT, here);
     let (here, mut answers) = tokio::join!(here, futures::future::join_all(others));
     answers.push((app.config.region.clone(), here.ok().flatten()));
     answers
@@ -203,7 +203,7 @@ async fn ask_region<T: DeserializeOwned + Default>(
     let Ok(Ok(response)) = tokio::time::timeout(DOOR_REGION_WAIT, forwarded).await else {
         return (region.clone(), None);
     };
-    // The other region does not sell this concert.
+    // The other region does not sell this concert. Earlier releases answer `401` or `405`.
     if response.status() == StatusCode::NOT_FOUND {
         return (region.clone(), Some(T::default()));
     }

@@ -86,7 +86,7 @@ pub(super) async fn sell_at_box_office(
     let Err(refusal) = shown.sell(&relay).await else { return Ok(page(StatusCode::OK, &shown)) };
     let status = StatusCode::from_u16(refusal.code().status()).map_err(Refusal::internal)?;
     let detail = refusal.detail();
-    shown.problem = Some(if status.is_server_error() {
+    shown.problem = Some(if status.is_server_error() || refusal.has_unknown_side_effects() {
         format!(
             "The tickets may have been issued: {detail}. Send the form again unchanged, which \
              issues them only once. Any change, also of the region, makes a new order."

@@ -1,7 +1,7 @@
 //! The box office page, and a guest's way through the doors of three regions.
 
 use super::office::{ConsoleClient, Office};
-use crate::support::{run_ops, run_ops_json};
+use crate::support::run_ops;
 use serde_json::{Value, json};
 use tests::raw_http::call;
 use tests::wait_until;
@@ -37,9 +37,9 @@ pub(super) async fn run(office: &mut Office) {
     let answers = futures::future::join_all([0, 1, 2].map(|at| ask(at, "admit", &admission))).await;
     assert!(answers.iter().all(|it| it.json()["valid"] == true), "{answers:?}");
     assert_eq!(answers.iter().filter(|it| it.json()["first_use"] == true).count(), 1);
-    let count = run_ops_json(cluster, &["door", "count", "entrance"]).await;
+    let count = ask_all_regions(office, &["door", "count", "entrance"]).await;
     assert_eq!(count, json!({ "inside": 1, "tickets": 3, "missing_regions": [] }));
-    let listed = run_ops_json(cluster, &["door", "search", "entrance", "dora"]).await;
+    let listed = ask_all_regions(office, &["door", "search", "entrance", "dora"]).await;
     assert_eq!(listed["tickets"][0]["status"], "used");
     let again = ["door", "admit", "entrance", found["ticket"].as_str().unwrap()];
     assert_eq!(run_ops(cluster, &again).await.status.code(), Some(1));
@@ -50,6 +50,18 @@ pub(super) async fn run(office: &mut Office) {
         let is_refused = async || ask(at, "search", &search).await.status == 401;
         wait_until("the region has the revocation", is_refused).await;
     }
+}
+
+/// Runs a command until no region is missing, which a slow one is.
+async fn ask_all_regions(office: &Office, arguments: &[&str]) -> Value {
+    let (arguments, mut printed) = ([&["--json"], arguments].concat(), Vec::new());
+    wait_until("all regions answer", async || {
+        let output = run_ops(&office.cluster, &arguments).await;
+        printed = output.stdout;
+        output.status.success()
+    })
+    .await;
+    serde_json::from_slice(&printed).unwrap()
 }
 
 async fn sell_before_and_after_the_close(office: &Office, clerk: &ConsoleClient) {
@@ -82,12 +94,18 @@ async fn sell_before_and_after_the_close(office: &Office, clerk: &ConsoleClient)
 }
 
 async fn admit_in_the_console(clerk: &ConsoleClient) {
-    let search = async || clerk.post(DOOR, &[("search", "till")]).await;
-    wait_until("the name is found", async || search().await.text.contains("Carl Till")).await;
-    let found = search().await;
+    let mut found = clerk.get(DOOR).await;
+    found.assert_shows(200, "Find a guest");
+    wait_until("the name is found", async || {
+        found = clerk.post(DOOR, &[("search", "till")]).await;
+        found.text.contains("Carl Till")
+    })
+    .await;
     let (ticket, region) = (found.field("ticket"), found.field("region"));
     let (ticket, region) = (ticket.as_str(), region.as_str());
     let form = [("task", "admit"), ("search", "till"), ("ticket", ticket), ("region", region)];
-    clerk.post(DOOR, &form).await.assert_shows(200, "Inside</dt><dd><b>2<");
+    clerk.post(DOOR, &form).await.assert_shows(200, "Admitted.");
+    let is_counted = async || clerk.get(DOOR).await.text.contains("Inside</dt><dd><b>2<");
+    wait_until("the page counts both guests", is_counted).await;
     clerk.post(DOOR, &form).await.assert_shows(409, "already used");
 }
