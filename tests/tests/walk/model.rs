@@ -86,6 +86,9 @@ pub(crate) struct DoorRecord {
 pub(crate) enum TicketState {
     Unused,
     Used,
+    /// Voided by staff, and still sold.
+    Blocked,
+    /// Refunded.
     Void,
 }
 

@@ -1,12 +1,11 @@
 //! The invariant `document_kept`: buyers get their mails, and can read what these refer to.
 
-use super::tickets::choose_ticket;
+use super::tickets::{choose_ticket, staff_path};
 use crate::breach::{Checked, Rule, eventually};
 use crate::model::{Order, Ticket, TicketState};
 use crate::setup::Feature;
 use crate::walk::Walk;
 use rand::RngExt as _;
-use region_api::{OrderNumber, ReservationId};
 use serde_json::{Value, json};
 
 fn is_invoiced(walk: &Walk, ticket: &Ticket) -> bool {
@@ -27,9 +26,7 @@ pub(super) async fn correct(walk: &mut Walk) -> Checked {
 
     let of = walk.tickets[at].order;
     let order = &walk.orders[of];
-    let number = OrderNumber::of(&ReservationId::parse_unverified(&order.id).unwrap());
-    let concert = &walk.nights[order.wish.night].name;
-    let path = format!("/v1/concerts/{concert}/orders/{number}/correct-invoice");
+    let path = staff_path(walk, of, "correct-invoice");
     let body = json!({"name": name, "address": "Quay 2", "vat_rate": rate, "reason": "walk"});
     walk.clients.operator(order.wish.region).ask("POST", &path, body).await?;
 
@@ -49,8 +46,12 @@ pub(super) async fn correct(walk: &mut Walk) -> Checked {
 /// The texts that the mails about these tickets of one order must contain. A refund may overtake
 /// the mail of the sale.
 fn owed_texts(walk: &Walk, tickets: &[Ticket]) -> Vec<&'static str> {
+    let is_attached = |it: &Ticket| {
+        matches!(it.record.state, TicketState::Unused | TicketState::Used)
+            && it.former_codes.is_empty()
+    };
     let texts = [
-        ("tickets.pdf", tickets.iter().any(|it| !is_void(it) && it.former_codes.is_empty())),
+        ("tickets.pdf", tickets.iter().any(is_attached)),
         ("Your invoice:", tickets.iter().any(|it| is_invoiced(walk, it) && !is_void(it))),
         ("Your credit note:", tickets.iter().any(|it| is_invoiced(walk, it) && is_void(it))),
     ];

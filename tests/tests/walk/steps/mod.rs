@@ -47,6 +47,8 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(tickets::transfer, Sale: 3, Partition: 8, Evening: 1),
     step!(tickets::give_back, Sale: 4, Partition: 1, Evening: 1),
     step!(tickets::refund, Sale: 1, Partition: 1),
+    step!(tickets::void, Sale: 1, Partition: 1, Evening: 1),
+    step!(tickets::change_address, Sale: 2, Partition: 2, Evening: 1),
     step!(documents::correct, Sale: 3, Partition: 1, Evening: 1),
     step!(doors::scan, Sale: 2, Partition: 2, Evening: 2),
     step!(doors::scan_at_backup, Partition: 8),

@@ -1,4 +1,4 @@
-//! Steps that change a sold ticket: transfers, returns and refunds.
+//! Steps that change a sold ticket: transfers, returns, refunds, voiding and new addresses.
 
 use crate::breach::{Checked, Rule, eventually};
 use crate::clients::text;
@@ -7,7 +7,7 @@ use crate::setup::Feature;
 use crate::walk::Walk;
 use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
-use region_api::ReservationId;
+use region_api::{OrderNumber, ReservationId};
 use serde_json::{Value, json};
 
 /// Chooses a ticket that fulfils a condition, and notes what happens to it. Prefers the oldest
@@ -78,13 +78,56 @@ pub(super) async fn give_back(walk: &mut Walk) -> Checked {
 
 /// An operator refunds a ticket, whoever has it.
 pub(super) async fn refund(walk: &mut Walk) -> Checked {
-    let Some(at) = choose_ticket(walk, "is refunded", is_unused) else { return Ok(()) };
+    let is_paid = |it: &Ticket| is_unused(it) || it.record.state == TicketState::Blocked;
+    let Some(at) = choose_ticket(walk, "is refunded", is_paid) else { return Ok(()) };
     let (ticket, order) = (&walk.tickets[at], &walk.orders[walk.tickets[at].order]);
     let entry = ReservationId::parse_unverified(&order.id).unwrap().entry.to_i64();
     let path = format!("/v1/concerts/{}/refund-order", walk.nights[order.wish.night].name);
     let body = json!({"entry": entry, "ticket_numbers": [ticket.position + 1], "reason": "walk"});
     walk.clients.operator(order.wish.region).ask("POST", &path, body).await?;
     put_on_sale(walk, at);
+    Ok(())
+}
+
+/// A route of an order at the operators' port.
+pub(super) fn staff_path(walk: &Walk, order: usize, action: &str) -> String {
+    let id = ReservationId::parse_unverified(&walk.orders[order].id).unwrap();
+    format!("/v1/concerts/{}/orders/{}/{action}", id.concert, OrderNumber::of(&id))
+}
+
+/// An operator voids a ticket, whoever has it. Its place stays sold.
+pub(super) async fn void(walk: &mut Walk) -> Checked {
+    let Some(at) = choose_ticket(walk, "is voided", is_unused) else { return Ok(()) };
+    let ticket = &walk.tickets[at];
+    let path = staff_path(walk, ticket.order, "void");
+    let body = json!({"ticket_numbers": [ticket.position + 1], "reason": "walk"});
+    walk.clients.operator(walk.orders[ticket.order].wish.region).ask("POST", &path, body).await?;
+    walk.tickets[at].record.state = TicketState::Blocked;
+    Ok(())
+}
+
+/// An operator sends an order to a new address, which is then owed all its mails. So the order must
+/// have had no refund.
+pub(super) async fn change_address(walk: &mut Walk) -> Checked {
+    let refunded = walk.tickets.iter().filter(|it| it.record.state == TicketState::Void);
+    let refunded = Vec::from_iter(refunded.map(|it| it.order));
+    let is_kept = |it: &Ticket| is_unused(it) && it.given_to.is_none();
+    let may_change = |it: &Ticket| is_kept(it) && !refunded.contains(&it.order);
+    let Some(at) = choose_ticket(walk, "gets a new address", may_change) else { return Ok(()) };
+    let (of, mark) = (walk.tickets[at].order, walk.dice.random::<u64>());
+    let email = format!("new{mark}@{}.example", walk.name);
+    let (path, body) = (staff_path(walk, of, "contact"), json!({ "email": email }));
+    walk.clients.operator(walk.orders[of].wish.region).ask("PUT", &path, body).await?;
+
+    let order = &mut walk.orders[of];
+    if order.email.replace(email).is_none() {
+        return Ok(());
+    }
+    for ticket in walk.tickets.iter_mut().filter(|it| it.order == of && is_kept(it)) {
+        let code = text(&order.buyer.get(&format!("/v1/tickets/{}", ticket.id)).await?["code"]);
+        Rule::ANSWER.require(code != ticket.record.code, "the former address has a valid code")?;
+        ticket.former_codes.push(std::mem::replace(&mut ticket.record.code, code));
+    }
     Ok(())
 }
 
