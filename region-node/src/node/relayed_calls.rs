@@ -46,6 +46,10 @@ async fn take_calls(
         while running.len() >= RELAYED_CALLS_MAX {
             running.join_next().await;
         }
+        // Another node of the region may still reach the database.
+        while app.outage_watch.is_database_lost() {
+            sleep(VITALS_RETRY_PAUSE).await;
+        }
         client.refresh();
         match client.wait_for_calls().await {
             Ok(calls) => {

@@ -176,7 +176,8 @@ impl Relay {
         for region in regions {
             match self.ask_bytes(&region, call).await {
                 Err(it) if it.code() == Code::NotFound => failure = failure.or(Some(it)),
-                Err(it) if it.code().status() == 503 => failure = Some(it),
+                // During restarts, only some regions know a new token or route.
+                Err(it) if matches!(it.code().status(), 403 | 503) => failure = Some(it),
                 answer => return answer,
             }
         }
