@@ -3,7 +3,10 @@
 //! Invariant: no ticket is sold. Regions are asked before anything changes, and the last step waits
 //! until they have returned all tickets. A deletion that is interrupted can be repeated.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use arbiter_api::{CommandReply, ConcertOrder, ReplyMeta, deletion::ConcertUsage};
 use axum::Json;
@@ -39,11 +42,21 @@ struct DeletableConcert {
 pub(super) async fn handle_delete(request: CommandRequest) -> CommandResponse {
     let CommandRequest { context, path, operator, .. } = request;
     let concert = path.get(0, "concert")?;
-    delete_concert(&context, &operator, concert).await.map(Json)
+    delete_concert(context, operator, concert).await.map(Json)
 }
 
 /// Deletes a concert, unless it has buyers or a region is silent. Idempotent.
 pub(super) async fn delete_concert(
+    context: Arc<ApiContext>,
+    operator: String,
+    concert: ConcertId,
+) -> Result<CommandReply, Refusal> {
+    // A task of its own, so that it goes on if the client leaves.
+    let steps = tokio::spawn(async move { take_steps(&context, &operator, concert).await });
+    steps.await.map_err(Refusal::internal)?
+}
+
+async fn take_steps(
     context: &ApiContext,
     operator: &str,
     concert: ConcertId,
@@ -123,7 +136,7 @@ fn judge_answers(
     for region in regions {
         let usage = answers.get(region).ok_or_else(|| format!("{region} does not answer"))?;
         if let Some(obstacle) = &usage.obstacle {
-            return Err(format!("it has {obstacle} in {region}; cancel it instead"));
+            return Err(format!("it has {obstacle} in {region}"));
         }
         are_settling &= usage.is_settling;
     }
@@ -190,7 +203,7 @@ mod tests {
         for (of_west, expected) in [
             (Some(empty.clone()), Ok(true)),
             (Some(ConcertUsage::default()), Ok(false)),
-            (Some(used), Err("it has orders in west; cancel it instead")),
+            (Some(used), Err("it has orders in west")),
             (None, Err("west does not answer")),
         ] {
             let mut answers = BTreeMap::from([(east, empty.clone())]);

@@ -110,5 +110,6 @@ fn facts<'a>(app: &'a AppState, status: &'a DrawStatus, concerts: &'a [Concert])
 async fn concerts_of(app: &AppState, status: &DrawStatus) -> Result<Vec<Concert>, Refusal> {
     let views = status.concerts.iter().map(|concert| app.catalog.find(concert.as_str()));
     let views = futures::future::try_join_all(views).await?;
-    Ok(views.into_iter().flatten().map(|view| view.whole_concert(app.catalog.now_ms())).collect())
+    let public = views.into_iter().flatten().filter(|view| view.is_public(app.catalog.now_ms()));
+    Ok(public.map(|view| view.whole_concert(app.catalog.now_ms())).collect())
 }

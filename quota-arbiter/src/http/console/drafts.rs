@@ -107,6 +107,6 @@ pub(super) async fn delete(
     _from_this_site: ConsoleForm,
 ) -> Result<Redirect, Refusal> {
     let concert = path.get(0, "concert")?;
-    delete_concert(&context, &operator, concert).await?;
+    delete_concert(context, operator, concert).await?;
     Ok(Redirect::to("/console/concerts"))
 }
