@@ -26,7 +26,11 @@ impl MailNotice {
         let is_by_address = matches!(change, MailedChange::Message(_) | MailedChange::Reminder);
         let path = format!("/v1/concerts/{concert}/mail-preview");
         let call = RegionCall::post(path, &MailPreviewRequest { change });
-        Self::new(relay.ask_all(&call).await, is_by_address)
+        let mut notice = Self::new(relay.ask_all(&call).await, is_by_address);
+        for region in relay.written_off() {
+            notice.remarks.push(format!("{region} is written off: its buyers get no mail."));
+        }
+        notice
     }
 
     fn new(previews: RegionAnswers<MailPreview>, is_by_address: bool) -> Self {

@@ -18,7 +18,8 @@ use time::OffsetDateTime;
 use tokio_postgres::Row;
 
 statements! {
-    /// `searches` includes those that have not begun yet.
+    /// `searches` includes those that have not begun yet. A message to buyers that no node begins
+    /// counts only for a minute, because the region may have no mail server.
     STATUS finds [
         "payment_reservation(concert_id)", "refund_concert(concert_id)", "payment_search",
         "notification_reservation(concert_id)", "ticket_copy_ended(concert)",
@@ -48,7 +49,10 @@ SELECT c.concert, c.starts_at, c.ends_at, c.archive_sha256,
        (SELECT count(*) FILTER (WHERE status = 'cancelled' AND check_after < 'infinity')
         FROM payment p WHERE p.concert_id = c.concert_id) AS rechecks,
        (SELECT count(*) FILTER (WHERE state = 'waiting') FROM notification n
-        WHERE n.concert_id = c.concert_id) AS messages,
+        WHERE n.concert_id = c.concert_id)
+       + (SELECT count(*) FROM message m WHERE m.concert_id = c.concert_id AND mailed_to IS NOT NULL
+            AND (listed_to_entry IS DISTINCT FROM -1 OR answered_at > now() - interval '1 min'))
+           AS messages,
        (SELECT count(*) FROM invoice_due d WHERE d.concert_id = c.concert_id) AS invoices,
        (SELECT count(*) FILTER (WHERE (refund_owed OR refunded AND refund_checked IS NULL)
             AND issued_at
