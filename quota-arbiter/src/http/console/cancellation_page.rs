@@ -56,12 +56,15 @@ pub(super) async fn show_cancellation(
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let head = ConcertHead::read(&context, concert, role, "cancellation").await?;
-    let mails = match head.order.cancelled_at {
-        Some(_) => None,
-        None => Some(MailNotice::ask(&relay, concert, MailedChange::Cancellation).await),
+    let mails = async {
+        match head.order.cancelled_at {
+            Some(_) => None,
+            None => Some(MailNotice::ask(&relay, concert, MailedChange::Cancellation).await),
+        }
     };
-    let takings =
-        ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &[concert.as_str()]).await;
+    let names = [concert.as_str()];
+    let takings = ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names);
+    let (mails, takings) = tokio::join!(mails, takings);
 
     let account = takings.report.is_some().then(|| account_text(&takings.sum(|_| true)));
     let is_behind = takings.is_behind();

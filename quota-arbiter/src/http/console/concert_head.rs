@@ -7,7 +7,7 @@ use region_api::Timestamp;
 use super::{
     contents::{
         concert_state::{ConcertBadge, SoldTickets},
-        layout::{day_text, hour_text},
+        layout::moment_text,
     },
     roles::ConsoleRole,
 };
@@ -94,7 +94,7 @@ impl ConcertHead {
     pub(super) fn date_and_venue(&self) -> String {
         let definition = &self.order.definition;
         let zone = definition.time_zone.as_ref();
-        let date = |at| format!("{}, {}", day_text(zone, at), hour_text(zone, at));
+        let date = |at| moment_text(zone, at);
         let venue = Some(definition.venue.clone()).filter(|venue| !venue.is_empty());
         definition.starts_at.map(date).into_iter().chain(venue).collect::<Vec<_>>().join(" · ")
     }

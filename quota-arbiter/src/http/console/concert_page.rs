@@ -17,7 +17,7 @@ use super::{
     concert_head::ConcertHead,
     contents::{
         concert_state::SoldTickets,
-        layout::{count_text, day_text, grouped, hour_text, page},
+        layout::{count_text, grouped, moment_text, page},
         sale_facts::pools_of,
     },
     controls::ConcertControls,
@@ -99,7 +99,7 @@ impl ConcertSummaryPage {
             ("Close", order.closed_at.or(definition.sale_ends_at())),
             ("Doors", definition.doors_open_at),
         ];
-        let text = |at| format!("{}, {}", day_text(zone, at), hour_text(zone, at));
+        let text = |at| moment_text(zone, at);
         dates.into_iter().filter_map(|(name, at)| Some((name, text(at?)))).collect()
     }
 }

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::{
     concert_head::ConcertHead,
-    contents::layout::{day_text, grouped, hour_text, page},
+    contents::layout::{grouped, moment_text, page},
     relay::{RegionCall, Relay},
     roles::ConsoleRole,
     sessions::ConsoleForm,
@@ -106,8 +106,7 @@ impl EntrancePage {
         // HTML has no XML declaration.
         let svg = svg.split_off(svg.find("<svg").unwrap_or_default());
         let zone = self.head.order.definition.time_zone.as_ref();
-        let valid_until =
-            valid_until.map(|at| format!("{}, {}", day_text(zone, at), hour_text(zone, at)));
+        let valid_until = valid_until.map(|at| moment_text(zone, at));
         self.sign_in = Some(SignInCode { link, svg, valid_until });
         Ok(())
     }

@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use super::{
     concert_head::ConcertHead,
-    contents::layout::{day_text, hour_text, page},
+    contents::layout::{moment_text, page},
     mail_notice::MailNotice,
     relay::{RegionCall, Relay},
     roles::ConsoleRole,
@@ -63,7 +63,7 @@ impl MessagesPage {
 
     fn time_of(&self, message: &MessageProgress) -> String {
         let zone = self.head.order.definition.time_zone.as_ref();
-        format!("{}, {}", day_text(zone, message.at), hour_text(zone, message.at))
+        moment_text(zone, message.at)
     }
 
     fn reminder(&self) -> String {

@@ -92,6 +92,11 @@ pub(crate) fn hour_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
     venue_time(zone, &TimeZone::UTC, at).strftime(format).to_string()
 }
 
+/// Day and time of day at a venue.
+pub(crate) fn moment_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
+    format!("{}, {}", day_text(zone, at), hour_text(zone, at))
+}
+
 /// A time span in its largest unit.
 pub(crate) fn duration_text(ms: u64) -> String {
     let seconds = ms.div_ceil(1_000);
