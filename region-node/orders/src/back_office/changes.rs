@@ -17,7 +17,7 @@ use super::details::{ORDER_CONTACT, OrderContact, StaffOrder};
 
 statements! {
     LOCK_PAID_ORDER finds ["reservation_pkey(concert_id, entry)"] = "
-SELECT (SELECT settled_at IS NOT NULL FROM concert WHERE concert_id = $1) AS is_settled
+SELECT (SELECT archived_at IS NOT NULL FROM concert WHERE concert_id = $1) AS is_archived
 FROM reservation WHERE concert_id = $1 AND entry = $2 FOR NO KEY UPDATE";
 
     /// `$3` is the buyer.
@@ -48,7 +48,7 @@ VALUES ($3, 'mail', 'order.paid', $1, $2)";
 WITH ended AS (
     DELETE FROM invoice_recipient WHERE user_hash = $3 AND concert_id = $1 AND entry = $2
         AND $6 <> '' AND email_hash <> hash_email($6)
-), name_words AS (
+), words_due AS (
     INSERT INTO summary_due (concert_id, entry) VALUES ($1, $2)
 )
 INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
@@ -72,9 +72,9 @@ pub enum OrderChangeError {
     /// Only copies of the tickets are left (409).
     #[error("the region that sold this order was written off; its tickets can only be refunded")]
     Inherited,
-    /// The books are final (409).
-    #[error("the concert is settled, so its orders cannot change")]
-    Settled,
+    /// Its rows are being deleted (409).
+    #[error("the concert is archived, so its orders cannot change")]
+    Archived,
     /// The region has no mail server (409).
     #[error("this region sends no mails; hand over the PDF file instead")]
     NoMails,
@@ -209,8 +209,8 @@ impl OrderEditor<'_> {
         let concert_id = self.order.concert_id;
         let SoldTicket { entry, user_hash, .. } = self.order.first();
         let order = query_opt(tx, LOCK_PAID_ORDER.sql, &[&concert_id, entry]).await?;
-        if order.is_none_or(|row| row.get("is_settled")) {
-            return Err(OrderChangeError::Settled);
+        if order.is_none_or(|row| row.get("is_archived")) {
+            return Err(OrderChangeError::Archived);
         }
 
         let rows = query(tx, LOCK_ITS_TICKETS.sql, &[&concert_id, entry, user_hash]).await?;

@@ -12,14 +12,14 @@ use region_api::{
     wire::{ListedOrder, OrderCursor, OrderList, OrderSearch},
 };
 
-use super::words::{OrderTag, time_text};
+use super::words::OrderTag;
 use crate::{
     http::{
         ApiContext, Refusal,
         body::PathSegments,
         console::{
             concert_head::{ConcertHead, poster_path},
-            contents::layout::page,
+            contents::layout::{moment_text, page},
             relay::{RegionCall, Relay},
             roles::ConsoleRole,
             sessions::ConsoleForm,
@@ -60,7 +60,7 @@ impl OrderListRow {
         let heading = names.next().unwrap_or_default();
         let below = names.collect::<Vec<_>>().join(" · ");
         let tag = OrderTag::of(order.state, order.total.amount == 0);
-        let time = time_text(order.time_zone.as_ref(), order.sold_at);
+        let time = moment_text(order.time_zone.as_ref(), order.sold_at);
         Self { order, heading, below, poster, tag, time }
     }
 }

@@ -17,14 +17,14 @@ use uuid::Uuid;
 
 use super::{
     action_form::OrderAction,
-    words::{OrderTag, action_text, mail_text, ticket_facts, ticket_title, time_text},
+    words::{OrderTag, action_text, mail_text, ticket_facts, ticket_title},
 };
 use crate::http::{
     ApiContext, Refusal,
     body::PathSegments,
     console::{
         concert_head::{ConcertHead, poster_path},
-        contents::layout::page,
+        contents::layout::{moment_text, page},
         export::attachment,
         relay::{RegionCall, Relay},
         roles::ConsoleRole,
@@ -113,7 +113,7 @@ impl PaidOrderPage {
     }
 
     fn sold_at(&self) -> String {
-        time_text(self.order.time_zone.as_ref(), self.order.sold_at)
+        moment_text(self.order.time_zone.as_ref(), self.order.sold_at)
     }
 
     /// Whether the action with this name fits the order, and the role may take it.
@@ -176,7 +176,7 @@ impl PaidOrderPage {
 
     /// Headings, each with times and texts.
     fn event_lists(&self) -> Vec<(&'static str, Vec<(String, String)>)> {
-        let time = |at| time_text(self.order.time_zone.as_ref(), at);
+        let time = |at| moment_text(self.order.time_zone.as_ref(), at);
         let mails = self.order.mails.iter().map(|it| (time(it.at), mail_text(it)));
         let actions = self.order.actions.iter().map(|it| (time(it.at), action_text(it)));
         let lists = [("Mails", Vec::from_iter(mails)), ("Done by staff", Vec::from_iter(actions))];

@@ -1,12 +1,11 @@
 //! Orders, tickets and mails in the words of the console.
 
 use region_api::{
-    Timestamp, VenueZone,
     export::ExportedState,
     wire::{OrderDetails, OrderMail, OrderedTicket, PaidOrderState, StaffAction},
 };
 
-use crate::http::console::contents::layout::{day_text, hour_text};
+use crate::http::console::contents::layout::moment_text;
 
 /// A state in words, with its `data-state`.
 pub(super) struct OrderTag {
@@ -27,10 +26,6 @@ impl OrderTag {
     }
 }
 
-pub(super) fn time_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
-    format!("{}, {}", day_text(zone, at), hour_text(zone, at))
-}
-
 /// Tier, category and price.
 pub(super) fn ticket_title(order: &OrderDetails, ticket: &OrderedTicket) -> String {
     let category = ticket.category.as_ref().map(|title| format!(" · {title}"));
@@ -49,7 +44,7 @@ pub(super) fn ticket_facts(order: &OrderDetails, ticket: &OrderedTicket) -> Stri
     let facts = [
         ticket.seat.as_ref().map(ToString::to_string),
         state.map(str::to_owned),
-        ticket.used_at.map(|at| format!("Used on {}", time_text(order.time_zone.as_ref(), at))),
+        ticket.used_at.map(|at| format!("Used on {}", moment_text(order.time_zone.as_ref(), at))),
         ticket.transferred.then(|| "Given to somebody else".to_owned()),
     ];
     facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")

@@ -46,7 +46,7 @@ WITH own AS MATERIALIZED (
     INSERT INTO notification (notification_id, channel, event, concert_id, entry)
     SELECT $9, 'mail', 'order.paid', $1, given.entry FROM given, own
     WHERE own.state = 'sold' AND own.user_hash = $3 AND $9::uuid IS NOT NULL
-), name_words AS (
+), words_due AS (
     INSERT INTO summary_due (concert_id, entry)
     SELECT $1, given.entry FROM given, own WHERE own.state IN ('sold', 'refunded')
 )
