@@ -75,6 +75,7 @@ pub(super) async fn delete(
     } else {
         let _: CommandReply = ArbiterClient::of(cluster)?.delete(&path).await?;
         wait_until_gone(cluster, name).await;
+        output::note("Unless it was a draft, make a new backup of the arbiters now.");
     }
     if context.json {
         return output::json(&json!({"concert": name, "deleted": true}));

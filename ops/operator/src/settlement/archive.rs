@@ -77,7 +77,8 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ArchiveA
         let is_it = |file: &PathBuf| std::fs::read(file).is_ok_and(|it| sha256_hex(&it) == sha256);
         let file = [path.with_added_extension(&sha256), path].into_iter().find(is_it);
         let shown = file.as_ref().map(|file| file.display().to_string());
-        let shown = shown.unwrap_or_else(|| "NOT IN THIS FOLDER".to_owned());
+        let absent = if sha256.is_empty() { "none: it was deleted" } else { "NOT IN THIS FOLDER" };
+        let shown = shown.unwrap_or_else(|| absent.to_owned());
         table.add_row([status.concert.to_string(), shown, sha256.clone()]);
         archives.insert(status.concert, json!({ "file": file, "sha256": sha256 }));
     }

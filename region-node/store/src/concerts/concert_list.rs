@@ -10,6 +10,7 @@ use tokio_postgres::Row;
 
 /// Order of a list. Concerts with the same time are ordered by name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[allow(clippy::manual_non_exhaustive, reason = "the server uses the hidden variant")]
 pub enum ListOrder {
     /// All listed concerts, by the opening of their sale.
     Opening,
