@@ -6,7 +6,8 @@ mod tests;
 
 use crate::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
 use arbiter_api::channels::{ChannelBooks, ChannelCall};
-use arbiter_api::concerts::{define_total, is_late_draft, needs_pools, tier_totals};
+use arbiter_api::concerts::{define_total, needs_pools, tier_totals};
+use arbiter_api::drafts::{check_replacement, is_late_draft};
 use arbiter_api::pools::{
     announced_pool, create_command, follows_seats, seat_commands, tier_seats,
 };
@@ -413,7 +414,7 @@ impl LogReplay {
             && definition.check().is_ok()
             && self.seat_maps.check_definition(&self.issuer, concert, before, definition).is_ok()
             && before.is_none_or(|before| {
-                definition.check_change(before).is_ok()
+                check_replacement(&self.issuer, &self.channels, concert, before, definition).is_ok()
                     && !is_late_draft(before, definition, has_pools, Timestamp::from_ms(at_ms))
                     && self.channels.check_definition(concert, before, definition).is_ok()
             });

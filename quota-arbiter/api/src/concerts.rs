@@ -179,17 +179,6 @@ pub fn needs_pools(definition: &ConcertDefinition, now: Timestamp) -> bool {
         && definition.sale_opens_at.ms() <= now.ms() + crate::limits::POOLS_BEFORE_SALE_MS
 }
 
-/// Whether a change makes a draft of a concert that may have buyers, which is refused.
-#[doc(hidden)]
-pub fn is_late_draft(
-    before: &ConcertDefinition,
-    after: &ConcertDefinition,
-    has_pools: bool,
-    now: Timestamp,
-) -> bool {
-    after.draft && !before.draft && (has_pools || before.joins_open_at() <= now)
-}
-
 /// The pools of a definition's tiers, each with its total. In a definition that passed its checks,
 /// every name and total is valid for a pool.
 pub fn tier_totals(

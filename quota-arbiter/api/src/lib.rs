@@ -19,6 +19,8 @@ pub mod concerts;
 pub mod continuation;
 #[doc(hidden)]
 pub mod deletion;
+#[doc(hidden)]
+pub mod drafts;
 pub mod draws;
 pub mod export;
 #[doc(hidden)]

@@ -11,6 +11,8 @@ pub mod concert_activity;
 pub(crate) mod concert_columns;
 pub mod concert_list;
 pub mod concert_lock;
+#[doc(hidden)]
+pub mod draft_tiers;
 pub mod draws;
 #[doc(hidden)]
 pub mod messages;

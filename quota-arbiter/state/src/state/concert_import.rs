@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use arbiter_api::{ImportSummary, RefusedDefinition};
+use arbiter_api::{ImportSummary, RefusedDefinition, drafts::check_replacement};
 use quota_protocol::ConcertId;
 use region_api::{Timestamp, body::Checked as _, wire::ConcertDefinition};
 
@@ -79,7 +79,7 @@ impl ReplicatedState {
             )?);
         };
         self.check_not_final(&put_command(*concert, definition))?;
-        definition.check_change(&before.definition)?;
+        check_replacement(&self.issuer, &self.channels, *concert, &before.definition, definition)?;
         self.commands_for_totals(concert, definition, now).map(drop)
     }
 

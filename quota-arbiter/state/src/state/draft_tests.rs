@@ -31,3 +31,13 @@ fn a_concert_without_pools_becomes_a_draft_until_the_entry_to_its_draw_opens() {
         assert_eq!(apply(&mut state, at, put("may", json!({"draft": true}))), is_allowed, "{at}");
     }
 }
+
+#[test]
+fn only_a_draft_replaces_its_tiers() {
+    let tiers = json!([{"tier": "B", "price": {"amount": 100, "currency": "USD"}, "total": 5}]);
+    for draft in [true, false] {
+        let mut state = ReplicatedState::default();
+        assert!(apply(&mut state, BEFORE, put("may", json!({"draft": draft}))));
+        assert_eq!(apply(&mut state, BEFORE, put("may", json!({"tiers": tiers}))), draft);
+    }
+}

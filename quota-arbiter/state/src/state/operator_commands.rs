@@ -5,6 +5,7 @@ use arbiter_api::{
     ConcertOrder, SetTotalRequest, TicketPlace,
     channels::ChannelRefused,
     concerts::define_total,
+    drafts::check_replacement,
     seat_maps::SeatCommandRefused,
     totals::{TotalChange, TotalRefused, change_total},
 };
@@ -310,7 +311,8 @@ impl ReplicatedState {
         let definition = ConcertDefinition { concert: Some(name), ..definition.clone() };
         let before = self.concerts.get(concert);
         if let Some(before) = before {
-            definition.check_change(corrected.unwrap_or(&before.definition))?;
+            let present = corrected.unwrap_or(&before.definition);
+            check_replacement(&self.issuer, &self.channels, *concert, present, &definition)?;
             if before.definition == definition {
                 return Ok(CommandEffect::unchanged("nothing to change"));
             }

@@ -8,7 +8,8 @@ use std::borrow::Cow;
 
 use arbiter_api::{
     ConcertOrder,
-    concerts::{is_late_draft, needs_pools, tier_totals},
+    concerts::{needs_pools, tier_totals},
+    drafts::is_late_draft,
     pools::{announced_pool, create_command, follows_seats, seat_commands},
     totals::pool_total,
 };

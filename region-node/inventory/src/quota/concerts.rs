@@ -12,7 +12,7 @@ use quota_protocol::ConcertId;
 use region_api::body::Checked as _;
 use region_api::{ConcertName, Timestamp};
 use std::time::Instant;
-use store::concerts::{self, PutConcertError, settlement};
+use store::concerts::{self, PutConcertError, draft_tiers, settlement};
 use store::db::{Db, DbError};
 use store::holder;
 
@@ -149,7 +149,10 @@ async fn apply_sale(
     order: &ConcertOrder,
     operator: &str,
 ) -> Result<(), PutConcertError> {
-    let mut existing = concerts::load(db, concert).await?;
+    let mut existing = match concerts::load(db, concert).await? {
+        Some(row) => Some(draft_tiers::replace_if_unused(db, row, &order.definition).await?),
+        None => None,
+    };
     // The concert was defined again after a restore of the arbiters. Its buyers here keep their
     // hashes, which a region that gets the concert only now cannot compare with its own.
     if let Some(here) =

@@ -127,7 +127,7 @@ pub async fn deliver_with(
         if !is_due {
             continue;
         }
-        let Some((concert_id, tier)) = find_tier(&db.client().await?, pool).await? else {
+        let Some((concert_id, tier)) = find_tier_for_grant(db, pool).await? else {
             tracing::debug!(%pool, "quota.granted_pool_unknown");
             continue;
         };
@@ -441,6 +441,15 @@ pub async fn halt(db: &Db, reason: &HaltReason) -> Result<ActionEffect, DbError>
 pub(super) async fn lock_all_concerts(tx: &Transaction<'_>) -> Result<(), DbError> {
     tx.execute("SELECT FROM concert_lock ORDER BY concert_id FOR NO KEY UPDATE", &[]).await?;
     Ok(())
+}
+
+/// Like [`find_tier`], but a grant waits for the end of a draft, whose tiers may still be replaced.
+async fn find_tier_for_grant(db: &Db, pool: &PoolId) -> Result<Option<(i32, i16)>, DbError> {
+    let find = "SELECT concert_id, tier FROM tier JOIN concert USING (concert_id)
+                WHERE concert = $1 AND name = $2
+                    AND ((settings ? 'draft') IS NOT TRUE OR settling_since IS NOT NULL)";
+    let row = db.query_opt(find, &[&pool.concert.as_str(), &pool.tier.as_str()]).await?;
+    Ok(row.map(|row| (row.get("concert_id"), row.get("tier"))))
 }
 
 /// Returns the concert id and the tier number of a pool, if it exists here.

@@ -19,7 +19,11 @@ pub(super) async fn run(office: &mut Office) {
     let (cluster, console) = (&office.cluster, office.log_in("programme").await);
     let create =
         ["concert", "create", "hush", "--tier=A=30@20.00EUR", "--title=Surprise", "--draft"];
-    run_ops_json(cluster, &create).await;
+    let first =
+        ["concert", "create", "hush", "--tier=B=9@5.00USD", "--tier=A=9@5.00USD", "--draft"];
+    run_ops_json(cluster, &first).await;
+    let replaced = run_ops_json(cluster, &create).await;
+    assert_eq!((&replaced["tiers"][0]["tier"], &replaced["tiers"][1]), (&json!("A"), &json!(null)));
     let link = console.get("/console/concerts/hush/shop").await.location;
     let preview = &link[link.find("/concerts/hush?preview=").unwrap()..];
     for (path, expected) in [

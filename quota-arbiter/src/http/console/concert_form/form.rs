@@ -75,9 +75,14 @@ impl ConcertForm {
         self.purpose == FormPurpose::Edit
     }
 
+    /// Only a new concert and a draft can lose tiers, rename them, or change their currency.
+    pub(super) fn has_fixed_tiers(&self) -> bool {
+        self.is_edit() && (!self.base.draft || self.facts.has_pools)
+    }
+
     /// Whether the regions have this tier, so that its name and position are fixed.
     pub(super) fn is_saved_tier(&self, tier: &FormRow) -> bool {
-        self.is_edit() && tier.number < self.base.tiers.len()
+        self.has_fixed_tiers() && tier.number < self.base.tiers.len()
     }
 
     /// The currency of a tier that does not have that of the first tier.

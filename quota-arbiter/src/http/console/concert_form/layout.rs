@@ -177,10 +177,10 @@ impl FormLayout<'_> {
 
     fn tickets(&self) -> FormPart {
         // Orders have the currency of their tier. Only one that does not exist can be corrected.
-        let saved = self.form.base.tiers.first().filter(|_| self.form.is_edit());
+        let saved = self.form.base.tiers.first().filter(|_| self.form.has_fixed_tiers());
         let currency = FormField {
             is_fixed: saved.is_some_and(|tier| tier.price.currency.is_known()),
-            ..self.plain_field("currency", Line, "Currency", "Such as EUR. Never changes.")
+            ..self.plain_field("currency", Line, "Currency", "Such as EUR. Fixed once published.")
         };
         let mut parts = vec![FormPart::from(currency)];
         parts.extend(self.settings(FormSection::Tickets));
