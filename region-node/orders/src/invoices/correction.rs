@@ -175,7 +175,7 @@ pub async fn correct(
         if let Corrector::Operator(name) = by {
             let details = json!({
                 "concert": last.concert.name, "order": last.order, "number": invoice,
-                "reason": changes.reason,
+                "concert_id": concert_id, "entry": entry, "reason": changes.reason,
             });
             record_operator_action(&tx, name, "correct invoice", &details).await?;
         }

@@ -319,6 +319,11 @@ impl NotificationSender for BuyerMailer {
                 }
                 Err(problem) => return Ok(DeliveryResult::Failed(problem)),
             }
+            // Staff may have changed the address meanwhile. The former one must get no new code.
+            let latest = order::load(&self.db, *concert_id, *entry, *refund_id).await?;
+            if latest.is_none_or(|latest| latest.contact.email != order.contact.email) {
+                return Ok(DeliveryResult::postponed());
+            }
         }
 
         Ok(self.send(*notification_id, &order.contact.email, mail, files).await)

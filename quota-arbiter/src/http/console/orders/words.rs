@@ -75,6 +75,7 @@ pub(super) fn action_text(action: &StaffAction) -> String {
         "print tickets" => "PDF downloaded",
         "change contact" => "Name or address changed",
         "refund order" => "Tickets refunded",
+        "correct invoice" => "Invoice corrected",
         "void tickets" => "Tickets voided",
         other => other,
     };
