@@ -71,6 +71,7 @@ impl MessagesPage {
         match definition.starts_at.and(definition.remind_before_ms) {
             Some(ms) => {
                 let time = humantime::format_duration(Duration::from_millis(ms));
+                let time = time.to_string().replace("day", " day");
                 format!("Buyers get a reminder {time} before the start.")
             }
             None => "Buyers get no reminder.".to_owned(),

@@ -67,7 +67,11 @@ fn write_sample(
         }
         MailedChange::Cancellation => {
             let (numbers, price) = (std::mem::take(&mut state.kept), order.amount);
-            let (origin, payout) = (RefundOrigin::Cancellation, RefundPayout::Sent(price.amount));
+            let payout = match order.is_of_box_office {
+                true => RefundPayout::AtBoxOffice,
+                false => RefundPayout::Sent(price.amount),
+            };
+            let origin = RefundOrigin::Cancellation;
             state.refunds.push(OrderRefund { numbers, origin, price, payout });
             order.state = ReservationState::Refunded;
             NotificationEvent::OrderRefunded
