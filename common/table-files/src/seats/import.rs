@@ -5,9 +5,11 @@ use super::hall::{FilePoint, ListedHall, PlannedHall};
 use super::numbers::parse_plain;
 use super::{access, first_rules, pretix, sale_order, table};
 use crate::FileMistake;
+use crate::heading::letters;
 use anyhow::{Context as _, Result};
 use region_api::SeatMap;
 use region_api::seat_map::{MapPoint, SeatPlan};
+use std::collections::HashMap;
 
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
 pub enum ImportRules {
@@ -68,9 +70,23 @@ pub fn map_hall(
     if let Some(unnamed) = unnamed.filter(|_| plan.categories.len() > 1) {
         warnings.push(format!("seats without a category: {}", unnamed.seats.count()));
     }
+    warnings.extend(similar_sections(&plan));
     let map = map_of(&plan)?;
     let rows = if hall.is_table { map.summary().rows } else { hall.rows.len() as u64 };
     Ok(ImportedHall { map, rows, assumed_stage, warnings })
+}
+
+/// A stray point or accent would give a seat a section of its own.
+fn similar_sections(plan: &SeatPlan) -> Option<String> {
+    let mut spellings: HashMap<String, &str> = HashMap::new();
+    for block in &plan.blocks {
+        let section = block.section.as_str();
+        let first = *spellings.entry(letters(section)).or_insert(section);
+        if first != section {
+            return Some(format!("{first:?} and {section:?} count as two sections"));
+        }
+    }
+    None
 }
 
 pub fn add_spaces(

@@ -116,6 +116,12 @@ fn the_same_hall_has_one_id_however_it_was_saved() {
 }
 
 #[test]
+fn a_section_with_a_stray_point_gets_a_warning() {
+    let hall = read_hall(b"section,row,seat\nBox,A,1\nBox.,A,2\n", &[], None).unwrap();
+    assert!(hall.warnings.concat().contains("count as two sections"), "{:?}", hall.warnings);
+}
+
+#[test]
 fn other_names_of_columns_are_given_with_a_flag() {
     let file = EXAMPLE.replace("row,seat", "Reihe,#").replace("section", "Zone");
     assert!(read(&file).unwrap_err().contains("--column row=NAME"));
