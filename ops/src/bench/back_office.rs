@@ -7,7 +7,7 @@ use super::BenchOptions;
 use super::bench_region::BenchRegion;
 use super::report::{BenchLimit, BenchResult};
 use anyhow::{Context as _, Result, ensure};
-use cluster::client::AdminClient;
+use cluster::client::{AdminClient, ErrorAnswer};
 use region_api::Entry;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -79,7 +79,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     Ok(results)
 }
 
-/// Lets people open the pages of a concert. Ends only with an error.
+/// Lets people open the pages of a concert. Ends only if the node finds a call invalid.
 pub(super) async fn keep_working(node: &AdminClient, concert: &str, people: u32) -> Result<()> {
     let calls = &[
         OfficeCall::search(""),
@@ -93,7 +93,11 @@ pub(super) async fn keep_working(node: &AdminClient, concert: &str, people: u32)
     let staff = (0..people).map(|person| async move {
         tokio::time::sleep(STAFF_PAUSE * person / people).await;
         for call in calls.iter().cycle().skip(person as usize) {
-            call.send(node).await?;
+            if let Err(error) = call.send(node).await {
+                let answer = error.downcast_ref::<ErrorAnswer>();
+                ensure!(!answer.is_some_and(|it| it.status.is_client_error()), "{error:#}");
+                operator::output::note(format_args!("  a page of the staff failed: {error:#}"));
+            }
             tokio::time::sleep(STAFF_PAUSE).await;
         }
         anyhow::Ok(())
