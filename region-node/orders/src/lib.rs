@@ -10,6 +10,7 @@ pub mod export;
 pub mod history;
 pub mod invoices;
 pub mod limits;
+mod name_words;
 pub mod notifications;
 pub mod payments;
 pub mod prices;

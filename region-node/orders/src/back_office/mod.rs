@@ -2,5 +2,4 @@
 
 pub mod changes;
 pub mod details;
-pub mod name_words;
 pub mod search;

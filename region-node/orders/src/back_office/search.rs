@@ -13,9 +13,9 @@ use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
-use super::name_words;
 use crate::history::console::find_reservations;
 use crate::limits::NAME_MATCHES_COUNTED_MAX;
+use crate::name_words;
 
 /// The newest `$6` rows of `s` before the cursor `$2` to `$5`. `$1` is their concert, or NULL.
 macro_rules! newest {

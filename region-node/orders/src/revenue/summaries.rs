@@ -239,5 +239,5 @@ async fn replace_summaries(
     let (entries, copied_users): (Vec<i64>, Vec<Option<Uuid>>) = keys.iter().copied().unzip();
     execute(tx, REMOVE_SUMMARIES.sql, &[&concert_id, &entries, &copied_users]).await?;
     execute(tx, ADD_SUMMARIES.sql, &[&concert_id, &Json(summaries)]).await?;
-    crate::back_office::name_words::index(tx, concert_id, &own).await
+    crate::name_words::index(tx, concert_id, &own).await
 }

@@ -8,7 +8,7 @@ use store::db::DbError;
 
 use super::TicketService;
 use super::sql::guest_search::{self, GuestTicketRow};
-use crate::back_office::name_words;
+use crate::name_words;
 
 impl TicketService {
     /// Finds the tickets that this region answers for, by order number or by the buyer's name.

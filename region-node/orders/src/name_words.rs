@@ -44,7 +44,7 @@ ON CONFLICT DO NOTHING";
 }
 
 /// The folded words of a name or a search: sorted, each once, and without the signs of `LIKE`.
-pub fn split(text: &str) -> Vec<String> {
+pub(crate) fn split(text: &str) -> Vec<String> {
     let folded = fold(text);
     let words = folded.split(|it: char| it.is_ascii_punctuation() || " ·・".contains(it));
     let words = words.filter(|word| !word.is_empty()).take(NAME_WORDS_MAX);
