@@ -6,10 +6,10 @@ mod file;
 mod page;
 mod period;
 
+pub use crate::wire::exported_state::ExportedState;
 pub use cells::CsvDialect;
 pub use file::{ExportFile, MissedWriteOff};
 pub use page::{
-    ExportCursor, ExportKind, ExportPage, ExportQuery, ExportedInvoice, ExportedState,
-    ExportedTicket, TicketMoney,
+    ExportCursor, ExportKind, ExportPage, ExportQuery, ExportedInvoice, ExportedTicket, TicketMoney,
 };
 pub use period::InvoicePeriod;

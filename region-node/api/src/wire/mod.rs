@@ -19,6 +19,7 @@ pub mod diagnosis;
 pub mod door;
 pub mod draw;
 mod draw_definition;
+pub(crate) mod exported_state;
 mod gate;
 pub mod invoice;
 #[doc(hidden)]

@@ -4,9 +4,9 @@
 //! Types with a buyer's name or address have no `Debug`, so that no log can contain them.
 
 use super::admin::check_reason;
+use super::exported_state::ExportedState;
 use super::{Contact, Invoice, OrderHistory, PaidBy, PaidOrderState};
 use crate::body::{Checked, InvalidField};
-use crate::export::ExportedState;
 use crate::title::{clean_line, clean_paragraphs};
 use crate::{ConcertName, EmailAddress, Money, RegionName, TicketSeat, Timestamp, VenueZone};
 use serde::{Deserialize, Serialize};
