@@ -210,6 +210,8 @@ CREATE TABLE picture (
     attempts   integer NOT NULL DEFAULT 0
 );
 CREATE INDEX picture_missing ON picture (fetch_at) WHERE jpeg IS NULL;
+CREATE INDEX concert_picture ON concert ((settings ->> 'picture'))
+    WHERE settings ->> 'picture' IS NOT NULL AND deleted_at IS NULL;
 
 CREATE FUNCTION note_picture() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

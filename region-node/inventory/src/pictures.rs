@@ -51,7 +51,8 @@ pub async fn claim_missing(db: &Db) -> Result<Option<PictureId>, DbError> {
 pub async fn delete_unused(db: &Db) -> Result<u64, DbError> {
     let note_use = "
         UPDATE picture SET used_at = now() WHERE used_at < now() - interval '1 day'
-        AND picture IN (SELECT settings ->> 'picture' FROM concert WHERE deleted_at IS NULL)";
+        AND (SELECT count(*) > 0 FROM concert
+             WHERE settings ->> 'picture' = picture.picture AND deleted_at IS NULL)";
     db.execute(note_use, &[]).await?;
     // The last use may be a day later than its note.
     let delete = "DELETE FROM picture WHERE used_at < now() - make_interval(days => $1 + 1)";
