@@ -3,6 +3,14 @@
 // parts, so that forms keep their text. Another `data-state` has other forms: the page is reloaded.
 const main = document.querySelector('main');
 
+// A reload would cancel the way to the next page, which may wait some seconds for a region.
+const LEAVING_MS = 30000;
+let leftAt = -Infinity;
+addEventListener('beforeunload', () => { leftAt = performance.now(); });
+function reload() {
+  setTimeout(() => location.reload(), Math.max(0, leftAt + LEAVING_MS - performance.now()));
+}
+
 // Replaces only nodes that differ, so that focus and a screen reader's position survive.
 function patch(current, next) {
   if (current instanceof HTMLDetailsElement) next.open = current.open;
@@ -21,10 +29,10 @@ async function refresh() {
   try {
     const answer = await fetch(location.href, { redirect: 'manual', signal: AbortSignal.timeout(5000) });
     // Another arbiter leads, or the session has ended.
-    if (answer.type === 'opaqueredirect') return location.reload();
+    if (answer.type === 'opaqueredirect') return reload();
     if (answer.ok) {
       const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
-      if (page.querySelector('main').dataset.state !== main.dataset.state) return location.reload();
+      if (page.querySelector('main').dataset.state !== main.dataset.state) return reload();
       document.title = page.title;
       for (const part of document.querySelectorAll('[data-live]')) patch(part, page.getElementById(part.id));
       isShown = true;

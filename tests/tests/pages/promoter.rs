@@ -113,7 +113,7 @@ async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
     browser.wait_for_heading("Edit <Night> Ferries").await;
     browser.inspect_wide("edit").await;
     browser.tap("button", "Save").await;
-    browser.tap("a", "Duplicate").await;
+    browser.tap("a[href$=copy]", "").await;
     assert_eq!(read().await, created, "an untouched form changes nothing");
     browser.find(".hint", "The original has FANS-47").await;
     browser.inspect_wide("copy").await;
