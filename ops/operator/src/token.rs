@@ -46,7 +46,7 @@ enum TokenCommand {
 
 /// The servers apply the rule for the names of regions.
 fn parse_name(text: &str) -> Result<String> {
-    ensure!(text.parse::<RegionId>().is_ok(), "use a short word of a-z, digits and hyphens");
+    ensure!(text.parse::<RegionId>().is_ok(), "use one short word of A-Z, a-z, 0-9 and - _ .");
     ensure!(!["operator", SHARED_CONSOLE_NAME].contains(&text), "a shared token has this name");
     Ok(text.to_owned())
 }
