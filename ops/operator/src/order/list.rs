@@ -21,6 +21,9 @@ pub(super) struct OrderListArgs {
     /// beginnings of the words of a name
     #[arg(long, value_name = "TEXT")]
     search: Option<String>,
+    /// List only these orders of the concert
+    #[arg(long, value_name = "KIND", value_parser = OrderSearch::KINDS)]
+    only: Option<String>,
     /// Most orders to show, up to 1000 [default: 50]
     #[arg(long, value_name = "N")]
     limit: Option<u16>,
@@ -31,8 +34,8 @@ pub(super) struct OrderListArgs {
 
 /// Prints what the regions answer, and fails afterwards if one is silent.
 pub(super) async fn run(context: &CommandContext, args: OrderListArgs) -> Result<()> {
-    let OrderListArgs { concert, search, limit, after } = args;
-    let asked = OrderSearch { concert, search: search.unwrap_or_default(), limit, after };
+    let OrderListArgs { concert, search, only, limit, after } = args;
+    let asked = OrderSearch { concert, search: search.unwrap_or_default(), only, limit, after };
     asked.check().map_err(|mistake| CommandFailure::Usage(format!("--{mistake}")))?;
 
     let cluster = ClusterFile::read(&context.home)?;

@@ -18,6 +18,8 @@ pub struct OrderSearch {
     pub concert: Option<ConcertName>,
     /// A number, id, code, link, e-mail address or name. Empty for all orders.
     pub search: String,
+    /// One of [`Self::KINDS`]. Needs `concert`, and excludes `search`.
+    pub only: Option<String>,
     /// The most orders in the answer.
     pub limit: Option<u16>,
     /// `next` of the previous page.
@@ -27,6 +29,8 @@ pub struct OrderSearch {
 impl OrderSearch {
     /// The route.
     pub const PATH: &str = "/v1/orders/search";
+    /// Free orders of the box office, its paid ones, and orders with any refund or an open dispute.
+    pub const KINDS: [&str; 4] = ["guests", "box-office", "refunded", "disputed"];
 
     /// `limit`, or its default.
     pub fn page_size(&self) -> u16 {
@@ -43,7 +47,15 @@ impl Checked for OrderSearch {
             let message = format!("must be a text of at most {ORDER_SEARCH_MAX_BYTES} bytes");
             return Err(InvalidField::new("search", message));
         }
-        Ok(())
+        match self.only.as_deref() {
+            Some(kind) if !Self::KINDS.contains(&kind) => {
+                Err(InvalidField::new("only", format!("must be one of {}", Self::KINDS.join(", "))))
+            }
+            Some(_) if self.concert.is_none() || !self.search.is_empty() => {
+                Err(InvalidField::new("only", "needs a concert, and no text to search for"))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn clean_texts(&mut self) {

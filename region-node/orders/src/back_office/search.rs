@@ -36,11 +36,15 @@ statements! {
     } = concat!("SELECT * FROM (SELECT * FROM order_summary WHERE sold_at <= $2) s", newest!());
 
     /// The array keeps the concert in the sort order, which only the concert's index has.
+    /// `$7` is a kind of orders, or NULL.
     OF_CONCERT finds ["order_summary_concert(concert_id, sold_at)"] returns SummaryRow = concat!("
 SELECT * FROM (
     SELECT * FROM order_summary
     WHERE concert_id = ANY (ARRAY[$1::integer]) AND sold_at <= $2
         AND ((sold_at, region COLLATE \"C\", concert_id, entry) < ($2, $3, $4, $5)) IS TRUE
+        AND CASE $7::text WHEN 'guests' THEN paid_by = 'guest' WHEN 'disputed' THEN disputed > 0
+            WHEN 'box-office' THEN paid_by IN ('cash', 'terminal')
+            WHEN 'refunded' THEN refunded_tickets > 0 OR refunded > 0 ELSE true END
     ORDER BY concert_id DESC, sold_at DESC FETCH FIRST ($6) ROWS WITH TIES
 ) s", newest!());
 
@@ -153,7 +157,11 @@ pub async fn find(db: &Db, region: &RegionName, asked: &OrderSearch) -> Result<O
     let after = asked.after.clone().unwrap_or(start);
     // One more order shows whether a next page exists.
     let page = OrderPageQuery { db, concert_id, after, rows: i64::from(asked.page_size()) + 1 };
-    let rows = page.search(region, asked.search.trim()).await?;
+    let rows = match asked.search.trim() {
+        "" if concert_id.is_some() => page.run(OF_CONCERT.sql, &[&asked.only]).await?,
+        "" => page.run(ALL_ORDERS.sql, &[]).await?,
+        text => page.search(region, text).await?,
+    };
 
     let orders = add_texts(db, &rows).await?;
     Ok(OrderList::merge(vec![OrderList { orders, next: None, is_behind }], asked.page_size()))
@@ -179,10 +187,6 @@ impl OrderPageQuery<'_> {
 
     /// Takes the text for a name if it is nothing else.
     async fn search(&self, own: &RegionName, text: &str) -> Result<Vec<Row>, DbError> {
-        if text.is_empty() {
-            let statement = if self.concert_id.is_some() { OF_CONCERT } else { ALL_ORDERS };
-            return self.run(statement.sql, &[]).await;
-        }
         if text.contains(['@', '＠']) {
             return self.run(BY_ADDRESS.sql, &[&EmailAddress::search_text(text)]).await;
         }

@@ -29,6 +29,7 @@ pub(super) async fn run(office: &mut Office) {
     each_kind_of_search_finds_its_order(office, &finance, &buyer, &sold, &number).await;
     forms_keep_their_input_and_act_once(office, &finance, &number).await;
     a_guest_without_an_address_gets_another_name(&finance).await;
+    filters_keep_one_kind_of_order(office, &finance, &number).await;
 }
 
 fn text(value: &Value) -> &str {
@@ -171,4 +172,17 @@ async fn a_guest_without_an_address_gets_another_name(console: &ConsoleClient) {
     })
     .await;
     assert!(console.get(&format!("{LIST}/{guest}/pdf")).await.bytes.starts_with(b"%PDF"));
+}
+
+async fn filters_keep_one_kind_of_order(office: &Office, console: &ConsoleClient, refunded: &str) {
+    wait_until("the refunded order is listed", async || {
+        linked_orders(&console.get(&format!("{LIST}?only=refunded")).await.text) == [refunded]
+    })
+    .await;
+    assert_eq!(console.get(&format!("{LIST}?only=guests")).await.field("only"), "guests");
+    console.get(&format!("{LIST}?only=box-office")).await.assert_shows(200, "No order was found");
+    console.get(&format!("{LIST}?only=late")).await.assert_shows(400, "must be one of");
+
+    let line = ["order", "list", "listed", "--only", "guests", "--limit", "200"];
+    assert_eq!(run_ops_json(&office.cluster, &line).await["orders"].as_array().unwrap().len(), 119);
 }

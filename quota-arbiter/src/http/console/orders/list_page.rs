@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use axum::{extract::State, response::Response};
-use http::StatusCode;
+use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
 use region_api::{
     body::Checked as _,
@@ -35,6 +35,8 @@ struct OrderListPage {
     /// The address of this page.
     path: String,
     search: String,
+    /// The kind of orders in the list; empty for all.
+    only: String,
     mistake: Option<String>,
     missing: Vec<String>,
     is_behind: bool,
@@ -42,6 +44,17 @@ struct OrderListPage {
     has_write_off: bool,
     rows: Vec<OrderListRow>,
     next: Option<OrderCursor>,
+}
+
+impl OrderListPage {
+    /// Each filter's value and name, and whether it is the present one.
+    fn filters(&self) -> Vec<(&'static str, &'static str, bool)> {
+        let kinds = [""].into_iter().chain(OrderSearch::KINDS);
+        let named = kinds.zip(["All", "Guests", "Cash and terminal", "Refunded", "Disputed"]);
+        named
+            .map(|(kind, name)| (kind, name, self.search.is_empty() && self.only == kind))
+            .collect()
+    }
 }
 
 struct OrderListRow {
@@ -65,14 +78,17 @@ impl OrderListRow {
     }
 }
 
-/// `GET /console/orders` and `GET /console/concerts/{concert}/orders`
+/// `GET /console/orders` and `GET /console/concerts/{concert}/orders?only=`
 pub(in crate::http::console) async fn show_orders(
     State(context): State<Arc<ApiContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
+    uri: Uri,
 ) -> Result<Response, Refusal> {
-    list(&context, role, &relay, &path, OrderSearch::default()).await
+    let only = uri.query().and_then(|query| query.strip_prefix("only="));
+    let only = only.filter(|kind| !kind.is_empty()).map(str::to_owned);
+    list(&context, role, &relay, &path, OrderSearch { only, ..OrderSearch::default() }).await
 }
 
 /// `POST` to the same addresses: a search, or the next page.
@@ -86,7 +102,9 @@ pub(in crate::http::console) async fn find_orders(
     let after = Some(form.text("after")).filter(|text| !text.is_empty());
     let after = after.map(str::parse::<OrderCursor>).transpose();
     let after = after.map_err(|error| Refusal::invalid("after", error))?;
-    let asked = OrderSearch { search: form.text("q").to_owned(), after, ..OrderSearch::default() };
+    let only = Some(form.text("only").to_owned()).filter(|kind| !kind.is_empty());
+    let asked =
+        OrderSearch { search: form.text("q").to_owned(), only, after, ..OrderSearch::default() };
     list(&context, role, &relay, &path, asked).await
 }
 
@@ -100,6 +118,7 @@ async fn list(
     let mut shown = OrderListPage {
         path: "/console/orders".to_owned(),
         search: asked.search.clone(),
+        only: asked.only.clone().unwrap_or_default(),
         has_write_off: !relay.written_off().is_empty(),
         ..OrderListPage::default()
     };
