@@ -175,7 +175,9 @@ async fn buy_and_give(
 async fn download(browser: &WebPhone, folder: &Path, kind: &str) -> BTreeMap<String, Vec<String>> {
     let file = folder.join(format!("{CONCERT}-{kind}.csv"));
     browser.tap("button", &format!("Download the {kind}")).await;
-    wait_until("the export is downloaded", async || file.exists()).await;
+    // Chromium reserves the name with an empty file, and then moves the whole download there.
+    let has_content = async || file.metadata().is_ok_and(|it| it.len() > 0);
+    wait_until("the export is downloaded", has_content).await;
     let text = std::fs::read_to_string(file).unwrap();
     let mut lines = text.strip_prefix('\u{feff}').unwrap().lines().map(|line| line.split(','));
     let headings = lines.next().unwrap();
