@@ -117,7 +117,7 @@ fn the_same_hall_has_one_id_however_it_was_saved() {
 
 #[test]
 fn a_section_with_a_stray_point_gets_a_warning() {
-    let hall = read_hall(b"section,row,seat\nBox,A,1\nBox.,A,2\n", &[], None).unwrap();
+    let hall = read_hall(b"section,row,seat\nSt Ann,A,1\nSt. Ann,A,2\n", &[], None).unwrap();
     assert!(hall.warnings.concat().contains("count as two sections"), "{:?}", hall.warnings);
 }
 
