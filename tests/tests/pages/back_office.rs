@@ -179,7 +179,7 @@ async fn write_to_buyers(browser: &mut WebPhone, mail: &MailServer) {
 
 async fn read_money(browser: &mut WebPhone, revenue: &str) {
     go_to(browser, ".tabs", "Revenue").await;
-    reload_until(browser, &format!("At the payment provider\n{revenue}")).await;
+    reload_until(browser, &format!(" provider\n{revenue}")).await;
     browser.find(".figures > :first-child b", revenue).await;
     browser.inspect_wide("revenue").await;
     go_to(browser, ".side", "Invoices").await;

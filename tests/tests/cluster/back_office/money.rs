@@ -42,7 +42,11 @@ async fn buy_with_code(Office { cluster, .. }: &Office) {
 async fn the_revenue_keeps_the_prices_that_were_paid(office: &Office) {
     let command = ["concert", "revenue", "takings", "--by", "code"];
     let read = async || run_ops_json(&office.cluster, &command).await;
-    wait_until("all orders are summed up", async || read().await["is_behind"] == false).await;
+    wait_until("all orders are summed up", async || {
+        let report = read().await;
+        report["is_behind"] == false && report["rows"][1].is_object()
+    })
+    .await;
     let report = read().await;
     let rows = report["rows"].as_array().unwrap().iter().map(|it| json!([it["key"], it["paid"]]));
     assert_eq!(Value::from_iter(rows), json!([["", 4950], ["FANS-27", 2500]]));
@@ -73,7 +77,7 @@ async fn a_period_has_the_documents_of_a_correction(office: &Office) {
         finance.post("/console/invoices", &fields).await
     };
     let numbers = async || -> Vec<String> {
-        let table = download("csv").await.text;
+        let table = download("csv").await.text.replace('"', "");
         let lines = table.lines().filter(|line| line.contains(",takings,"));
         lines.map(|line| line.split(',').next().unwrap().to_owned()).collect()
     };
