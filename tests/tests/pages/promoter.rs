@@ -10,7 +10,6 @@ use harness::{TestCluster, TestClusterSpec};
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::time::Duration;
 use tests::{wait_until, wait_until_stocked};
 
@@ -172,13 +171,9 @@ async fn buy_and_give(
 }
 
 /// The columns of an export by their headings. No cell of this sale has a comma.
-async fn download(browser: &WebPhone, folder: &Path, kind: &str) -> BTreeMap<String, Vec<String>> {
-    let file = folder.join(format!("{CONCERT}-{kind}.csv"));
-    browser.tap("button", &format!("Download the {kind}")).await;
-    // Chromium reserves the name with an empty file, and then moves the whole download there.
-    let has_content = async || file.metadata().is_ok_and(|it| it.len() > 0);
-    wait_until("the export is downloaded", has_content).await;
-    let text = std::fs::read_to_string(file).unwrap();
+async fn download(browser: &WebPhone, kind: &str) -> BTreeMap<String, Vec<String>> {
+    let (button, file) = (format!("Download the {kind}"), format!("{CONCERT}-{kind}.csv"));
+    let text = browser.download(&button, &file).await;
     let mut lines = text.strip_prefix('\u{feff}').unwrap().lines().map(|line| line.split(','));
     let headings = lines.next().unwrap();
     let mut columns = BTreeMap::<_, Vec<_>>::new();
@@ -218,12 +213,10 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
         assert!(invoice.contains(part), "{part}: {invoice}");
     }
 
-    let folder = tempfile::tempdir().unwrap();
     browser.open(overview.as_str()).await;
     browser.tap("summary", "Export").await;
-    browser.download_to(folder.path()).await;
-    let tickets = download(&browser, folder.path(), "tickets").await;
-    let invoices = download(&browser, folder.path(), "invoices").await;
+    let tickets = download(&browser, "tickets").await;
+    let invoices = download(&browser, "invoices").await;
     assert_eq!(tickets["price"], ["59.50", "20.00"]);
     assert_eq!(tickets["category"][1], "child");
     assert_ne!(tickets["transferred"][0], tickets["transferred"][1]);

@@ -205,12 +205,6 @@ impl WebPhone {
         answer["value"].as_str().unwrap().parse().unwrap()
     }
 
-    /// Saves downloads in this folder, without a question.
-    pub(crate) async fn download_to(&self, folder: &Path) {
-        let behaviour = json!({ "behavior": "allow", "downloadPath": folder });
-        self.command("Browser.setDownloadBehavior", behaviour).await;
-    }
-
     /// Opens an address in a new tab and stays there.
     pub(crate) async fn open_in_new_tab(&self, address: &str) {
         let tab = self.send("window/new", json!({ "type": "tab" })).await;
