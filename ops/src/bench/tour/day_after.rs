@@ -1,0 +1,202 @@
+//! The day after the sale: runs the operators' commands, measures them and checks their results.
+
+mod backup;
+mod export;
+
+use super::command::{CommandRun, run_ops};
+use super::report::TourReport;
+use super::sale::SoldTour;
+use anyhow::{Context as _, Result, ensure};
+use local::TestCluster;
+use region_api::revenue::{RevenueReport, RevenueSums};
+use region_api::wire::OrderList;
+use region_api::wire::messages::MessageList;
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::fmt::Debug;
+use std::path::Path;
+use std::time::{Duration, Instant};
+use verify::account::ConcertAccount;
+
+/// Pause between two runs of a command that shows the progress of the regions.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// A step fails if that progress stands still for so long.
+const PATIENCE: Duration = Duration::from_secs(120);
+
+/// The cluster after its sale.
+struct DayAfter<'a> {
+    cluster: &'a TestCluster,
+    home: &'a Path,
+    sale: &'a SoldTour,
+    /// The date that gets the message, and is cancelled.
+    last_date: &'a str,
+}
+
+/// Runs all steps, also those after one that fails.
+pub(super) async fn run(cluster: &TestCluster, sale: &SoldTour, report: &mut TourReport) {
+    let Some(day) = report.check("the day after", DayAfter::new(cluster, sale)) else { return };
+
+    let result = day.sum_revenue(report).await;
+    report.check("revenue", result);
+    let result = day.search_order(report).await;
+    report.check("search for an order", result);
+    let result = day.send_message(report).await;
+    report.check("message to buyers", result);
+    let result = export::run(&day, report).await;
+    report.check("export", result);
+    let result = backup::run(&day, report).await;
+    report.check("backup and restore", result);
+    let result = day.cancel_date(report).await;
+    report.check("cancellation", result);
+    let result = day.settle_date(report).await;
+    report.check("settlement", result);
+}
+
+impl<'a> DayAfter<'a> {
+    fn new(cluster: &'a TestCluster, sale: &'a SoldTour) -> Result<Self> {
+        let last_date = sale.dates.last().context("the tour has no dates")?.concert.as_str();
+        Ok(Self { cluster, home: cluster.write_cluster_file()?, sale, last_date })
+    }
+
+    /// Runs `concert ACTION DATE FLAGS`.
+    async fn run_on(&self, action: &str, date: &str, flags: &[&str]) -> Result<CommandRun> {
+        let mut args = vec!["concert", action, date];
+        args.extend_from_slice(flags);
+        run_ops(self.home, &args).await
+    }
+
+    /// Waits until the revenue of a date is complete. Also returns the time of the last reading.
+    async fn read_revenue(&self, date: &str) -> Result<(RevenueSums, Duration)> {
+        let mut watch = ProgressWatch::new();
+        loop {
+            let run = self.run_on("revenue", date, &["--json"]).await?;
+            let revenue: RevenueReport = run.json()?;
+            let sums = revenue.totals(date).first().map(|row| row.sums).unwrap_or_default();
+            if !revenue.is_behind {
+                return Ok((sums, run.time));
+            }
+            watch.pause(sums).await?;
+        }
+    }
+
+    async fn sum_revenue(&self, report: &mut TourReport) -> Result<()> {
+        let (mut total, mut slowest) = (RevenueSums::default(), Duration::ZERO);
+        for date in &self.sale.dates {
+            let (sums, time) = self.read_revenue(&date.concert).await?;
+            total += sums;
+            slowest = slowest.max(time);
+        }
+        report.add("revenue of a date, slowest", slowest.as_secs_f64() * 1e3, "ms");
+
+        ensure!(total.kept_tax() > 0, "the revenue has no tax");
+        require_equal("tickets", total.kept_tickets().unsigned_abs(), self.sale.tickets)?;
+        require_equal("money at the provider", total.at_provider, total.kept())
+    }
+
+    /// Searches all dates for the newest order, which is on the first page even of a common name.
+    async fn search_order(&self, report: &mut TourReport) -> Result<()> {
+        let newest: OrderList = run_ops(self.home, &["order", "list", "--json"]).await?.json()?;
+        let wanted = newest.orders.first().context("no order is listed")?;
+        for (key, text) in [
+            ("number", Some(wanted.order.as_str())),
+            ("address", wanted.email.as_deref()),
+            ("name", wanted.name.as_deref()),
+        ] {
+            let text = text.with_context(|| format!("{} has no {key}", wanted.order))?;
+            let run = run_ops(self.home, &["order", "list", "--json", "--search", text]).await?;
+            report.add(format!("search for an order by {key}"), run.time.as_secs_f64() * 1e3, "ms");
+
+            let found: OrderList = run.json()?;
+            let is_found = found.orders.iter().any(|order| order.order == wanted.order);
+            ensure!(is_found, "the search for {text:?} misses {}", wanted.order);
+        }
+        Ok(())
+    }
+
+    async fn send_message(&self, report: &mut TourReport) -> Result<()> {
+        let buyers = self.count_buyers().await?;
+        let (began, mails_before) = (Instant::now(), self.sale.mailbox.received());
+        let flags = ["--subject", "Rain", "--text", "Please bring a coat.", "--yes"];
+        self.run_on("message", self.last_date, &flags).await?;
+
+        let mut watch = ProgressWatch::new();
+        let sent = loop {
+            let run = self.run_on("messages", self.last_date, &["--json"]).await?;
+            let message = run.json::<MessageList>()?.messages.pop().context("none is listed")?;
+            if message.done {
+                break message.sent;
+            }
+            // The mails of the sale go first.
+            watch.pause((message, self.sale.mailbox.received())).await?;
+        };
+        report.add("message to a date's buyers", began.elapsed().as_secs_f64(), "s");
+        report.add("message to a date's buyers: sent", sent as f64, "mails");
+
+        let arrived = self.sale.mailbox.received() - mails_before;
+        ensure!(arrived >= sent, "only {arrived} of {sent} mails have arrived");
+        require_equal("mails", sent, buyers)
+    }
+
+    /// Counts the addresses that have a ticket for the last date in any region.
+    async fn count_buyers(&self) -> Result<u64> {
+        const ADDRESSES: &str = "
+            SELECT lower(k.email) FROM contact k JOIN reservation r USING (concert_id, entry)
+            WHERE concert_id = (SELECT c.concert_id FROM concert c WHERE c.concert = $1)
+                AND r.user_hash = k.user_hash AND r.state = 'sold' AND k.email <> ''";
+        let mut addresses = BTreeSet::new();
+        for at in 0..self.cluster.regions.len() {
+            let rows = self.cluster.sql(at).await?.query(ADDRESSES, &[&self.last_date]).await?;
+            addresses.extend(rows.iter().map(|row| row.get::<_, String>(0)));
+        }
+        Ok(addresses.len() as u64)
+    }
+
+    async fn cancel_date(&self, report: &mut TourReport) -> Result<()> {
+        let (before, _) = self.read_revenue(self.last_date).await?;
+        let run = self.run_on("cancel", self.last_date, &["--yes", "--json"]).await?;
+        report.add_command("cancellation of a date", &run, before.kept_tickets().unsigned_abs());
+
+        let refunded = run.json::<Value>()?["totals"][0]["refunded_amount"].as_i64();
+        require_equal("refunded money", refunded, Some(before.kept()))
+    }
+
+    /// The command audits the books, and compares them with the provider's.
+    async fn settle_date(&self, report: &mut TourReport) -> Result<()> {
+        let run = self.run_on("settle", self.last_date, &["--json"]).await?;
+        let account = run.json::<Value>()?["settled"][self.last_date].clone();
+        let account: ConcertAccount = serde_json::from_value(account)?;
+        report.add_command("settlement of that date", &run, account.tickets_sold.unsigned_abs());
+
+        let money = account.money.values().next().context("the account has no money")?;
+        require_equal("refunded tickets", account.tickets_refunded, account.tickets_sold)?;
+        require_equal("refunded money", money.refunded, money.received)?;
+        require_equal("money at the provider", money.at_provider, Some(0))
+    }
+}
+
+fn require_equal<T: PartialEq + Debug>(what: &str, found: T, expected: T) -> Result<()> {
+    ensure!(found == expected, "{what}: found {found:?}, expected {expected:?}");
+    Ok(())
+}
+
+/// Paces the readings of a state, and fails when it no longer changes.
+struct ProgressWatch<T> {
+    last: Option<T>,
+    changed_at: Instant,
+}
+
+impl<T: PartialEq + Debug> ProgressWatch<T> {
+    fn new() -> Self {
+        Self { last: None, changed_at: Instant::now() }
+    }
+
+    async fn pause(&mut self, state: T) -> Result<()> {
+        if self.last.as_ref() != Some(&state) {
+            self.changed_at = Instant::now();
+        }
+        ensure!(self.changed_at.elapsed() < PATIENCE, "no progress for {PATIENCE:?}: {state:?}");
+        self.last = Some(state);
+        tokio::time::sleep(POLL_INTERVAL).await;
+        Ok(())
+    }
+}
