@@ -16,6 +16,8 @@ mod pdf_text;
 #[doc(hidden)]
 pub mod picture;
 pub mod price_texts;
+#[doc(hidden)]
+pub mod qr_symbol;
 #[cfg(test)]
 mod sample;
 pub mod seat_texts;

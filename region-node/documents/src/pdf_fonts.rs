@@ -25,7 +25,7 @@ static IDEOGRAPHS: LazyLock<FontFace> =
 static INSTALLED: LazyLock<Vec<InstalledFont>> =
     LazyLock::new(|| InstalledFont::list(&FONT_FOLDERS.map(Path::new)));
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum FontWeight {
     Regular,
     Bold,

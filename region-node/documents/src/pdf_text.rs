@@ -11,7 +11,9 @@ use krilla::geom::Point;
 use krilla::paint::{Fill, Paint, Stroke};
 use krilla::surface::Surface;
 use krilla::text::{GlyphId, KrillaGlyph};
+use std::collections::HashMap;
 use std::ops::Range;
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use unicode_bidi::{BidiInfo, Level, ParagraphBidiInfo};
 
 use crate::pdf_fonts::{FontFace, FontWeight, needs_glyph, own_script};
@@ -19,14 +21,23 @@ use crate::texts::PageLanguage;
 
 /// Width of the outline that makes a regular font bold.
 const BOLD_OUTLINE: f32 = 0.03;
+/// Texts that stay shaped: a few megabytes. Most texts of a document are the same for all buyers.
+const SHAPED_TEXTS_MAX: usize = 1_024;
+
+/// Text, weight and tag of the language.
+type ShapingKey = (String, FontWeight, String);
+
+static SHAPED_TEXTS: LazyLock<Mutex<HashMap<ShapingKey, ShapedText>>> =
+    LazyLock::new(Mutex::default);
 
 /// A paragraph with its glyphs, at any size.
+#[derive(Clone)]
 pub(crate) struct ShapedText {
     text: String,
     weight: FontWeight,
     is_right_to_left: bool,
     /// In the order of reading.
-    clusters: Vec<GlyphCluster>,
+    clusters: Arc<[GlyphCluster]>,
     /// Places in `text` at which a line may begin. Sorted.
     line_starts: Vec<usize>,
 }
@@ -51,6 +62,22 @@ struct UniformRun {
 
 impl ShapedText {
     pub(crate) fn new(text: &str, weight: FontWeight, language: &PageLanguage) -> Self {
+        let known = || SHAPED_TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let key = (text.to_owned(), weight, language.tag.clone());
+        if let Some(shaped) = known().get(&key) {
+            return shaped.clone();
+        }
+
+        let shaped = Self::shape(text, weight, language);
+        let mut known = known();
+        if known.len() >= SHAPED_TEXTS_MAX {
+            known.clear();
+        }
+        known.insert(key, shaped.clone());
+        shaped
+    }
+
+    fn shape(text: &str, weight: FontWeight, language: &PageLanguage) -> Self {
         let text = text.replace(|c: char| c.is_whitespace() && c != '\u{a0}', " ");
         let directions = ParagraphBidiInfo::new(&text, None);
         let is_right_to_left = directions.paragraph_level.is_rtl();
@@ -63,7 +90,7 @@ impl ShapedText {
         let is_korean = runs.iter().any(|run| run.script == Script::Hangul);
         options.word_option = is_korean.then_some(LineBreakWordOption::KeepAll);
         let line_starts = LineSegmenter::new_dictionary(options).segment_str(&text).collect();
-        Self { text, weight, is_right_to_left, clusters, line_starts }
+        Self { text, weight, is_right_to_left, clusters: clusters.into(), line_starts }
     }
 
     /// Distance between two baselines. Many scripts stack marks above and below their letters.
@@ -92,6 +119,12 @@ impl ShapedText {
     /// Breaks the text into lines. Only a word that is longer than a line is divided.
     pub(crate) fn break_lines(&self, width_max: f32) -> Vec<&[GlyphCluster]> {
         let fits = |clusters: &[GlyphCluster]| width(trim(clusters)) <= width_max;
+        // Most texts are one line, and need no search for words.
+        let whole = trim(&self.clusters);
+        if !whole.is_empty() && fits(whole) {
+            return vec![whole];
+        }
+
         let parts =
             self.words().flat_map(|word| word.chunks(if fits(word) { word.len() } else { 1 }));
         let (mut lines, mut line) = (Vec::new(), 0..0);
@@ -128,7 +161,7 @@ impl ShapedText {
                 width: size * BOLD_OUTLINE,
                 ..Stroke::default()
             }));
-            let glyphs: Vec<_> = run.iter().flat_map(|cluster| cluster.glyphs.clone()).collect();
+            let glyphs: Vec<_> = run.iter().flat_map(|cluster| &cluster.glyphs).cloned().collect();
             let start = Point::from_xy(x, baseline);
             surface.draw_glyphs(start, &glyphs, face.font.clone(), &self.text, size, false);
             x += size * glyphs.iter().map(|glyph| glyph.x_advance).sum::<f32>();
@@ -239,9 +272,9 @@ mod tests {
     }
 
     fn glyphs(text: &str) -> Vec<u32> {
-        let clusters =
-            ShapedText::new(text, FontWeight::Bold, &PageLanguage::all()[0]).clusters.into_iter();
-        clusters.flat_map(|cluster| cluster.glyphs).map(|glyph| glyph.glyph_id.to_u32()).collect()
+        let clusters = ShapedText::new(text, FontWeight::Bold, &PageLanguage::all()[0]).clusters;
+        let glyphs = clusters.iter().flat_map(|cluster| &cluster.glyphs);
+        glyphs.map(|glyph| glyph.glyph_id.to_u32()).collect()
     }
 
     #[test]

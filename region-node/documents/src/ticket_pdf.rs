@@ -7,7 +7,6 @@ use jiff::tz::TimeZone;
 use krilla::Document;
 use krilla::metadata::Metadata;
 use krilla::page::PageSettings;
-use qrcode::QrCode;
 use region_api::Money;
 use region_api::wire::ticket::TicketStatus;
 use region_api::wire::{Concert, Ticket};
@@ -17,6 +16,7 @@ use crate::order_state::{OrderState, name_order};
 use crate::pdf_fonts::FontWeight::{Bold, Regular};
 use crate::pdf_text::ShapedText;
 use crate::price_texts::{product_title, proof_text, ticket_price, tier_and_category};
+use crate::qr_symbol::QrSymbol;
 use crate::seat_texts::SeatTexts;
 use crate::seller::Seller;
 use crate::texts::{HtmlText, PageLanguage};
@@ -167,7 +167,7 @@ impl TicketPdf {
 fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission, TicketPdfError> {
     let how_to_use = language.fill("sold-how", [("quantity", 1_u64.into())]);
     let how_to_use = ShapedText::new(&how_to_use.to_plain_text(), Regular, language);
-    Ok(TicketAdmission::Code { code: QrCode::new(&ticket.code)?, how_to_use })
+    Ok(TicketAdmission::Code { code: QrSymbol::new(&ticket.code)?, how_to_use })
 }
 
 #[cfg(test)]

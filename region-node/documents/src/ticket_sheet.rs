@@ -4,13 +4,14 @@
 //! Pure. Lengths are in points (1/72 inch), from the top left corner.
 
 use krilla::color::rgb;
-use krilla::geom::{Path, PathBuilder, Rect};
+use krilla::geom::{Path, PathBuilder, Rect, Transform};
 use krilla::paint::{Fill, Paint, Stroke, StrokeDash};
 use krilla::surface::Surface;
-use qrcode::{Color, QrCode};
+use qrcode::Color;
 use std::ops::RangeInclusive;
 
 use crate::pdf_text::{GlyphCluster, ShapedText};
+use crate::qr_symbol::QrSymbol;
 
 pub(crate) const PAGE_WIDTH: f32 = 595.0;
 pub(crate) const PAGE_HEIGHT: f32 = 842.0;
@@ -71,7 +72,7 @@ pub(crate) struct OrderTexts {
 /// The lower part of a ticket.
 pub(crate) enum TicketAdmission {
     /// A code to show at the door, and what to do with it.
-    Code { code: QrCode, how_to_use: ShapedText },
+    Code { code: QrSymbol, how_to_use: ShapedText },
     /// Why the ticket admits nobody.
     Refused(ShapedText),
 }
@@ -233,27 +234,26 @@ fn draw_perforation(surface: &mut Surface<'_>, y: f32) {
 }
 
 /// Draws the runs of dark modules of each row as one path, so that viewers show no gaps.
-fn draw_code(surface: &mut Surface<'_>, code: &QrCode, left: f32, top: f32) {
+fn draw_code(surface: &mut Surface<'_>, code: &QrSymbol, left: f32, top: f32) {
     fill(surface, WHITE, panel(left, top, CODE_SIDE, CODE_SIDE, 8.0));
-    let width = code.width();
-    let module = CODE_SIDE / (width + 2 * QUIET_ZONE) as f32;
-    let place = |modules: usize| (modules + QUIET_ZONE) as f32 * module;
+
+    // The path counts in modules, because whole numbers are quicker to write and to compress.
+    let place = |modules: usize| (modules + QUIET_ZONE) as f32;
     let mut path = PathBuilder::new();
-    for (row, modules) in code.to_colors().chunks(width).enumerate() {
+    for (row, modules) in code.modules.chunks(code.width).enumerate() {
         let mut column = 0;
         for run in modules.chunk_by(|a, b| a == b) {
             let end = column + run.len();
-            let area = Rect::from_ltrb(
-                left + place(column),
-                top + place(row),
-                left + place(end),
-                top + place(row + 1),
-            );
+            let area = Rect::from_ltrb(place(column), place(row), place(end), place(row + 1));
             if let (Color::Dark, Some(area)) = (run[0], area) {
                 path.push_rect(area);
             }
             column = end;
         }
     }
+
+    let module = CODE_SIDE / (code.width + 2 * QUIET_ZONE) as f32;
+    surface.push_transform(&Transform::from_row(module, 0.0, 0.0, module, left, top));
     fill(surface, BLACK, path.finish());
+    surface.pop();
 }

@@ -6,11 +6,12 @@ use askama::Template;
 use common::http::Refusal;
 use documents::order_state::{OrderNotice, OrderState, count_tickets, name_order};
 use documents::price_texts::{product_title, proof_text, ticket_price, tier_and_category};
+use documents::qr_symbol::QrSymbol;
 use documents::seat_texts::SeatTexts;
 use documents::texts::{HtmlText, PageLanguage};
 use orders::notifications::sql::ticket_mail::{TicketMail, TicketMailState};
 use orders::payments::refunds::returns::has_returnable;
-use qrcode::{Color, QrCode};
+use qrcode::Color;
 use region_api::seat_map::SeatNamePart;
 use region_api::wire::ticket::TicketStatus;
 use region_api::wire::{Concert, ConcertState, Ticket};
@@ -306,9 +307,7 @@ fn view(
 /// Draws each row of dark modules as horizontal strokes, with relative distances: a tenth of the
 /// size of separate squares, and half of it when compressed.
 fn draw_code(code: &str) -> Option<TicketCodeImage> {
-    let code = QrCode::new(code).ok()?;
-    let width = code.width();
-    let colors = code.into_colors();
+    let QrSymbol { width, modules: colors } = QrSymbol::new(code).ok()?;
     let mut path = String::with_capacity(8_192);
     // Writing into a string cannot fail.
     for (row, modules) in colors.chunks(width).enumerate() {

@@ -3,10 +3,11 @@
 use image::codecs::jpeg::JpegEncoder;
 use image::codecs::png::{CompressionType, FilterType, PngEncoder};
 use image::{ExtendedColorType, ImageEncoder as _};
-use qrcode::{Color, QrCode};
+use qrcode::Color;
 
 use super::limits::{JPEG_QUALITY, LOGO_MAX, MODULE_PIXELS, POSTER_MAX};
 use crate::picture::{PictureError, fit};
+use crate::qr_symbol::QrSymbol;
 use crate::ticket_sheet::QUIET_ZONE;
 
 /// Why a mail has no HTML.
@@ -62,11 +63,11 @@ impl MailPicture {
 
     /// Draws a QR code with its white border, which a dark theme cannot change.
     pub(super) fn code(name: String, text: &str) -> Result<Self, MailRenderError> {
-        let code = QrCode::new(text)?;
+        let code = QrSymbol::new(text)?;
         let border = QUIET_ZONE * MODULE_PIXELS;
-        let side = code.width() * MODULE_PIXELS + 2 * border;
+        let side = code.width * MODULE_PIXELS + 2 * border;
         let mut pixels = vec![u8::MAX; side * border];
-        for modules in code.to_colors().chunks(code.width()) {
+        for modules in code.modules.chunks(code.width) {
             let mut row = vec![u8::MAX; border];
             for module in modules {
                 row.extend([if *module == Color::Dark { 0 } else { u8::MAX }; MODULE_PIXELS]);
