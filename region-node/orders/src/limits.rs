@@ -231,6 +231,15 @@ pub const MAIL_CONNECTIONS_MAX: usize = 64;
 pub(crate) const MAILS_PER_S: RangeInclusive<f64> = 0.1..=10_000.0;
 /// With a pace, only the mails of so many seconds are in progress: urgent ones wait behind them.
 pub(crate) const MAILS_IN_PROGRESS_S: f64 = 2.0;
+/// So many new orders and entries of waiting lists whose mails still wait mean a rush.
+pub(crate) const RUSH_MAILS_MIN: i64 = 50;
+/// How long they count as new: longer than a stall of a running sale.
+pub(crate) const RUSH_WINDOW: Duration = Duration::from_secs(10);
+/// In a rush, mails rest this many times as long as their drawing took, which leaves four fifths of
+/// the processors to buyers.
+pub(crate) const MAIL_REST_FACTOR: u32 = 4;
+/// Ends the rest after a drawing during which the machine stood still.
+pub(crate) const MAIL_REST_MAX: Duration = Duration::from_secs(60);
 /// Posters that a node keeps for its mails, each of about 10 kB.
 pub(crate) const MAIL_POSTERS_MAX: usize = 256;
 /// Transfers of one ticket that send mails. Two browsers could otherwise pass a ticket back and

@@ -7,6 +7,7 @@ use super::NotificationSender;
 use super::access_mail::MailedCode;
 use super::buyer_mail;
 use super::draw_mail;
+use super::drawing_slots::DrawingSlots;
 use super::invoice_files::{self, PdfAttachment};
 use super::list_mail::WaitingListMail;
 use super::lost_order_mail;
@@ -62,6 +63,7 @@ pub struct BuyerMailer {
     connections: usize,
     frame: Arc<MailFrame>,
     posters: Arc<MailPosters>,
+    drawing: Arc<DrawingSlots>,
     shop_url: String,
     time_zone: TimeZone,
 }
@@ -90,6 +92,7 @@ impl BuyerMailer {
             connections: config.connections.min(in_progress_max),
             frame: Arc::new(MailFrame { from: config.from.clone(), brand: MailBrand::default() }),
             posters: Arc::default(),
+            drawing: Arc::new(DrawingSlots::for_this_machine()),
             shop_url: shop_url.as_str().trim_end_matches('/').to_owned(),
             time_zone,
         })
@@ -138,7 +141,7 @@ impl BuyerMailer {
         let poster = self.posters.of(&self.db, &self.catalog, &mail.concert.name).await;
         let (frame, to) = (self.frame.clone(), to.to_owned());
         let build = move || frame.build(id, &to, &mail, &poster, files);
-        match tokio::task::spawn_blocking(build).await {
+        match self.drawing.run(async { tokio::task::spawn_blocking(build).await }).await {
             Ok(Ok(message)) => self.smtp.send(message).await,
             Ok(Err(problem)) => DeliveryResult::Refused(problem),
             Err(_) => DeliveryResult::Failed("the mail could not be built".to_owned()),
@@ -258,7 +261,8 @@ impl BuyerMailer {
         let link = self.link(&order.signed_id, "/receipt", &order.contact.email);
         let mail = invoice_files::write_mail(newest, order, &link);
 
-        let files = invoice_files::render(invoices, &order.language, &self.time_zone).await;
+        let drawing = invoice_files::render(invoices, &order.language, &self.time_zone);
+        let files = self.drawing.run(drawing).await;
         self.send(notification.notification_id, &order.contact.email, mail, files).await
     }
 
@@ -310,7 +314,7 @@ impl BuyerMailer {
                 quantity: 1,
             };
             self.advise_new_pass(event, &mut mail);
-            files.push(add_tickets(&mut mail, pdf, OrderState::default()).await?);
+            files.push(self.drawing.run(add_tickets(&mut mail, pdf, OrderState::default())).await?);
         }
         Ok(self.send(id, &owner.email, mail, files).await)
     }
@@ -356,7 +360,7 @@ impl BuyerMailer {
             first_number: 1,
             quantity: order.quantity,
         };
-        add_tickets(mail, pdf, state).await
+        self.drawing.run(add_tickets(mail, pdf, state)).await
     }
 }
 
@@ -426,7 +430,8 @@ impl NotificationSender for BuyerMailer {
             let may_wait = invoice_seller(&self.frame.brand.seller).is_some();
             let invoices = invoice_files::load(&self.db, notification, &order, may_wait).await;
             let Some(invoices) = invoices else { return Ok(DeliveryResult::postponed()) };
-            files.extend(invoice_files::render(invoices, &order.language, &self.time_zone).await);
+            let drawing = invoice_files::render(invoices, &order.language, &self.time_zone);
+            files.extend(self.drawing.run(drawing).await);
         }
         if mail.has_tickets {
             self.advise_new_pass(*event, &mut mail);
@@ -450,5 +455,9 @@ impl NotificationSender for BuyerMailer {
 
     fn remaining_pause(&self) -> Duration {
         self.smtp.remaining_pause()
+    }
+
+    fn drawing_time(&self) -> Duration {
+        self.drawing.time_used()
     }
 }

@@ -3,11 +3,15 @@
 //! One task per channel and node claims notifications in the database, so several nodes can share
 //! the work. A node that dies between sending and recording sends the notification again, with the
 //! same id.
+//!
+//! Drawing a mail costs more than the purchase. So during a rush the task rests after each full
+//! claim, and meanwhile sends only mails with a deadline.
 
 pub(crate) mod access_mail;
 mod buyer_mail;
 mod buyer_mailer;
 mod draw_mail;
+mod drawing_slots;
 mod invoice_files;
 mod list_mail;
 pub(crate) mod lost_order_mail;
@@ -52,6 +56,10 @@ const MOVE_INTERVAL: Duration = Duration::from_secs(5);
 const REMOVAL_INTERVAL: Duration = Duration::from_secs(3600);
 /// How often the age of the waiting mails is measured.
 const AGE_INTERVAL: Duration = Duration::from_secs(15);
+/// That reads all of them, so a long queue is measured less often: after this many times as long as
+/// it took, up to [`AGE_INTERVAL_MAX`].
+const AGE_PAUSE_FACTOR: u32 = 100;
+const AGE_INTERVAL_MAX: Duration = Duration::from_secs(60);
 
 /// Delivers the notifications of one channel.
 pub trait NotificationSender: Sync {
@@ -71,6 +79,12 @@ pub trait NotificationSender: Sync {
 
     /// The time for which the receiver still wants no notifications.
     fn remaining_pause(&self) -> Duration {
+        Duration::ZERO
+    }
+
+    /// The time that the drawing of notifications has taken so far, for each processor.
+    #[doc(hidden)]
+    fn drawing_time(&self) -> Duration {
         Duration::ZERO
     }
 }
@@ -95,27 +109,32 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
     let lease = limits::DELIVERY_TIMEOUT * (ROUNDS_PER_CLAIM + 2) as u32;
     let claim_max = sender.at_once() * ROUNDS_PER_CLAIM;
     let mut failures = 0;
-    let mut measure_at = Instant::now();
+    let (mut measure_at, mut rest_until) = (Instant::now(), Instant::now());
     loop {
         if S::CHANNEL == NotificationChannel::Mail && measure_at <= Instant::now() {
-            measure_at = Instant::now() + AGE_INTERVAL;
+            let began = Instant::now();
             measure_waiting_mails(&db).await;
+            let pause = began.elapsed() * AGE_PAUSE_FACTOR;
+            measure_at = began + pause.clamp(AGE_INTERVAL, AGE_INTERVAL_MAX);
         }
-        let pause = match delivery::claim(&db, S::CHANNEL, claim_max as i64, lease).await {
+
+        let is_resting =
+            Instant::now() < rest_until && delivery::is_rush(&db).await.unwrap_or(false);
+        let rank_max = if is_resting { delivery::URGENT_RANK_MAX } else { i32::MAX };
+        let claim = delivery::claim_up_to_rank(&db, S::CHANNEL, claim_max as i64, lease, rank_max);
+        let pause = match claim.await {
             Ok(claimed) => {
                 failures = 0;
-                let pause = next_pause(INTERVAL, INTERVAL, claimed.len() as u64, claim_max as u64);
-                // At shutdown, deliveries in progress end. The others are claimed again later.
-                futures::stream::iter(claimed)
-                    .for_each_concurrent(sender.at_once(), |notification| {
-                        let (db, sender, shutdown) = (&db, &sender, &shutdown);
-                        async move {
-                            if !shutdown.is_cancelled() {
-                                deliver(db, sender, &notification).await;
-                            }
-                        }
-                    })
-                    .await;
+                let (count, drawn_before) = (claimed.len(), sender.drawing_time());
+                deliver_all(&db, &sender, claimed, &shutdown).await;
+
+                let mut pause = next_pause(INTERVAL, INTERVAL, count as u64, claim_max as u64);
+                if is_resting {
+                    pause = pause.min(rest_until.saturating_duration_since(Instant::now()));
+                } else if count == claim_max {
+                    let rest = (sender.drawing_time() - drawn_before) * limits::MAIL_REST_FACTOR;
+                    rest_until = Instant::now() + rest.min(limits::MAIL_REST_MAX);
+                }
                 pause
             }
             Err(error) => {
@@ -129,6 +148,22 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
             () = tokio::time::sleep(pause.max(sender.remaining_pause())) => {}
         }
     }
+}
+
+/// At shutdown, deliveries in progress end. The others are claimed again later.
+async fn deliver_all<S: NotificationSender>(
+    db: &Db,
+    sender: &S,
+    claimed: Vec<ClaimedNotification>,
+    shutdown: &CancellationToken,
+) {
+    futures::stream::iter(claimed)
+        .for_each_concurrent(sender.at_once(), |notification| async move {
+            if !shutdown.is_cancelled() {
+                deliver(db, sender, &notification).await;
+            }
+        })
+        .await;
 }
 
 async fn measure_waiting_mails(db: &Db) {

@@ -5,10 +5,13 @@ use harness::local::testing::{self, TestDatabase};
 use orders::notifications::sql::delivery::{
     self, ClaimedNotification, DeliveryResult, NotificationState,
 };
+use orders::notifications::{self, NotificationSender};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use store::db::Db;
+use store::db::{Db, DbError};
 use store::notifications::event::NotificationChannel;
 use tests::region::east;
+use tokio_util::sync::CancellationToken;
 
 const THROTTLED: &str = "the mail server answered 454 (throttled)";
 const MAILBOX_FULL: &str = "the mail server answered 452 4.2.2";
@@ -56,6 +59,54 @@ async fn codes_and_holds_are_mailed_first_then_tickets_then_the_rest() {
     assert_eq!(claim(&db, 1).await[0].event.as_str(), "tickets.held");
     let next: Vec<_> = claim(&db, 3).await.iter().map(|mail| mail.event.as_str()).collect();
     assert_eq!(next, ["card.refused", "order.paid", "draw.lost"]);
+}
+
+/// Takes a minute for the drawing of each mail. New mails come during the last one of its first
+/// claim, and it stops in the second claim.
+struct SlowMailer {
+    db: Db,
+    new_events: Vec<&'static str>,
+    sent: AtomicU64,
+    stop: CancellationToken,
+}
+
+impl NotificationSender for SlowMailer {
+    const CHANNEL: NotificationChannel = NotificationChannel::Mail;
+
+    async fn deliver(&self, _: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
+        let insert = "INSERT INTO notification (notification_id, channel, event, concert_id, entry)
+                      SELECT gen_random_uuid(), 'mail', event, 1, 1 FROM unnest($1::text[]) event";
+        let number = self.sent.fetch_add(1, Ordering::Relaxed) + 1;
+        if number == 4 {
+            self.db.execute(insert, &[&self.new_events]).await.unwrap();
+        } else if number == 5 {
+            self.stop.cancel();
+        }
+        Ok(DeliveryResult::Delivered)
+    }
+
+    fn at_once(&self) -> usize {
+        1
+    }
+
+    fn drawing_time(&self) -> Duration {
+        Duration::from_secs(60 * self.sent.load(Ordering::Relaxed))
+    }
+}
+
+#[tokio::test]
+async fn tickets_give_way_to_a_rush_and_holds_do_not() {
+    for (new_orders, second_claim) in [(100, 1), (10, 4)] {
+        let (_database, db) = region_with_mails(&["order.paid"; 4]).await;
+        let new_events = [vec!["order.paid"; new_orders], vec!["tickets.held"]].concat();
+        let (sent, stop) = (AtomicU64::new(0), CancellationToken::new());
+        let mailer = SlowMailer { db: db.clone(), new_events, sent, stop: stop.clone() };
+        notifications::run(db.clone(), mailer, stop).await;
+
+        let count = "SELECT count(*) FROM notification WHERE attempts > 0";
+        let claimed: i64 = db.query_one(count, &[]).await.unwrap().get(0);
+        assert_eq!(claimed, 4 + second_claim, "{new_orders} new orders");
+    }
 }
 
 #[tokio::test]

@@ -14,13 +14,17 @@ use uuid::Uuid;
 /// Events whose mails ask for a payment before a hold ends.
 const HOLD_EVENTS: [&str; 2] =
     [NotificationEvent::TicketsHeld.as_str(), NotificationEvent::CardRefused.as_str()];
+/// Highest `delivery_rank` of the mails with a deadline: one-time codes and holds.
+pub(crate) const URGENT_RANK_MAX: i32 = 0;
 /// Ends the text of a failure that was a throttling answer.
 const THROTTLED_SUFFIX: &str = " (throttled)";
 
 statements! {
-    CLAIM finds ["notification_rank(channel, try_after)"] = "
+    /// Plans show the rank as `CASE`.
+    CLAIM finds ["notification_rank(channel, CASE, try_after)"] = "
 WITH due AS MATERIALIZED (
     SELECT ctid FROM notification WHERE channel = $1 AND state = 'waiting' AND try_after <= now()
+        AND delivery_rank(channel, event) <= $4
     ORDER BY delivery_rank(channel, event), try_after LIMIT $2 FOR NO KEY UPDATE SKIP LOCKED
 )
 UPDATE notification
@@ -28,6 +32,15 @@ SET attempts = attempts + 1, try_after = now() + make_interval(secs => $3::doubl
 WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
 RETURNING notification_id, event, concert_id, entry, refund_id, ticket_id, created_at, attempts,
     delivery_rank(channel, event)";
+
+    /// Whether `$2` mails about purchases and entries of the last `$1` seconds are unclaimed.
+    IS_RUSH finds ["notification_due(channel, try_after)"] = "
+SELECT count(*) = $2 FROM (
+    SELECT FROM notification WHERE channel = 'mail' AND state = 'waiting'
+        AND try_after BETWEEN now() - make_interval(secs => $1::double precision) AND now()
+        AND try_after <= created_at AND event IN ('order.paid', 'list.entered')
+    ORDER BY try_after DESC LIMIT $2
+) n";
 
     /// Leaves out mails whose last status blames the recipient's address or mailbox (RFC 3463),
     /// because no operator can mend those. Exchange's `554 5.2.2` is about the sender's mailbox:
@@ -38,7 +51,7 @@ SELECT date_part('epoch', now() - min(created_at) FILTER (WHERE event = ANY ($1:
            AS hold_s,
        date_part('epoch', now() - min(created_at)) AS any_s
 FROM (SELECT * FROM notification WHERE channel = 'mail' AND state = 'waiting' ORDER BY try_after) n
-WHERE coalesce(last_result, '') !~ '(?<!554) [45][.][12][.][12]$'";
+WHERE last_result IS NULL OR last_result !~ '(?<!554) [45][.][12][.][12]$'";
 
     PUT_BACK finds ["notification_pkey(notification_id)"] = "
 UPDATE notification SET attempts = greatest(attempts - 1, 0),
@@ -177,9 +190,27 @@ pub async fn claim(
     most: i64,
     lease: Duration,
 ) -> Result<Vec<ClaimedNotification>, DbError> {
-    let mut rows = db.query(CLAIM.sql, &[&channel.as_str(), &most, &lease.as_secs_f64()]).await?;
+    claim_up_to_rank(db, channel, most, lease, i32::MAX).await
+}
+
+/// Like [`claim`], and leaves those with a higher `delivery_rank`.
+pub(crate) async fn claim_up_to_rank(
+    db: &Db,
+    channel: NotificationChannel,
+    most: i64,
+    lease: Duration,
+    rank_max: i32,
+) -> Result<Vec<ClaimedNotification>, DbError> {
+    let (channel, lease_s) = (channel.as_str(), lease.as_secs_f64());
+    let mut rows = db.query(CLAIM.sql, &[&channel, &most, &lease_s, &rank_max]).await?;
     rows.sort_by_key(|row| row.get::<_, i32>("delivery_rank"));
     Ok(rows.iter().filter_map(ClaimedNotification::read).collect())
+}
+
+/// Whether buyers cause mails faster than the region sends them.
+pub(crate) async fn is_rush(db: &Db) -> Result<bool, DbError> {
+    let window_s = limits::RUSH_WINDOW.as_secs_f64();
+    Ok(db.query_one(IS_RUSH.sql, &[&window_s, &limits::RUSH_MAILS_MIN]).await?.get(0))
 }
 
 /// Loads the ages of the oldest waiting mails.
