@@ -35,6 +35,8 @@ pub(crate) const CONCERT_TURN_WAIT_MAX: Duration = Duration::from_secs(10);
 pub(crate) const CONNECTIONS_PER_SECOND_TURN: usize = 8;
 /// One of so many connections never waits for a concert lock, so that reads and doors go on.
 pub(crate) const CONNECTIONS_PER_UNLOCKED_ONE: usize = 4;
+/// Time from one batch of a crowd's payments to the next: a tenth of a call to the provider.
+pub(crate) const CROWD_BATCH_INTERVAL: Duration = Duration::from_millis(50);
 /// Concerts in a `PerConcert` before the unused ones are dropped. Each may have idle tasks.
 #[doc(hidden)]
 pub const PER_CONCERT_KEPT: usize = 256;

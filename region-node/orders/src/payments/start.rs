@@ -103,7 +103,7 @@ pub(super) fn reading_task(
     db: Db,
     context: Arc<dyn PaymentContext>,
 ) -> DbBatcher<(i32, i64), PayableLookup> {
-    DbBatcher::spawn(OPENING_MAX, move |asked: Vec<(i32, i64)>| {
+    DbBatcher::spawn_for_crowd(OPENING_MAX, move |asked: Vec<(i32, i64)>| {
         let (db, context) = (db.clone(), context.clone());
         async move { sql::load_payables(&db, &asked, &*context).await }
     })
@@ -111,7 +111,7 @@ pub(super) fn reading_task(
 
 /// Creates the task that stores opened payments. Those that arrive together share a transaction.
 pub(super) fn storing_task(db: Db) -> DbBatcher<PaymentToAttach, AttachOutcome> {
-    DbBatcher::spawn(OPENING_MAX, move |payments: Vec<PaymentToAttach>| {
+    DbBatcher::spawn_for_crowd(OPENING_MAX, move |payments: Vec<PaymentToAttach>| {
         let db = db.clone();
         async move { sql::attach(&db, &payments).await }
     })

@@ -29,6 +29,9 @@ const CLAIM: usize = 256;
 /// Pause after sales, so that the next ones share a transaction. Short, because buyers poll once a
 /// second.
 const SELL_PAUSE: Duration = Duration::from_millis(50);
+/// In a round with fewer sales, starting the statements is much of the cost. After several, but
+/// fewer than these, the pause is three times as long.
+const SMALL_ROUND: usize = 64;
 
 /// Why a webhook was rejected. Nothing was stored.
 #[derive(Debug, thiserror::Error)]
@@ -65,7 +68,7 @@ pub enum WebhookError {
 
 /// Creates the task that stores webhooks. Those that arrive together share a transaction.
 pub(super) fn storing_task(db: Db) -> DbBatcher<ProviderEvent, ()> {
-    DbBatcher::spawn(STORE_MAX, move |events: Vec<ProviderEvent>| {
+    DbBatcher::spawn_for_crowd(STORE_MAX, move |events: Vec<ProviderEvent>| {
         let db = db.clone();
         async move {
             let new = sql::store_events(&db, &events).await?;
@@ -267,6 +270,7 @@ pub(super) async fn run(
         let continues = match claimed_count {
             0 => pause(shutdown, Some(&inner.arrived), inner.config.poll).await,
             CLAIM => !shutdown.is_cancelled(),
+            2..SMALL_ROUND => pause(shutdown, None, SELL_PAUSE * 3).await,
             _ => pause(shutdown, None, SELL_PAUSE).await,
         };
         if !continues {

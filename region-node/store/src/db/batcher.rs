@@ -5,7 +5,7 @@
 //! were made, so a read sees everything that was committed before its request.
 
 use super::DbError;
-use crate::limits::PER_CONCERT_KEPT;
+use crate::limits::{CROWD_BATCH_INTERVAL, PER_CONCERT_KEPT};
 use deadpool_postgres::{PoolError, TimeoutType};
 use foldhash::HashMap;
 use parking_lot::Mutex;
@@ -14,6 +14,7 @@ use std::iter;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::time::{Instant, timeout_at};
 
 /// Pause after a batch of several requests, so that the next ones can share one.
 const GATHER_PAUSE: Duration = Duration::from_millis(5);
@@ -91,6 +92,43 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
         let (waiting_max, gather) = (4 * size_max, Duration::ZERO);
         let limits = BatchLimits { size_max, waiting_max, at_once: 1, gather, pause };
         Self::start(limits, |size| size.min(PACED_PAUSES_MAX) as u32, run_batch)
+    }
+
+    /// Like [`Self::spawn`], for a step that every buyer takes. Starting a statement costs as much
+    /// as 20 of its rows, so overlapping requests are collected for longer, or until they fill half
+    /// a batch. A caller that is alone never waits.
+    #[doc(hidden)]
+    pub fn spawn_for_crowd<F>(
+        size_max: usize,
+        run_batch: impl Fn(Vec<T>) -> F + Send + 'static,
+    ) -> Self
+    where
+        F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
+    {
+        let (sender, mut arrivals) = mpsc::channel::<BatchedRequest<T, R>>(4 * size_max);
+        tokio::spawn(async move {
+            let (mut batch, mut due_at) = (Vec::new(), Instant::now());
+            while arrivals.recv_many(&mut batch, size_max).await > 0 {
+                while batch.len() < size_max / 2 && Instant::now() < due_at {
+                    let room = size_max - batch.len();
+                    if timeout_at(due_at, arrivals.recv_many(&mut batch, room)).await == Ok(0) {
+                        break;
+                    }
+                }
+
+                due_at = Instant::now();
+                let (requests, waiting): (Vec<T>, Vec<_>) =
+                    batch.drain(..).map(|batched| (batched.request, batched.result)).unzip();
+                // In a task of its own, so that a panic fails only this batch.
+                let running = tokio::spawn(run_batch(requests));
+                let Ok(results) = running.await else { continue };
+                if waiting.len() + arrivals.len() > 1 {
+                    due_at += CROWD_BATCH_INTERVAL;
+                }
+                send_results(waiting, results);
+            }
+        });
+        Self(sender)
     }
 
     /// `count_pauses` gets the size of a batch.
@@ -192,6 +230,18 @@ fn send_results<R>(
 mod tests {
     use super::*;
     use futures::poll;
+
+    #[tokio::test]
+    async fn a_crowd_fills_batches_and_its_last_request_waits_for_further_ones() {
+        let batcher = DbBatcher::spawn_for_crowd(4, |batch: Vec<()>| async move {
+            Ok(vec![batch.len(); batch.len()])
+        });
+
+        let begun = Instant::now();
+        let sizes = futures::future::try_join_all([(); 5].map(|()| batcher.run(()))).await;
+        assert_eq!(sizes.unwrap(), [4, 4, 4, 4, 1]);
+        assert!(begun.elapsed() >= CROWD_BATCH_INTERVAL);
+    }
 
     #[tokio::test]
     async fn requests_share_a_batch_while_all_places_are_taken_and_too_many_are_refused() {

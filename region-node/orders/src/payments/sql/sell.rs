@@ -10,10 +10,10 @@ use super::webhooks::MARK_PROCESSED;
 use deadpool_postgres::Transaction;
 use futures::try_join;
 use sale::payment::{PaymentAction, PaymentEvent, decide_payment};
-use std::collections::{BTreeSet, HashSet};
-use store::concerts::concert_lock::{self, FencingSource};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use store::concerts::concert_lock::{FencingSource, check_permission, permission_columns};
 use store::db::statements::statements;
-use store::db::{Db, DbError, execute, query};
+use store::db::{Db, DbError, ReadColumns as _, execute, query};
 use store::notifications::event::NotificationEvent;
 use store::notifications::store::{NotificationSubject, store};
 use tokio_postgres::types::ToSql;
@@ -37,6 +37,9 @@ CROSS JOIN LATERAL (
     SELECT status FROM payment p
     WHERE p.intent = report.intent LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED
 ) p");
+
+    PERMISSIONS finds [] = concat!("
+SELECT concert_id, ", permission_columns!(), " FROM concert_lock l WHERE concert_id = ANY ($1)");
 
     /// The reservation rows are locked. With a commit sequence (`$6`), expired holds are made
     /// again. Orders with a tax or a fee get their lines here, if the buyer has chosen none, and
@@ -157,9 +160,7 @@ pub async fn sell_paid(
         tx.rollback().await?;
         return Ok(sold);
     }
-    for concert_id in sales.iter().map(|sale| sale.concert_id).collect::<BTreeSet<_>>() {
-        concert_lock::check_may_write(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
-    }
+    check_concerts(&tx, &sales, fencing).await?;
     let intents: Vec<&str> = sold.iter().map(|&index| reports[index].intent).collect();
     let events: Vec<&str> = sold.iter().filter_map(|&index| reports[index].event_id).collect();
     let orders = sales.iter().map(|sale| NotificationSubject::order(sale.concert_id, sale.entry));
@@ -172,6 +173,27 @@ pub async fn sell_paid(
     fail::fail_point!("payments.settle.before_commit");
     tx.commit().await?;
     Ok(sold)
+}
+
+/// Fails if one of the concerts is halted or fenced.
+async fn check_concerts(
+    tx: &Transaction<'_>,
+    sales: &[HoldToSell<'_>],
+    fencing: &(impl FencingSource + ?Sized),
+) -> Result<(), DbError> {
+    // Taken before the query, because a later token may name a commit that the query does not see.
+    let mut tokens = BTreeMap::new();
+    for sale in sales {
+        tokens.entry(sale.concert_id).or_insert_with(|| fencing.fencing_token(sale.concert_id));
+    }
+    let concerts: Vec<i32> = tokens.keys().copied().collect();
+
+    let rows = query(tx, PERMISSIONS.sql, &[&concerts]).await?;
+    for row in &rows {
+        let concert_id: i32 = row.get("concert_id");
+        check_permission(concert_id, row, row.number("commit_seq"), tokens[&concert_id])?;
+    }
+    if rows.len() == concerts.len() { Ok(()) } else { Err(DbError::NoConcert) }
 }
 
 /// Locks the reservations of the payments. Returns the indexes of the reports that are sales, and
