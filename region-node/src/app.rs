@@ -32,6 +32,7 @@ use inventory::peers::backup_regions::BackupRegions;
 use inventory::peers::outage_watch::OutageWatch;
 use inventory::peers::peer_tls::PeerTls;
 use inventory::peers::peer_watch::{JoinIntake, PeerWatch};
+use orders::notifications::sql::contact_writer::ContactWriter;
 use orders::notifications::{BuyerMailer, SellerWebhookSender};
 use orders::payments::PaymentService;
 use orders::payments::refunds::ReturnBatcher;
@@ -100,6 +101,8 @@ pub struct AppState {
     pub(crate) discounts: DiscountWriter,
     /// Stores the codes that buyers have used, in batches.
     pub(crate) used_codes: CodeWriter,
+    /// Stores the names and addresses of buyers, in batches.
+    pub(crate) contacts: ContactWriter,
     /// Takes buyers' tickets back, in batches.
     pub(crate) returns: ReturnBatcher,
     /// Settings and cache of the pages.

@@ -28,6 +28,7 @@ use inventory::peers::peer_watch::{self, PeerWatch};
 use inventory::quota;
 use nix::sys::prctl;
 use orders::notifications::messages::MessageSender;
+use orders::notifications::sql::contact_writer::ContactWriter;
 use orders::notifications::{self, BuyerMailer, SellerWebhookSender};
 use orders::payments::{PaymentService, PaymentsConfig};
 use orders::prices::discount::DiscountWriter;
@@ -362,6 +363,7 @@ async fn build_app(
         reclaimer: Default::default(),
         discounts: DiscountWriter::start(services.db.clone()),
         used_codes: CodeWriter::start(services.db.clone()),
+        contacts: ContactWriter::start(db.clone()),
         canceller: Canceller::new(services.clone()),
         returns: crate::refunds::action::return_batcher(&services, public.requests_max),
         poll_counter: PollCounter::default(),

@@ -52,6 +52,8 @@ pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
 pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
 /// Buyers' returns in one transaction: as many orders as in one of a cancellation.
 pub(crate) const RETURN_BATCH_MAX: usize = 200;
+/// Contacts in one statement: about ten milliseconds of database time.
+pub(crate) const CONTACT_BATCH_MAX: usize = 256;
 /// Discounts of joins in one statement: as many as there are joins in a batch of the queue.
 pub(crate) const DISCOUNT_BATCH_MAX: usize = 2_000;
 /// Discounts that wait in a node's memory while the database is down: about 30 MB.

@@ -37,6 +37,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("name_words", crate::name_words::STATEMENTS),
     ("notifications::access_mail", crate::notifications::access_mail::STATEMENTS),
     ("notifications::contact", crate::notifications::sql::contact::STATEMENTS),
+    ("contact_writer", crate::notifications::sql::contact_writer::STATEMENTS),
     ("notifications::delivery", crate::notifications::sql::delivery::STATEMENTS),
     ("notifications::draw_entry", crate::notifications::sql::draw_entry::STATEMENTS),
     ("notifications::lost_order", crate::notifications::lost_order_mail::STATEMENTS),

@@ -33,7 +33,7 @@ pub(crate) async fn give_contact(
         contact,
         language,
     };
-    if contact::give(&app.db, &given).await? {
+    if app.contacts.give(&given).await? {
         app.status_reader.invalidate(view.concert_id(), id.entry);
         return Ok(());
     }

@@ -2,6 +2,7 @@
 //! payment, faults of the provider, races, and the check of tickets at the venue.
 
 mod checkout;
+mod contacts;
 mod disputes;
 mod expiry;
 mod invoice_corrections;

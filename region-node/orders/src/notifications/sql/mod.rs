@@ -1,7 +1,7 @@
 //! Notifications in the database: mails to buyers who gave an address, and messages to the seller's
 //! own system.
 //!
-//! - [`contact`]: names and addresses.
+//! - [`contact`]: names and addresses. `contact_writer`: those of a crowd, in batches.
 //! - [`store::notifications`]: adds them in the transaction that they report, so that none is lost
 //!   and none is sent for a change that was rolled back.
 //! - [`delivery`]: claims them for one node and records the attempts.
@@ -10,6 +10,8 @@
 //! - [`webhook_messages`]: messages to the seller's system, for operators.
 
 pub mod contact;
+#[doc(hidden)]
+pub mod contact_writer;
 pub(crate) mod current_concert;
 pub mod delivery;
 pub(crate) mod draw_entry;
