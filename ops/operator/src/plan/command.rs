@@ -31,7 +31,7 @@ pub struct PlanArgs {
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=COUNT_MAX))]
     buyers: u64,
     /// Time over which they arrive evenly, such as 30s
-    #[arg(long, value_name = "TIME", value_parser = parse_arrival_time)]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
     over: Duration,
     /// Number of tickets on sale
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=COUNT_MAX))]
@@ -39,6 +39,17 @@ pub struct PlanArgs {
     /// Mean number of tickets in an order
     #[arg(long, value_name = "N", default_value = "2", value_parser = parse_order_size)]
     tickets_per_order: f64,
+    /// Number of concerts that share these buyers and tickets equally
+    #[arg(long, value_name = "N", default_value = "1")]
+    #[arg(value_parser = value_parser!(u32).range(1..))]
+    dates: u32,
+    /// Use the costs of `bench tour`: seats, personal codes, invoices, mails and waiting lists
+    #[arg(long)]
+    tour: bool,
+    /// Time in which all orders should be paid, such as 10m. Adds the limit that the payment
+    /// provider must grant
+    #[arg(long, value_name = "TIME", value_parser = parse_time, conflicts_with = "calls_per_s")]
+    within: Option<Duration>,
     /// Weights of the regions, such as east=60,west=40. Default: the cluster's regions equally, or
     /// one region without a cluster
     #[arg(long, value_parser = parse_spread)]
@@ -79,7 +90,8 @@ pub struct PlanArgs {
     #[arg(long, value_name = "N", requires = "calls_per_s")]
     #[arg(value_parser = value_parser!(u32).range(1..))]
     endpoint_calls_per_s: Option<u32>,
-    /// Output of `bench crowd --json` on your machines, instead of the built-in figures
+    /// Output of `bench crowd --json` or `bench tour --json` on your machines, instead of the
+    /// built-in figures
     #[arg(long, value_name = "FILE")]
     figures: Option<PathBuf>,
     /// Print only the Helm values of this region
@@ -93,7 +105,7 @@ pub struct PlanArgs {
 /// Runs the command. Missing servers are no failure, because a plan comes before them.
 pub async fn run(context: &CommandContext, args: PlanArgs) -> Result<()> {
     let mut assumptions = args.assumptions(context)?;
-    let figures = load_figures(args.figures.as_deref(), assumptions.front)?;
+    let figures = load_figures(args.figures.as_deref(), &assumptions)?;
     if args.key.is_none() {
         assumptions.front.key = costliest_key(context).await.unwrap_or_default();
     }
@@ -131,11 +143,14 @@ impl PlanArgs {
             return Err(CommandFailure::Usage(why.to_owned()).into());
         }
         let endpoint = self.endpoint_calls_per_s;
-        Ok(PlanAssumptions {
+        let assumptions = PlanAssumptions {
             buyers: self.buyers,
             over_s: self.over.as_secs_f64(),
             tickets: self.tickets,
             tickets_per_order: self.tickets_per_order,
+            dates: self.dates,
+            tour: self.tour,
+            within_s: self.within.map(|time| time.as_secs_f64()),
             shares,
             region_loss: self.region_loss,
             front: ShopFront {
@@ -148,7 +163,12 @@ impl PlanArgs {
             database_processors: self.database_processors.into(),
             utilisation: self.utilisation as f64 / 100.0,
             payments_per_s: self.calls_per_s.map(|calls| payments_per_s(calls, endpoint)),
-        })
+        };
+        if assumptions.lacks_buyers_in_time() {
+            let why = "too few buyers arrive in the time of --within: raise it, or lower --over";
+            return Err(CommandFailure::Usage(why.to_owned()).into());
+        }
+        Ok(assumptions)
     }
 }
 
@@ -165,7 +185,7 @@ fn equal_shares(context: &CommandContext) -> Result<RegionShares> {
     Ok(names.iter().map(|name| (*name, 1.0 / names.len() as f64)).collect())
 }
 
-fn load_figures(file: Option<&Path>, front: ShopFront) -> Result<CrowdFigures> {
+fn load_figures(file: Option<&Path>, assumptions: &PlanAssumptions) -> Result<CrowdFigures> {
     let built_in = CrowdFigures::built_in()?;
     let Some(file) = file else {
         output::note("using the built-in figures; --figures takes those of your machines");
@@ -176,7 +196,11 @@ fn load_figures(file: Option<&Path>, front: ShopFront) -> Result<CrowdFigures> {
         let fix = "--figures takes the standard output of `bench crowd --json`";
         CommandFailure::Usage(format!("{}: {error:#}; {fix}", file.display()))
     })?;
-    if own.visit.is_none() && front.needs_visit_figures() {
+    if own.tour.is_none() && assumptions.tour {
+        output::note("the file has no `bench tour`: using the built-in figures for orders");
+        own.tour = built_in.tour;
+    }
+    if own.visit.is_none() && assumptions.front.needs_visit_figures() {
         output::note("the bench ran without --visit: using the built-in figures for browsers");
         own.visit = built_in.visit;
     }
@@ -234,7 +258,7 @@ async fn report_plan(
     Ok(comparison)
 }
 
-fn parse_arrival_time(text: &str) -> Result<Duration> {
+fn parse_time(text: &str) -> Result<Duration> {
     let time = humantime::parse_duration(text)?;
     ensure!(time >= Duration::from_secs(1), "must be at least 1s");
     Ok(time)

@@ -1,4 +1,4 @@
-//! The costs of a buyer, a poll and a purchase, from the output of `bench crowd --json`.
+//! The costs of a buyer, a poll and a purchase, from the JSON of `bench crowd` and `bench tour`.
 
 use super::limits::{FIGURE_MAX, FIGURES_MAX_BYTES};
 use crate::concert::import_file::decode_text;
@@ -34,6 +34,17 @@ pub(super) struct BrowserFigures {
     pub(super) uncached_share: f64,
 }
 
+/// Processor time of a whole `bench tour` for each of its orders, in seconds.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct TourFigures {
+    nodes_s: f64,
+    redis_s: f64,
+    postgres_s: f64,
+    arbiters_s: f64,
+    /// The times include the arrival of these people.
+    people_per_order: f64,
+}
+
 /// The measurements that a plan uses.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct CrowdFigures {
@@ -45,6 +56,8 @@ pub(super) struct CrowdFigures {
     pub(super) proxies: Option<ServerCosts>,
     /// `None` if the bench ran without `--visit`.
     pub(super) visit: Option<BrowserFigures>,
+    /// `None` without a run of `bench tour`.
+    pub(super) tour: Option<TourFigures>,
     pub(super) redis_per_buyer_bytes: f64,
     /// Part of the bench's buyers who got a hold. Above 0.
     pub(super) hold_share: f64,
@@ -79,13 +92,17 @@ impl CrowdFigures {
             true => serde_json::from_str(&text),
             false => serde_json::Deserializer::from_str(&text).into_iter::<BenchLine>().collect(),
         };
-        let mut lines = lines.context("not the JSON of a bench")?;
+        let lines = lines.context("not the JSON of a bench")?;
+        let (of_tour, mut lines): (Vec<BenchLine>, Vec<BenchLine>) =
+            lines.into_iter().partition(|line| line.bench == "tour");
+        let tour = (!of_tour.is_empty()).then(|| TourFigures::of(&of_tour)).transpose()?;
         lines.retain(|line| matches!(line.bench.as_str(), "crowd" | "visit"));
         let has_visit = lines.iter().any(|line| line.bench == "visit");
         let visit = has_visit.then(|| BrowserFigures::of(&lines)).transpose()?;
-        // That bench measures no purchases.
-        if has_visit && lines.iter().all(|line| line.bench == "visit") {
-            return Ok(Self { visit, ..Self::built_in()? });
+        // These benches measure only a part of the figures.
+        if (has_visit || tour.is_some()) && lines.iter().all(|line| line.bench == "visit") {
+            let built_in = Self::built_in()?;
+            return Ok(Self { visit: visit.or(built_in.visit), tour, ..built_in });
         }
 
         let costs = |part: &str| -> Result<ServerCosts> {
@@ -105,12 +122,43 @@ impl CrowdFigures {
             arbiters: costs("arbiters")?,
             proxies: has_proxies.then(|| costs("proxies")).transpose()?,
             visit,
+            tour,
             redis_per_buyer_bytes: find(&lines, "Redis memory per buyer", "bytes")?,
             hold_share: find(&lines, "holds", "count")? / find(&lines, "buyers", "count")?,
         };
         ensure!(figures.nodes.buyer_s > 0.0, "\"nodes per buyer\" must be above 0");
         ensure!(figures.hold_share.is_normal(), "\"holds\" and \"buyers\" must be above 0");
         Ok(figures)
+    }
+
+    /// Counts as purchases all time of the tour that the arrival of its people does not explain.
+    pub(super) fn with_tour_purchases(mut self) -> Self {
+        let Some(tour) = self.tour else { return self };
+        // The nodes of that bench end TLS.
+        let node_s = self.visit.map_or(self.nodes.buyer_s, |visit| visit.tls_nodes.new_buyer_s);
+        let rest =
+            |order_s: f64, buyer_s: f64| (order_s - tour.people_per_order * buyer_s).max(0.0);
+        self.nodes.purchase_s = rest(tour.nodes_s, node_s);
+        self.redis.purchase_s = rest(tour.redis_s, self.redis.buyer_s);
+        self.arbiters.purchase_s = rest(tour.arbiters_s, self.arbiters.buyer_s);
+
+        let hold_s = self.postgres.buyer_s / self.hold_share;
+        self.postgres.purchase_s = (tour.postgres_s - hold_s).max(0.0);
+        self
+    }
+}
+
+impl TourFigures {
+    fn of(lines: &[BenchLine]) -> Result<Self> {
+        let seconds =
+            |kind: &str| find(lines, &format!("{kind} per order"), "µs").map(|us| us / 1e6);
+        Ok(Self {
+            nodes_s: seconds("nodes")?,
+            redis_s: seconds("Redis")?,
+            postgres_s: seconds("PostgreSQL")?,
+            arbiters_s: seconds("arbiters")?,
+            people_per_order: find(lines, "people per order", "count")?,
+        })
     }
 }
 

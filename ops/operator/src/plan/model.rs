@@ -24,6 +24,12 @@ pub(super) struct PlanAssumptions {
     pub(super) over_s: f64,
     pub(super) tickets: u64,
     pub(super) tickets_per_order: f64,
+    /// Concerts that share the buyers and tickets equally. Each has its own queues.
+    pub(super) dates: u32,
+    /// Whether purchases cost as in `bench tour`.
+    pub(super) tour: bool,
+    /// Time in which all orders should be paid.
+    pub(super) within_s: Option<f64>,
     /// Each region's part of the buyers. The sum is 1.
     pub(super) shares: BTreeMap<RegionId, f64>,
     /// Whether the other regions have room for the buyers of a lost one.
@@ -49,7 +55,16 @@ pub(super) struct OpeningPlan {
     pub(super) orders: u64,
     /// Time that the provider's limit needs for all orders.
     pub(super) payments_s: Option<f64>,
+    /// `None` without `within_s`.
+    pub(super) provider_needs: Option<ProviderNeeds>,
     pub(super) processor_time: ExpectedProcessorTime,
+}
+
+/// The lowest limits of the provider at which all orders are paid in time.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub(super) struct ProviderNeeds {
+    pub(super) calls_per_s: u64,
+    pub(super) endpoint_calls_per_s: u64,
 }
 
 /// The peak load of one region, and its servers with the spares.
@@ -110,7 +125,8 @@ impl PeakLoad {
 
 impl PlanAssumptions {
     pub(super) fn plan(self, figures: &CrowdFigures) -> OpeningPlan {
-        let figures = &self.adjust_to_holds(self.front.adjust(*figures, self.over_s));
+        let figures = if self.tour { figures.with_tour_purchases() } else { *figures };
+        let figures = &self.adjust_to_holds(self.front.adjust(figures, self.over_s));
         let sized = self.shares.iter().map(|(region, share)| {
             self.size_region(*region, share + self.share_of_lost_region(*region), figures)
         });
@@ -121,6 +137,7 @@ impl PlanAssumptions {
             queue_shards: smallest_layout(|it| it.redis_shards >= redis_shards).queue_shards,
             orders: self.orders(),
             payments_s: self.payments_per_s.map(|per_s| self.orders() as f64 / per_s),
+            provider_needs: self.provider_needs(),
             processor_time: self.processor_time(figures),
             assumptions: self,
         }
@@ -138,6 +155,18 @@ impl PlanAssumptions {
         round_up(self.tickets as f64 / self.tickets_per_order).min(self.buyers)
     }
 
+    /// Whether fewer buyers than orders have arrived when all orders should be paid.
+    pub(super) fn lacks_buyers_in_time(&self) -> bool {
+        let (buyers, orders) = (self.buyers as f64, self.orders() as f64);
+        self.within_s.is_some_and(|time_s| buyers * time_s < orders * self.over_s)
+    }
+
+    fn provider_needs(&self) -> Option<ProviderNeeds> {
+        let payments = round_up(self.orders() as f64 / self.within_s?).max(1);
+        let calls_per_s = round_up(payments as f64 / PAYMENTS_PART_MAX);
+        Some(ProviderNeeds { calls_per_s, endpoint_calls_per_s: payments })
+    }
+
     /// The remaining regions divide the buyers of the largest other one equally.
     fn share_of_lost_region(&self, region: RegionId) -> f64 {
         let others = self.shares.iter().filter(|(other, _)| **other != region);
@@ -150,22 +179,25 @@ impl PlanAssumptions {
     /// Polls that reach a region while all its buyers wait. Those behind more buyers than there are
     /// tickets have a slight chance.
     fn region_polls_per_s(&self, share: f64, figures: &CrowdFigures) -> f64 {
-        let buyers = self.buyers as f64 * share;
-        let hopeful = buyers.min(POLL_FAR_POSITION.max(self.tickets as f64));
+        let dates = f64::from(self.dates);
+        let buyers = self.buyers as f64 * share / dates;
+        let hopeful = buyers.min(POLL_FAR_POSITION.max(self.tickets as f64 / dates));
         let slight_per_s = 1e3 * (buyers - hopeful) / POLL_PAUSE_SLIGHT_MS;
         if let Some(visit) = figures.visit.filter(|_| self.front.cache) {
-            return polls_per_s(hopeful) + slight_per_s * visit.uncached_share;
+            return dates * (polls_per_s(hopeful) + slight_per_s * visit.uncached_share);
         }
 
-        let soon = buyers.min(self.orders() as f64);
-        1e3 * soon / PROGRESS_PAUSE_MS + polls_per_s(hopeful) - polls_per_s(soon) + slight_per_s
+        let soon = buyers.min(self.orders() as f64 / dates);
+        let soon_per_s = 1e3 * soon / PROGRESS_PAUSE_MS;
+        dates * (soon_per_s + polls_per_s(hopeful) - polls_per_s(soon) + slight_per_s)
     }
 
     fn size_region(&self, region: RegionId, share: f64, figures: &CrowdFigures) -> RegionSizing {
         let buyers = self.buyers as f64 * share;
         let (joins, polls) = (buyers / self.over_s, self.region_polls_per_s(share, figures));
         let payments_max = self.payments_per_s.unwrap_or(f64::INFINITY);
-        let purchases = (self.orders() as f64 / PAYING_TIME_S).min(payments_max) * share;
+        let paying_s = self.within_s.unwrap_or(PAYING_TIME_S);
+        let purchases = (self.orders() as f64 / paying_s).min(payments_max) * share;
         let load = |costs: ServerCosts, processors: u64| PeakLoad {
             buyer_s: costs.buyer_s,
             background: polls * costs.poll_s + purchases.min(joins) * costs.purchase_s,

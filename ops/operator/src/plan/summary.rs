@@ -86,6 +86,14 @@ fn region_table(plan: &OpeningPlan) -> output::TextTable {
 
 fn describe_payments(plan: &OpeningPlan) -> String {
     let orders = plan.orders;
+    if let Some((needs, time_s)) = plan.provider_needs.zip(plan.assumptions.within_s) {
+        let time = humantime::format_duration(Duration::from_secs(time_s.ceil() as u64));
+        return format!(
+            "Provider: {orders} orders in {time} need at least {} calls a second, {} on one route.",
+            needs.calls_per_s, needs.endpoint_calls_per_s
+        );
+    }
+
     let length = |per_s: f64| {
         let time = Duration::from_secs((orders as f64 / per_s).ceil() as u64);
         format!("{orders} orders take at least {}", humantime::format_duration(time))

@@ -61,6 +61,15 @@ fn visit_output() -> String {
     lines.join("\n")
 }
 
+fn tour_output() -> String {
+    let line = |name: &str, value: u32, unit: &str| {
+        json!({"bench": "tour", "name": name, "value": value, "unit": unit}).to_string()
+    };
+    let costs = [("nodes", 12_000), ("Redis", 500), ("PostgreSQL", 7_000), ("arbiters", 500)];
+    let lines = costs.map(|(kind, cost)| line(&format!("{kind} per order"), cost, "µs"));
+    lines.concat() + &line("people per order", 4, "count")
+}
+
 fn plan(arguments: &str) -> anyhow::Result<OpeningPlan> {
     plan_with(&bench_output(), arguments)
 }
@@ -181,6 +190,42 @@ fn the_provider_s_limit_decides_the_length_of_the_sale() {
 }
 
 #[test]
+fn the_needed_limits_of_the_provider_give_the_wanted_length_and_the_same_servers() {
+    let wanted = rush("--within 10m");
+    let text = describe_plan(&wanted);
+    assert!(text.contains("in 10m need at least 100 calls a second, 50 on one route"), "{text}");
+
+    let limited = rush("--calls-per-s 100 --endpoint-calls-per-s 50");
+    assert_eq!(limited.payments_s, Some(600.0));
+    assert_eq!(json!(limited.regions), json!(wanted.regions));
+}
+
+#[test]
+fn a_tour_counts_the_arrival_of_its_people_once() {
+    let figures = [bench_output(), visit_output(), tour_output()].concat();
+    for (options, expected_s) in [
+        ("--buyers 400000 --tour", 2_000.0),
+        // Each further buyer costs 821 µs.
+        ("--buyers 1400000 --tour", 2_821.0),
+        ("--buyers 400000", 662.0),
+    ] {
+        let options = format!("--tickets 200000 --over 1m --tls node {options}");
+        let time = plan_with(&figures, &options).unwrap().processor_time;
+        assert_eq!((time.arrival_s + time.purchases_s).round(), expected_s, "{options}");
+    }
+
+    let alone = CrowdFigures::parse(tour_output().as_bytes()).unwrap();
+    let tour = CrowdFigures::parse(figures.as_bytes()).unwrap().tour;
+    assert_eq!(alone, CrowdFigures { tour, ..CrowdFigures::built_in().unwrap() });
+}
+
+#[test]
+fn each_date_has_the_polls_of_its_own_queue() {
+    let one = plan("--buyers 100000 --over 10s --tickets 6000").unwrap().regions[0].polls_per_s;
+    assert_eq!(rush("--dates 10").regions[0].polls_per_s.div_ceil(10), one);
+}
+
+#[test]
 fn polls_are_the_sum_over_all_positions() {
     for waiting in [0, 100, 50_000, 200_000_u32] {
         let pause_s = |position: u32| (5.0 + f64::from(position) / 2_000.0).min(30.0);
@@ -209,6 +254,8 @@ fn wrong_arguments_are_explained() {
         ("--over 1s --key dsa", "must be p256"),
         ("--over 1s --region-loss", "two regions"),
         ("--over 1s --tickets-per-order 0", "at least 1"),
+        ("--over 1h --within 1m", "too few buyers"),
+        ("--over 1s --within 1m --calls-per-s 9", "cannot be used with"),
     ] {
         let error = plan(&format!("--buyers 1 --tickets 1 {options}")).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");
