@@ -32,7 +32,8 @@ pub struct ArbiterLog {
     pub base: ReplayBase,
     /// Oldest entry that the arbiter still has.
     pub first_index: u64,
-    /// Committed entries in order, without those of raft itself.
+    /// Committed entries in order, without those of raft itself. Read them with
+    /// [`LoggedEntry::parse`], because an audit keeps quota commands as text.
     pub entries: Vec<CommittedLogItem>,
     /// Last entry that was applied when the log was read.
     pub read_to: u64,
@@ -337,8 +338,21 @@ pub struct ClusterFounding {
 impl LoggedEntry {
     /// Parses the content of an entry.
     pub fn parse(item: &CommittedLogItem) -> Result<Self, serde_json::Error> {
-        Self::deserialize(&item.work)
+        match &item.work {
+            Value::String(packed) => Self::deserialize(&serde_json::from_str::<Value>(packed)?),
+            work => Self::deserialize(work),
+        }
     }
+}
+
+/// Replaces quota commands by their JSON text, which takes a fraction of the memory. A sale logs
+/// the counters of all its pools in every round.
+pub(crate) fn pack_commands(mut item: CommittedLogItem) -> CommittedLogItem {
+    if item.work.get("quota").is_some() {
+        // The copy has no spare capacity.
+        item.work = Value::from(item.work.to_string().as_str());
+    }
+    item
 }
 
 /// Reads the whole log of one arbiter. `base` must have been read from it before.
@@ -346,6 +360,16 @@ pub async fn read_log(
     arbiters: &ArbiterClient,
     arbiter: &ArbiterAccess,
     base: ReplayBase,
+) -> Result<ArbiterLog> {
+    read_log_with(arbiters, arbiter, base, std::convert::identity).await
+}
+
+/// Like [`read_log`], and converts the entries page by page.
+pub(crate) async fn read_log_with(
+    arbiters: &ArbiterClient,
+    arbiter: &ArbiterAccess,
+    base: ReplayBase,
+    convert: fn(CommittedLogItem) -> CommittedLogItem,
 ) -> Result<ArbiterLog> {
     let mut after = 0;
     let mut log =
@@ -364,7 +388,7 @@ pub async fn read_log(
             page.first_index <= after.max(log.first_index) + 1,
             "the log was truncated while it was read; run verify again"
         );
-        log.entries.extend(page.entries);
+        log.entries.extend(page.entries.into_iter().map(convert));
         log.read_to = page.meta.index;
         match page.next_after {
             // Stops at a page that points backwards, which would loop forever.

@@ -463,7 +463,7 @@ fn called_pool(entry: &LoggedEntry) -> Option<PoolId> {
     }
 }
 
-/// The concerts whose pools a frequent kind of entry can change; `None` for all other entries.
+/// The concerts whose tickets a frequent kind of entry can move; `None` for all other entries.
 fn changed_concerts(entry: &LoggedEntry) -> Option<BTreeSet<ConcertId>> {
     use QuotaCommand::{AcceptReturn, GrantUpTo, RaiseFloors};
     let is_frequent = |command: &QuotaCommand| {
@@ -471,7 +471,9 @@ fn changed_concerts(entry: &LoggedEntry) -> Option<BTreeSet<ConcertId>> {
     };
     match entry {
         LoggedEntry::Quota(commands) if commands.iter().all(is_frequent) => {
-            let pools = commands.iter().flat_map(QuotaCommand::named_pools);
+            // Floors move no ticket, and the check of a stadium's seats is slow.
+            let moves = commands.iter().filter(|command| !matches!(command, RaiseFloors { .. }));
+            let pools = moves.flat_map(QuotaCommand::named_pools);
             Some(pools.map(|pool| pool.concert).collect())
         }
         LoggedEntry::Request(LoggedRequest {

@@ -9,7 +9,7 @@ mod region_requests;
 mod selection;
 
 use crate::arbiter_history::ArbiterEvidence;
-use crate::arbiter_log::{self, ReplayBase};
+use crate::arbiter_log::{ReplayBase, pack_commands, read_log_with};
 use crate::concert_books::ConcertBooks;
 use crate::provider::ProviderApi;
 use anyhow::{Context, Result, bail};
@@ -277,7 +277,7 @@ async fn read_arbiter_logs(
     let (mut logs, mut unreachable_arbiters) = (Vec::new(), Vec::new());
     for (member, base) in start.bases {
         let read = match base {
-            Ok(base) => arbiter_log::read_log(arbiters, &member, base).await,
+            Ok(base) => read_log_with(arbiters, &member, base, pack_commands).await,
             Err(error) => Err(error),
         };
         match read {

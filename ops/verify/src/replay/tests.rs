@@ -1,7 +1,7 @@
-//! The replay of entries about gates and channels.
+//! The replay of entries about gates, channels and floors.
 
-use super::LogReplay;
-use crate::arbiter_log::{ArbiterLog, ReplayBase};
+use super::{LogReplay, changed_concerts};
+use crate::arbiter_log::{ArbiterLog, LoggedEntry, ReplayBase, pack_commands};
 use quota_protocol::{QuotaCommand, Tickets};
 use serde_json::{Value, json};
 
@@ -37,6 +37,21 @@ fn operators_set_the_capacity_of_a_gate_and_only_the_leader_lowers_its_pool() {
         let pool = replay.pool(&id).unwrap().total.get();
         assert_eq!([replay.concerts[&id.concert].tiers[0].total, pool], totals, "entry {index}");
     }
+}
+
+#[test]
+fn floors_are_kept_as_text_and_cause_no_check_of_seats() {
+    let counters =
+        json!({"granted": 5, "returned": 0, "held_in": 2, "released": 0, "sold": 0, "refunded": 0});
+    let floor = json!({"region": "east", "epoch": 1, "pool": "spring/A", "counters": counters});
+    let grant = json!({"region": "east", "epoch": 1, "pool": "summer/A", "granted": 5});
+    let work = json!({"quota": [{"raise_floors": {"heard": [floor]}}, {"grant_up_to": grant}]});
+    let item = json!({"index": 2, "term": 1, "proposed_at": "2020-01-01T00:00:00Z", "work": work});
+
+    let packed = pack_commands(serde_json::from_value(item).unwrap());
+    assert!(packed.work.is_string());
+    let changed = changed_concerts(&LoggedEntry::parse(&packed).unwrap()).unwrap();
+    assert_eq!(Vec::from_iter(changed.iter().map(|concert| concert.as_str())), ["summer"]);
 }
 
 #[test]
