@@ -5,6 +5,7 @@
 
 use crate::concert_books::ConcertBooks;
 use crate::problems::ProblemList;
+use region_api::Timestamp;
 use region_api::wire::WaitingListStatus::{Ended, Offered, Waiting};
 use region_api::wire::ledger::{ListEntryRow, ReservationRow};
 use std::collections::HashMap;
@@ -19,9 +20,7 @@ pub(crate) fn invariant_waiting_list(books: &ConcertBooks, problems: &mut Proble
     }
     let holds = books.reservations.iter().filter(|row| row.held_at.is_some());
     let holds: HashMap<i64, &ReservationRow> = holds.map(|row| (row.entry, row)).collect();
-    let waiting = books.list_entries.iter().filter(|row| row.state == Waiting);
-    let mut uncalled = Vec::from_iter(waiting.filter(|row| row.called_at.is_none()));
-    uncalled.sort_by_key(|row| row.place_ms);
+    let uncalled = foremost_uncalled(&books.list_entries);
 
     for offer in books.list_entries.iter().filter(|row| matches!(row.state, Offered | Ended)) {
         let place = offer.place_ms;
@@ -43,6 +42,25 @@ pub(crate) fn invariant_waiting_list(books: &ConcertBooks, problems: &mut Proble
             problems.add(INVARIANT, &books.label(), detail);
         }
     }
+}
+
+/// The uncalled entries by place. Leaves out one behind an entry that has waited at least as long
+/// for the same tickets: an offer that passes it has passed that entry too.
+fn foremost_uncalled(entries: &[ListEntryRow]) -> Vec<&ListEntryRow> {
+    let waiting = entries.iter().filter(|row| row.state == Waiting && row.waiting_since.is_some());
+    let mut uncalled = Vec::from_iter(waiting.filter(|row| row.called_at.is_none()));
+    uncalled.sort_by_key(|row| row.place_ms);
+
+    let mut earliest: HashMap<(Option<i16>, i16, i16), Option<Timestamp>> = HashMap::new();
+    uncalled.retain(|row| {
+        let wish = (row.tiers.first().copied(), row.min_quantity, row.quantity);
+        let is_earliest = earliest.get(&wish).is_none_or(|since| row.waiting_since < *since);
+        if is_earliest {
+            earliest.insert(wish, row.waiting_since);
+        }
+        is_earliest
+    });
+    uncalled
 }
 
 /// Whether an entry waited for the tickets of an offer when that was made. One that prefers more
@@ -91,6 +109,18 @@ mod tests {
         json!({"state": state, "reservations": [hold], "list_entries": [waiting, offer],
             "ledger": [], "rejected_ranges": [], "sales_rollup": [], "sales_to_roll_up": [],
             "waitlist": [], "payments": [], "refunds": [], "tickets": []})
+    }
+
+    #[test]
+    fn offers_are_compared_with_few_entries_of_a_long_list() {
+        let books: ConcertBooks = serde_json::from_value(books_with_a_passed_entry()).unwrap();
+        let at = |place_ms| ListEntryRow { place_ms, ..books.list_entries[0].clone() };
+        let mut entries: Vec<ListEntryRow> = (0..1_000).map(at).collect();
+        entries[300].quantity = 3;
+        entries[700].waiting_since = Some(Timestamp::from_ms(1));
+
+        let places = foremost_uncalled(&entries).into_iter().map(|row| row.place_ms);
+        assert_eq!(Vec::from_iter(places), [0, 300, 700]);
     }
 
     #[test]
