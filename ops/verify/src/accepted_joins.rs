@@ -15,6 +15,7 @@ use region_api::{
     unpack_products, user_matches_hash,
 };
 use std::collections::{BTreeMap, HashMap, HashSet};
+use uuid::Uuid;
 
 const INVARIANT: &str = "invariant_accepted";
 
@@ -44,7 +45,7 @@ pub struct EntryLookup<'a> {
     in_draw: HashMap<i64, &'a DrawEntryRow>,
     intents: HashSet<&'a str>,
     /// The entry of each ticket id.
-    tickets: HashMap<String, i64>,
+    tickets: HashMap<Uuid, i64>,
     books: &'a ConcertBooks,
     pools: ProductPools,
     tails: HashMap<(u16, u16), u64>,
@@ -69,11 +70,7 @@ impl<'a> EntryLookup<'a> {
             waitlist: books.waitlist.iter().map(|row| row.entry).collect(),
             in_draw: books.entries_in_draw().iter().map(|row| (row.entry, row)).collect(),
             intents: books.payments.iter().map(|row| row.intent.as_str()).collect(),
-            tickets: books
-                .tickets
-                .iter()
-                .map(|row| (row.ticket_id.to_string(), row.entry))
-                .collect(),
+            tickets: books.tickets.iter().map(|row| (row.ticket_id, row.entry)).collect(),
             books,
             pools: ProductPools::new(&books.state.definition),
             tails,
@@ -133,11 +130,12 @@ impl<'a> EntryLookup<'a> {
 }
 
 /// A join that was answered with `202`.
-struct AcceptedJoin {
+struct AcceptedJoin<'a> {
     id: ReservationId,
-    /// The requests of this buyer to which the reservation may belong.
-    request_ids: Vec<String>,
-    user: String,
+    request_id: &'a str,
+    /// Other requests of this buyer to which the reservation may belong.
+    earlier_request_ids: &'a [String],
+    user: &'a str,
     quantity: u8,
 }
 
@@ -157,7 +155,7 @@ pub fn invariant_accepted(
             ((books.state.region.as_str(), &books.state.concert), EntryLookup::new(books, status))
         })
         .collect();
-    let mut crowd: HashMap<&str, AcceptedJoin> = HashMap::new();
+    let mut crowd: HashMap<&str, AcceptedJoin<'_>> = HashMap::new();
     let mut requests: HashMap<(&str, &str), &str> = HashMap::new();
     for record in records {
         let CrowdRecord::Accepted {
@@ -193,12 +191,7 @@ pub fn invariant_accepted(
                 format!("request {request_id} has two reservations: {other} and {reservation}"),
             );
         }
-        let join = AcceptedJoin {
-            id,
-            request_ids: earlier_request_ids.iter().chain([request_id]).cloned().collect(),
-            user: user.clone(),
-            quantity: *quantity,
-        };
+        let join = AcceptedJoin { id, request_id, earlier_request_ids, user, quantity: *quantity };
         if crowd.insert(reservation, join).is_some() {
             problems.add(INVARIANT, "crowd", format!("reservation accepted twice: {reservation}"));
         }
@@ -236,14 +229,14 @@ fn parse_id(
 }
 
 fn check_join(
-    join: &AcceptedJoin,
+    join: &AcceptedJoin<'_>,
     entries: &EntryLookup<'_>,
     ring: &KeyRing,
     problems: &mut ProblemList,
 ) {
     let place = entries.books.label();
     let id = &join.id;
-    let same_user = user_id(&join.user).is_some_and(|user| user_matches_hash(ring, &user, id.user));
+    let same_user = user_id(join.user).is_some_and(|user| user_matches_hash(ring, &user, id.user));
     if !same_user || id.quantity != join.quantity {
         problems.add(
             INVARIANT,
@@ -270,7 +263,9 @@ fn check_join(
             );
         }
         EntryLocation::Row(row) if row.entry == id.entry.to_i64() => {
-            let same = row.request_id.is_none_or(|id| join.request_ids.contains(&id.to_string()));
+            let stored = row.request_id.map(|id| id.to_string());
+            let same = stored
+                .is_none_or(|id| id == join.request_id || join.earlier_request_ids.contains(&id));
             if !same
                 || row.quantity > i16::from(id.quantity)
                 || row.arrival_ms != id.arrival_ms as i64
@@ -298,7 +293,7 @@ fn is_entry_of(row: &DrawEntryRow, id: &ReservationId) -> bool {
 
 /// Parses the `user_id` of a session answer: `guest:<uuid>`, or a subject.
 fn user_id(text: &str) -> Option<UserId> {
-    match text.strip_prefix("guest:").and_then(|guest| uuid::Uuid::parse_str(guest).ok()) {
+    match text.strip_prefix("guest:").and_then(|guest| Uuid::parse_str(guest).ok()) {
         Some(guest) => Some(UserId::Guest(guest.into_bytes())),
         None => Subject::new(text).ok().map(UserId::Subject),
     }
@@ -306,7 +301,7 @@ fn user_id(text: &str) -> Option<UserId> {
 
 fn check_final_state(
     record: &CrowdRecord,
-    crowd: &HashMap<&str, AcceptedJoin>,
+    crowd: &HashMap<&str, AcceptedJoin<'_>>,
     entries: &HashMap<(&str, &ConcertName), EntryLookup<'_>>,
     lost_regions: &LostRegions,
     problems: &mut ProblemList,
@@ -360,7 +355,7 @@ fn is_known_payment(record: &CrowdRecord, entries: &EntryLookup<'_>) -> bool {
 }
 
 fn check_tickets(
-    join: &AcceptedJoin,
+    join: &AcceptedJoin<'_>,
     seen: &[String],
     entries: &EntryLookup<'_>,
     problems: &mut ProblemList,
@@ -370,7 +365,8 @@ fn check_tickets(
         EntryLocation::Row(row) => row.entry,
         _ => join.id.entry.to_i64(),
     };
-    for ticket in seen.iter().filter(|ticket| entries.tickets.get(*ticket) != Some(&entry)) {
+    let entry_of = |ticket: &str| entries.tickets.get(&Uuid::parse_str(ticket).ok()?).copied();
+    for ticket in seen.iter().filter(|ticket| entry_of(ticket.as_str()) != Some(entry)) {
         let detail = format!(
             "entry {:?}: the buyer holds ticket {ticket}, which was never issued",
             join.id.entry

@@ -65,6 +65,13 @@ pub struct ConcertBooks {
     pub queue_demand: Option<QueueDemand>,
 }
 
+/// A [`LedgerPage`] without the state, which each page of a snapshot repeats with all its seats.
+#[derive(Deserialize)]
+struct SnapshotPage {
+    rows: LedgerRows,
+    next: Option<LedgerCursor>,
+}
+
 /// Readings before giving up on a concert that keeps changing.
 const READS_MAX: u32 = 8;
 /// Longest wait for more of a snapshot: the time that a node allows one statement.
@@ -176,13 +183,17 @@ async fn read_snapshot(
         _ => return Ok(None),
     };
 
-    let (mut books, mut line, mut is_complete) = (None, Vec::new(), false);
+    let (mut books, mut line, mut is_complete) = (None::<ConcertBooks>, Vec::new(), false);
     while let Some(chunk) = timeout(SILENCE_MAX, answer.chunk()).await?? {
         let mut rest = &chunk[..];
         while rest.read_until(b'\n', &mut line)? > 0 && line.ends_with(b"\n") {
-            let LedgerPage { state, rows, next } = serde_json::from_slice(&line)?;
-            add_rows(books.get_or_insert_with(|| empty_books(state)), rows);
-            is_complete = next.is_none();
+            let SnapshotPage { rows, next } = serde_json::from_slice(&line)?;
+            let mut read = match books.take() {
+                Some(read) => read,
+                None => empty_books(serde_json::from_slice::<LedgerPage>(&line)?.state),
+            };
+            add_rows(&mut read, rows);
+            (books, is_complete) = (Some(read), next.is_none());
             line.clear();
         }
     }
