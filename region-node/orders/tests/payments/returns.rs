@@ -208,12 +208,15 @@ async fn a_cancellation_waits_for_a_locked_copy_only_after_it_has_committed_the_
         SELECT gen_random_uuid(), 'west', 'demo', 'A', 1, n, 2, gen_random_uuid(), '', '', 1000,
             'EUR', 'valid', now() FROM generate_series(1, 2) n";
     region.sql.batch_execute(copies).await.unwrap();
+    let add_list = r#"UPDATE concert SET settings = '{"waiting_list_hold_ms": 3600000}'"#;
+    region.sql.batch_execute(add_list).await.unwrap();
     region.cancel_concert().await;
     let void = async || void_batch(&region.db, region.concert_id, &NoFencing).await.unwrap();
     let voided = "SELECT count(*) FROM ticket_copy WHERE status = 'void'";
 
     let lock = "SELECT FROM ticket_copy WHERE number = 2 FOR NO KEY UPDATE";
-    let locker = keep_locks(&region, lock).await;
+    // A batch without holds must not go through the waiting list either.
+    let locker = keep_locks(&region, &format!("LOCK list_entry IN SHARE MODE; {lock}")).await;
     assert!(!void().await.is_done);
     assert_eq!(region.query_number(voided).await, 1);
     locker.client.batch_execute("ROLLBACK").await.unwrap();

@@ -169,7 +169,8 @@ pub async fn void_batch(
     notify_refunds(&tx, db, concert_id, &refunds).await?;
     let copies = void_copies(&tx, concert.get("concert")).await?;
     let is_done = next.is_empty() && copies == 0;
-    if concert.get("has_list") {
+    // The statement reads the whole list. Each offer has a hold, so most batches can skip it.
+    if concert.get::<_, bool>("has_list") && (is_done || !holds.is_empty()) {
         let sends_mail = db.enabled_channels().mail;
         execute(&tx, END_LIST_ENTRIES.sql, &[&concert_id, &is_done, &sends_mail]).await?;
     }
