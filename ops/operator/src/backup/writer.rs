@@ -90,6 +90,12 @@ impl BackupWriter<'_> {
 
         let name = &region.region;
         self.save_output(redis, &folder.join(format!("{name}{REDIS_FILE}")))?;
+
+        let session =
+            ServerPair::<PostgresServer>::read(region).await?.primary()?.connect().await?;
+        if let Err(error) = keep_log(&session).await {
+            output::note(format_args!("{name}: only `wal_keep_size` keeps the log: {error:#}"));
+        }
         self.save_output(postgres, &folder.join(format!("{name}{POSTGRES_FILE}")))
     }
 
@@ -137,6 +143,14 @@ async fn show_step(part: &str, copy: impl Future<Output = Result<()>>) -> Result
     result.with_context(|| format!("copying {part}"))
 }
 
+/// Keeps PostgreSQL's log until the session ends. A copy into a pipe fetches the log last, and a
+/// large sale writes more than `wal_keep_size` meanwhile.
+async fn keep_log(session: &tokio_postgres::Client) -> Result<()> {
+    const TEMPORARY_SLOT: &str = "SELECT pg_create_physical_replication_slot(\
+        'boxoffice_backup_' || pg_backend_pid(), immediately_reserve => true, temporary => true)";
+    Ok(session.batch_execute(TEMPORARY_SLOT).await?)
+}
+
 async fn postgres_client(region: &RegionAccess, name: &str) -> Result<Command> {
     let pair = ServerPair::<PostgresServer>::read(region).await?;
     let primary = pair.primary()?;
@@ -160,4 +174,28 @@ pub(super) async fn probe_region(region: &RegionAccess) -> Result<()> {
 pub(super) fn probe_key(key: &Path) -> Result<()> {
     let mut age = Command::new("age");
     finish(spawn(age.args(["--encrypt", "--identity"]).arg(key).stdin(Stdio::null()))?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn checkpoints_during_a_copy_remove_none_of_its_log() {
+        let server = local::servers::testing::private_postgres().await.unwrap();
+        let session = server.superuser("postgres").connect().await.unwrap();
+        keep_log(&session).await.unwrap();
+        let current = "SELECT pg_walfile_name(pg_current_wal_lsn())";
+        let first_file: String = session.query_one(current, &[]).await.unwrap().get(0);
+
+        for statement in ["SELECT pg_switch_wal()", "CHECKPOINT"].repeat(2) {
+            session.batch_execute(statement).await.unwrap();
+        }
+
+        let kept = "SELECT FROM pg_ls_waldir() WHERE name = $1";
+        assert_eq!(session.query(kept, &[&first_file]).await.unwrap().len(), 1);
+        // Nodes would take an inactive slot for an absent standby.
+        let slots = "SELECT FROM pg_replication_slots WHERE active AND temporary";
+        assert_eq!(session.query(slots, &[]).await.unwrap().len(), 1);
+    }
 }
