@@ -12,7 +12,7 @@ use region_api::revenue::{RevenueReport, RevenueSums};
 use region_api::wire::OrderList;
 use region_api::wire::messages::MessageList;
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -30,11 +30,19 @@ struct DayAfter<'a> {
     sale: &'a SoldTour,
     /// The date that gets the message, and is cancelled.
     last_date: &'a str,
+    /// By date, from the first step.
+    revenue: BTreeMap<String, RevenueSums>,
+}
+
+/// The output of `concert settle --json`.
+#[derive(serde::Deserialize)]
+struct SettledDates {
+    settled: BTreeMap<String, ConcertAccount>,
 }
 
 /// Runs all steps, also those after one that fails.
 pub(super) async fn run(cluster: &TestCluster, sale: &SoldTour, report: &mut TourReport) {
-    let Some(day) = report.check("the day after", DayAfter::new(cluster, sale)) else { return };
+    let Some(mut day) = report.check("the day after", DayAfter::new(cluster, sale)) else { return };
 
     let result = day.sum_revenue(report).await;
     report.check("revenue", result);
@@ -50,12 +58,15 @@ pub(super) async fn run(cluster: &TestCluster, sale: &SoldTour, report: &mut Tou
     report.check("cancellation", result);
     let result = day.settle_date(report).await;
     report.check("settlement", result);
+    let result = day.settle_other_dates(report).await;
+    report.check("settlement of the other dates", result);
 }
 
 impl<'a> DayAfter<'a> {
     fn new(cluster: &'a TestCluster, sale: &'a SoldTour) -> Result<Self> {
         let last_date = sale.dates.last().context("the tour has no dates")?.concert.as_str();
-        Ok(Self { cluster, home: cluster.write_cluster_file()?, sale, last_date })
+        let home = cluster.write_cluster_file()?;
+        Ok(Self { cluster, home, sale, last_date, revenue: BTreeMap::new() })
     }
 
     /// Runs `concert ACTION DATE FLAGS`.
@@ -79,10 +90,15 @@ impl<'a> DayAfter<'a> {
         }
     }
 
-    async fn sum_revenue(&self, report: &mut TourReport) -> Result<()> {
+    fn revenue_of(&self, date: &str) -> RevenueSums {
+        self.revenue.get(date).copied().unwrap_or_default()
+    }
+
+    async fn sum_revenue(&mut self, report: &mut TourReport) -> Result<()> {
         let (mut total, mut slowest) = (RevenueSums::default(), Duration::ZERO);
         for date in &self.sale.dates {
             let (sums, time) = self.read_revenue(&date.concert).await?;
+            self.revenue.insert(date.concert.clone(), sums);
             total += sums;
             slowest = slowest.max(time);
         }
@@ -152,7 +168,7 @@ impl<'a> DayAfter<'a> {
     }
 
     async fn cancel_date(&self, report: &mut TourReport) -> Result<()> {
-        let (before, _) = self.read_revenue(self.last_date).await?;
+        let before = self.revenue_of(self.last_date);
         let run = self.run_on("cancel", self.last_date, &["--yes", "--json"]).await?;
         report.add_command("cancellation of a date", &run, before.kept_tickets().unsigned_abs());
 
@@ -163,14 +179,31 @@ impl<'a> DayAfter<'a> {
     /// The command audits the books, and compares them with the provider's.
     async fn settle_date(&self, report: &mut TourReport) -> Result<()> {
         let run = self.run_on("settle", self.last_date, &["--json"]).await?;
-        let account = run.json::<Value>()?["settled"][self.last_date].clone();
-        let account: ConcertAccount = serde_json::from_value(account)?;
+        let accounts = run.json::<SettledDates>()?.settled;
+        let account = accounts.get(self.last_date).context("the date has no account")?;
         report.add_command("settlement of that date", &run, account.tickets_sold.unsigned_abs());
 
         let money = account.money.values().next().context("the account has no money")?;
         require_equal("refunded tickets", account.tickets_refunded, account.tickets_sold)?;
         require_equal("refunded money", money.refunded, money.received)?;
         require_equal("money at the provider", money.at_provider, Some(0))
+    }
+
+    async fn settle_other_dates(&self, report: &mut TourReport) -> Result<()> {
+        let mut args = vec!["concert", "settle", "--yes", "--json"];
+        let mut revenue = RevenueSums::default();
+        for date in self.sale.dates.iter().filter(|date| date.concert != self.last_date) {
+            self.run_on("close", &date.concert, &[]).await?;
+            revenue += self.revenue_of(&date.concert);
+            args.push(date.concert.as_str());
+        }
+        let run = run_ops(self.home, &args).await?;
+        report.add_command("settlement of the other dates", &run, revenue.tickets.unsigned_abs());
+
+        let accounts = run.json::<SettledDates>()?.settled;
+        let money = accounts.values().flat_map(|account| account.money.values());
+        let kept: Option<i64> = money.map(|money| money.at_provider).sum();
+        require_equal("money at the provider", kept, Some(revenue.kept()))
     }
 }
 

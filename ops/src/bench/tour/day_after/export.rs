@@ -21,12 +21,12 @@ pub(super) async fn run(day: &DayAfter<'_>, report: &mut TourReport) -> Result<(
     let all = CommandRun { time, memory_bytes, ..invoices };
     report.add_command("export of all tickets", &all, day.sale.tickets);
 
-    let (revenue, _) = day.read_revenue(day.last_date).await?;
+    let revenue = day.revenue_of(day.last_date);
     require_equal("sum of invoices and credit notes", invoiced, revenue.kept())
 }
 
 async fn export_tickets(day: &DayAfter<'_>, date: &str) -> Result<CommandRun> {
-    let (revenue, _) = day.read_revenue(date).await?;
+    let revenue = day.revenue_of(date);
     let run = day.run_on("export", date, &["--semicolon"]).await?;
     let file = std::fs::read_to_string(&run.output)?;
 
