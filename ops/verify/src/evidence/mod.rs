@@ -146,7 +146,8 @@ pub async fn gather_evidence(
     }
     let mut records = Vec::new();
     for path in &sources.records {
-        records.extend(crowd_journal::read_records(path)?);
+        let read = crowd_journal::read_records(path)?.into_iter();
+        records.extend(read.filter(|record| selection::may_concern(record, &sources.concerts)));
     }
     let start = match &sources.arbiters {
         Some((arbiters, members)) => Some(read_initial_state(arbiters, members).await?),

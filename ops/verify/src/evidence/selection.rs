@@ -5,9 +5,24 @@ use crate::concert_books::ConcertBooks;
 use crate::{AuditSources, StageSource};
 use anyhow::{Result, bail};
 use load::crowd_journal::CrowdRecord;
-use region_api::ConcertName;
 use region_api::wire::settlement::SettlementStage;
+use region_api::{ConcertName, ReservationId};
 use std::collections::BTreeSet;
+
+/// False for a record of a concert that is not selected, so that an audit of one date does not keep
+/// the records of a whole tour.
+pub(super) fn may_concern(record: &CrowdRecord, selected: &BTreeSet<ConcertName>) -> bool {
+    match record {
+        _ if selected.is_empty() => true,
+        CrowdRecord::Accepted { concert, .. } => {
+            ConcertName::new(concert).ok().is_none_or(|name| selected.contains(&name))
+        }
+        _ => {
+            let id = ReservationId::parse_unverified(record.reservation()).ok();
+            id.is_none_or(|id| selected.contains(&id.concert))
+        }
+    }
+}
 
 /// Removes the books of archived concerts, and returns the buyers' records of the others.
 pub(super) async fn select_records(
@@ -26,12 +41,10 @@ pub(super) async fn select_records(
         Some(concert) => bail!("no region knows a concert {concert}"),
         None => {}
     }
-    let is_selected = |name: &ConcertName| {
-        !archived.contains(name) && (sources.concerts.is_empty() || sources.concerts.contains(name))
-    };
+
     let others = records.iter().filter_map(|record| match record {
         CrowdRecord::Accepted { concert, reservation, .. } => {
-            (!is_selected(&ConcertName::new(concert).ok()?)).then(|| reservation.clone())
+            archived.contains(&ConcertName::new(concert).ok()?).then(|| reservation.clone())
         }
         _ => None,
     });
