@@ -82,6 +82,8 @@ pub(crate) struct ProviderAccount {
     intents: IndexMap<String, PaymentIntent>,
     sessions: IndexMap<String, CheckoutSession>,
     refunds: IndexMap<String, PaymentRefund>,
+    /// Positions in `refunds`, by payment intent.
+    refund_positions: HashMap<String, Vec<usize>>,
     customers: IndexMap<String, SandboxCustomer>,
     cards: IndexMap<String, SavedCard>,
     keys: HashMap<String, UsedIdempotencyKey>,
@@ -104,7 +106,10 @@ impl ProviderAccount {
                 self.sessions.insert(session.id.clone(), session);
             }
             AccountChange::Refund(refund) => {
-                self.refunds.insert(refund.id.clone(), refund);
+                let intent = refund.intent.clone();
+                if let (position, None) = self.refunds.insert_full(refund.id.clone(), refund) {
+                    self.refund_positions.entry(intent).or_default().push(position);
+                }
             }
             AccountChange::Customer(customer) => {
                 self.customers.insert(customer.id.clone(), customer);
@@ -190,6 +195,13 @@ impl ProviderAccount {
     /// All refunds.
     pub(crate) fn refunds(&self) -> &IndexMap<String, PaymentRefund> {
         &self.refunds
+    }
+
+    /// The refunds of one payment intent, the oldest first.
+    pub(super) fn refunds_of(&self, intent: &str) -> IndexMap<String, PaymentRefund> {
+        let positions = self.refund_positions.get(intent).into_iter().flatten();
+        let refunds = positions.filter_map(|position| self.refunds.get_index(*position));
+        refunds.map(|(id, refund)| (id.clone(), refund.clone())).collect()
     }
 
     /// Id created by an earlier request with this idempotency key. Fails if that request was
@@ -493,6 +505,19 @@ mod tests {
             Some("charge_already_refunded")
         );
         assert_eq!(account.intent("pi_1").unwrap().amount_kept(), 0);
+    }
+
+    #[test]
+    fn a_changed_refund_is_listed_once_and_only_for_its_payment() {
+        let mut account = opened();
+        account.succeed(8, "pi_1", "ch_1".into()).unwrap();
+        account.create_refund(9, "re_1".into(), refund(None)).unwrap();
+        account.end_refund("pi_1", Some("declined")).unwrap();
+        account.create_refund(9, "re_2".into(), refund(None)).unwrap();
+
+        let listed = Vec::from_iter(account.refunds_of("pi_1").into_values().map(|it| it.status));
+        assert_eq!(listed, [RefundProgress::Failed, RefundProgress::Succeeded]);
+        assert!(account.refunds_of("pi_2").is_empty());
     }
 
     #[test]

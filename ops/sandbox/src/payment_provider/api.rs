@@ -346,10 +346,9 @@ async fn list_refunds(SellerRequest { sandbox, mut form, .. }: SellerRequest) ->
     let from_s = form.number("created[gte]")?.unwrap_or(i64::MIN);
     form.finish(&["expand"])?;
     let list = sandbox.read(|account| {
-        let (page, has_more) = position.page(account.refunds(), |refund| {
-            refund.created_s >= from_s
-                && intent.as_ref().is_none_or(|intent| *intent == refund.intent)
-        })?;
+        let of_payment = intent.as_deref().map(|intent| account.refunds_of(intent));
+        let refunds = of_payment.as_ref().unwrap_or(account.refunds());
+        let (page, has_more) = position.page(refunds, |refund| refund.created_s >= from_s)?;
         let format = |refund: &PaymentRefund| {
             Ok(stripe_format::refund(refund, &account.intent(&refund.intent)?.currency))
         };

@@ -19,7 +19,6 @@ use axum::routing::get;
 use region_api::payment_provider::ProviderPayment;
 use serde::Serialize;
 use serde_json::{Value, json};
-use std::collections::HashMap;
 use std::sync::Arc;
 
 /// [`ProviderPaymentsPage`] with the old fields.
@@ -39,13 +38,9 @@ struct LegacyListedPayment {
 
 impl LegacyPaymentsPage {
     pub(super) fn new(account: &ProviderAccount, page: ProviderPaymentsPage) -> Self {
-        let mut refunds: HashMap<&str, Vec<String>> = HashMap::new();
-        for refund in account.refunds().values() {
-            refunds.entry(refund.intent.as_str()).or_default().push(refund.id.clone());
-        }
         let payments = page.payments.into_iter().map(|payment| LegacyListedPayment {
             succeeded_s: account.intent(&payment.intent).ok().and_then(|it| it.succeeded_s),
-            refunds: refunds.remove(payment.intent.as_str()).unwrap_or_default(),
+            refunds: account.refunds_of(&payment.intent).into_keys().collect(),
             payment,
         });
         Self { payments: payments.collect(), next: page.next }

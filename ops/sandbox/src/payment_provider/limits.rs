@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-/// Stored payment intents, checkout sessions and customers. At about 900 bytes each, with
-/// idempotency key, they need at most 450 MB.
-pub(crate) const PAYMENTS_MAX: usize = 500_000;
+/// Stored payment intents, checkout sessions and customers. Twice those of `bench tour` at full
+/// size. Each takes about 900 bytes, with its idempotency key.
+pub(crate) const PAYMENTS_MAX: usize = 2_000_000;
 /// Undelivered events. Further events are dropped; regions find such payments by polling.
 pub(crate) const EVENTS_MAX: u64 = 200_000;
 /// Size of a request body: a form with a few fields.

@@ -59,8 +59,8 @@ impl ProviderAccount {
 
     /// The refunds of a payment that have not failed, the oldest first.
     fn living_refunds(&self, intent: &str) -> Vec<PaymentRefund> {
-        let of_payment = self.refunds().values().filter(|refund| refund.intent == intent);
-        of_payment.filter(|refund| refund.status != RefundProgress::Failed).cloned().collect()
+        let of_payment = self.refunds_of(intent).into_values();
+        of_payment.filter(|refund| refund.status != RefundProgress::Failed).collect()
     }
 
     /// Lets the oldest pending refund of a payment succeed, or with a `failure` the newest fail.
