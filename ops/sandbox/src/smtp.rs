@@ -1,10 +1,12 @@
-//! The server's side of SMTP, for the mail viewer and for the mail server of tests.
+//! The server's side of SMTP, for the mail viewer and for the mail servers of tests and benches.
 
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
 
 /// Size of a mail. One with tickets has up to a few hundred kilobytes.
 const MAIL_SIZE_MAX_BYTES: u64 = 2 * 1024 * 1024;
+/// Size of a read, so that a mail with tickets takes few system calls.
+const READ_BYTES: usize = 64 * 1024;
 
 /// Talks to one SMTP client. Passes the recipients and the content of each mail to `accept`, with
 /// `\n` as line breaks. If that returns `false`, the client is asked to try again later.
@@ -12,7 +14,7 @@ pub async fn receive_mails(
     stream: TcpStream,
     mut accept: impl FnMut(Vec<String>, String) -> bool,
 ) -> std::io::Result<()> {
-    let mut stream = BufReader::new(stream);
+    let mut stream = BufReader::with_capacity(READ_BYTES, stream);
     stream.write_all(b"220 ready\r\n").await?;
     let (mut recipients, mut line) = (Vec::new(), String::new());
     while stream.read_line(&mut line).await? > 0 {
@@ -45,14 +47,20 @@ pub async fn receive_mails(
 
 /// Reads up to the line that has only a dot. Fails if the mail is too large or incomplete.
 async fn read_content(stream: &mut BufReader<TcpStream>) -> std::io::Result<String> {
-    let (mut content, mut line) = (String::new(), String::new());
+    let (mut content, mut line_start) = (Vec::<u8>::new(), 0_usize);
     let mut stream = stream.take(MAIL_SIZE_MAX_BYTES);
-    while stream.read_line(&mut line).await? > 0 {
-        if line == ".\r\n" {
-            return Ok(content.replace("\r\n", "\n"));
+    while stream.read_until(b'\n', &mut content).await? > 0 {
+        if content[line_start..] == *b".\r\n" {
+            content.truncate(line_start);
+            return String::from_utf8(content).map_err(|_| std::io::ErrorKind::InvalidData.into());
         }
-        content.push_str(line.strip_prefix('.').unwrap_or(&line));
-        line.clear();
+        if content[line_start] == b'.' {
+            content.remove(line_start);
+        }
+        if content[line_start..].ends_with(b"\r\n") {
+            content.remove(content.len() - 2);
+        }
+        line_start = content.len();
     }
     Err(std::io::ErrorKind::UnexpectedEof.into())
 }
