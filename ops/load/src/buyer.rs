@@ -7,6 +7,8 @@
 //! Buyers who find their region by DNS look it up again when a request fails. If nobody can answer
 //! for their place in the queue any more, they join again in another region, unless they have paid.
 
+mod same_place;
+
 use crate::buyer_client::{
     BuyerClient, CallError, JoinParameters, JoinResponse, PolledReservation,
 };
@@ -21,6 +23,7 @@ use crate::dns_routing::DnsRouting;
 use crate::ticket_uses::{TicketAction, TicketUse, TicketUses};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
+use same_place::{is_same_place, require_same_place};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
@@ -73,6 +76,7 @@ struct Buyer<'a> {
     user: &'a PlannedBuyer,
     crowd: &'a CrowdState,
     uses: Option<&'a TicketUses>,
+    code: Option<&'a str>,
     control: &'a CrowdControl,
     /// Region that gets the requests, as an index, and its client.
     region: usize,
@@ -118,7 +122,8 @@ macro_rules! retry {
     }};
 }
 
-// Below the macro, which it uses.
+// Below the macro, which they use.
+pub(crate) mod tour_visit;
 mod waiting_list;
 
 /// Starts the task of one buyer.
@@ -161,28 +166,8 @@ async fn simulate_visit(
     uses: Option<&TicketUses>,
     control: &CrowdControl,
 ) -> Result<BuyerOutcome, CallError> {
-    let now = Instant::now();
-    let retries = RetryBackoff {
-        backoff: BACKOFF,
-        began_at: now,
-        ends_at: crowd.ends_at,
-        rng: SmallRng::seed_from_u64(user.seed),
-    };
-    let mut buyer = Buyer {
-        user,
-        crowd,
-        uses,
-        control,
-        region: user.region,
-        client: &crowd.clients[user.region],
-        home_region: user.region,
-        session: String::new(),
-        joined_at: now,
-        earlier_request_ids: Vec::new(),
-        reservations: Vec::new(),
-        may_leave: false,
-        retries,
-    };
+    let mut buyer = Buyer::new(crowd, user, control, &crowd.clients[user.region]);
+    buyer.uses = uses;
     if let Some(dns_routing) = &crowd.dns_routing {
         let region = retry!(buyer, dns_routing.route_buyer(user.seed))?;
         buyer.use_region(region);
@@ -203,7 +188,38 @@ async fn simulate_visit(
     }
 }
 
-impl Buyer<'_> {
+impl<'a> Buyer<'a> {
+    fn new(
+        crowd: &'a CrowdState,
+        user: &'a PlannedBuyer,
+        control: &'a CrowdControl,
+        client: &'a BuyerClient,
+    ) -> Self {
+        let now = Instant::now();
+        let retries = RetryBackoff {
+            backoff: BACKOFF,
+            began_at: now,
+            ends_at: crowd.ends_at,
+            rng: SmallRng::seed_from_u64(user.seed),
+        };
+        Self {
+            user,
+            crowd,
+            uses: None,
+            code: crowd.codes.of(user.number),
+            control,
+            region: user.region,
+            client,
+            home_region: user.region,
+            session: String::new(),
+            joined_at: now,
+            earlier_request_ids: Vec::new(),
+            reservations: Vec::new(),
+            may_leave: false,
+            retries,
+        }
+    }
+
     fn use_region(&mut self, region: usize) {
         (self.region, self.client) = (region, &self.crowd.clients[region]);
     }
@@ -390,7 +406,7 @@ impl Buyer<'_> {
 
     async fn join_once(&self, parameters: &JoinParameters<'_>) -> Result<JoinResponse, CallError> {
         let sent = Instant::now();
-        let code = self.crowd.codes.of(self.user.number);
+        let code = self.code;
         let timer = Some(&self.crowd.tally.join_timer);
         // Only a first join has one right answer. Of two copies of a later one, the first may get
         // an earlier place, and the second a new one because that place has ended meanwhile.
@@ -550,44 +566,9 @@ impl RetryBackoff {
         if !error.retryable() || Instant::now() + wait > self.ends_at {
             return Err(error);
         }
-        crowd.tally.repeats.fetch_add(1, Relaxed);
+        crowd.tally.count_repeat(&error);
         control.pause(wait).await;
         self.backoff = (self.backoff * 2).min(BACKOFF_MAX);
         Ok(())
-    }
-}
-
-/// Compares the content of two ids: during a key rotation, nodes sign with different keys.
-fn is_same_place(first: &str, second: &str) -> bool {
-    let read = region_api::ReservationId::parse_unverified;
-    first == second || read(first).is_ok_and(|place| read(second) == Ok(place))
-}
-
-type JoinResult = Result<(JoinResponse, bool), CallError>;
-
-/// Checks that two simultaneous joins with one request id got one reservation, accepted once.
-fn require_same_place(
-    (first, second): (JoinResult, JoinResult),
-) -> Result<JoinResponse, CallError> {
-    match (first, second) {
-        // When a takeover begins or ends, two regions may each take one of the two.
-        (Ok((a, _)), Ok((b, _))) if a.region != b.region => Ok(a),
-        (Ok((a, a_fresh)), Ok((b, b_fresh))) => {
-            if !is_same_place(&a.reservation, &b.reservation) {
-                return Err(CallError::Broken(format!(
-                    "one request, two places: {} {}",
-                    a.reservation, b.reservation
-                )));
-            }
-            if a_fresh && b_fresh {
-                return Err(CallError::Broken(format!(
-                    "one request accepted twice: {}",
-                    a.reservation
-                )));
-            }
-            Ok(a)
-        }
-        (Ok((joined, _)), Err(_)) | (Err(_), Ok((joined, _))) => Ok(joined),
-        (Err(error), Err(_)) => Err(error),
     }
 }

@@ -5,6 +5,7 @@
 
 mod waiting_list;
 
+use crate::buyer_connection::BuyerConnection;
 use crate::buyer_request::BuyerRequest;
 use crate::connection_pool::ConnectionPool;
 use crate::join_timer::JoinTimer;
@@ -187,6 +188,7 @@ impl RequestPlaces {
 pub struct BuyerClient {
     http: Client,
     pools: Arc<[ConnectionPool]>,
+    connection: Option<Arc<BuyerConnection>>,
     places: RequestPlaces,
     region_url: String,
     sandbox_url: Option<String>,
@@ -207,12 +209,18 @@ impl BuyerClient {
         region_url: String,
         sandbox_url: Option<String>,
     ) -> Self {
-        Self { http, pools: Arc::from(Vec::new()), places, region_url, sandbox_url }
+        let pools: Arc<[ConnectionPool]> = Arc::from(Vec::new());
+        Self { http, pools, connection: None, places, region_url, sandbox_url }
     }
 
     /// Uses `pools` for their servers, which takes less processor time than `reqwest`.
     pub(crate) fn with_pools(self, pools: Arc<[ConnectionPool]>) -> Self {
         Self { pools, ..self }
+    }
+
+    /// A client for one buyer, who shares no connection to the region.
+    pub(crate) fn with_connection(&self, connection: BuyerConnection) -> Self {
+        Self { connection: Some(Arc::new(connection)), ..self.clone() }
     }
 
     /// Starts a guest session.
@@ -297,6 +305,17 @@ impl BuyerClient {
         let (status, body) =
             self.call(places, &BuyerRequest::new(method, url).bearer_auth(session)).await?;
         parse_expected(status, &[StatusCode::OK], &body)
+    }
+
+    pub(crate) async fn set_contact(
+        &self,
+        session: &str,
+        reservation: &str,
+        contact: &serde_json::Value,
+    ) -> Result<(), CallError> {
+        let url = format!("{}/v1/reservations/{reservation}/contact", self.region_url);
+        let request = BuyerRequest::new(Method::PUT, url).bearer_auth(session);
+        self.call(&self.places.admitted, &request.json(contact.clone())).await.map(drop)
     }
 
     /// Starts the payment of a held reservation.
@@ -429,6 +448,12 @@ impl BuyerClient {
         &self,
         request: &BuyerRequest<'_>,
     ) -> Result<(StatusCode, Vec<u8>), CallError> {
+        if let Some(connection) = &self.connection
+            && let Some(text) = connection.encode(request)
+        {
+            let answered = connection.send(text.as_bytes()).await;
+            return answered.map_err(|error| CallError::NoAnswer(error.to_string()));
+        }
         for pool in self.pools.iter() {
             let Some(text) = request.encode_for(pool.host()) else { continue };
             match pool.send(text.as_bytes(), BUYER_REQUEST_TIMEOUT).await {

@@ -51,10 +51,26 @@ impl<'a> BuyerRequest<'a> {
         if !(path.starts_with('/') && is_plain(path) && self.token.is_none_or(is_plain)) {
             return None;
         }
+        Some(self.encode(host, path, self.token))
+    }
 
+    /// The path, if the request goes to `origin`.
+    pub(crate) fn path_at(&self, origin: &str) -> Option<&str> {
+        self.url.strip_prefix(origin).filter(|path| path.starts_with('/'))
+    }
+
+    /// The request in HTTP/1.1. The key of a hold replaces the token.
+    pub(crate) fn encode_with_key(&self, host: &str, path: &str, key: Option<&str>) -> String {
+        match key {
+            Some(key) => self.encode(host, &format!("{path}?key={key}"), None),
+            None => self.encode(host, path, self.token),
+        }
+    }
+
+    fn encode(&self, host: &str, path: &str, token: Option<&str>) -> String {
         let mut text = String::with_capacity(1024);
         text.extend([self.method.as_str(), " ", path, " HTTP/1.1\r\naccept: */*\r\nhost: ", host]);
-        if let Some(token) = self.token {
+        if let Some(token) = token {
             text.extend(["\r\nauthorization: Bearer ", token]);
         }
         if let Some(content_type) = self.content_type {
@@ -62,7 +78,7 @@ impl<'a> BuyerRequest<'a> {
             text.push_str(&self.body.len().to_string());
         }
         text.extend(["\r\n\r\n", self.body.as_str()]);
-        Some(text)
+        text
     }
 
     pub(crate) fn to_reqwest(&self, http: &Client) -> RequestBuilder {

@@ -312,7 +312,7 @@ async fn run_buyers(
 /// Raises the limit of open files as far as the system allows, and returns it. Every request in
 /// flight and every idle connection needs a file; without enough files, buyers would wait for each
 /// other and not for the servers.
-fn raise_open_files_limit() -> usize {
+pub(crate) fn raise_open_files_limit() -> usize {
     use nix::sys::resource::{Resource, getrlimit, setrlimit};
     let Ok((soft, hard)) = getrlimit(Resource::RLIMIT_NOFILE) else { return OPEN_FILES_MIN };
     let wanted = hard.min(OPEN_FILES_MAX);
@@ -329,7 +329,7 @@ fn build_pools(target: &LoadTarget, idle_max: usize) -> Arc<[ConnectionPool]> {
     urls.filter_map(|url| ConnectionPool::for_url(url, idle_max)).collect()
 }
 
-fn build_http_client(idle_max: usize) -> Result<reqwest::Client> {
+pub(crate) fn build_http_client(idle_max: usize) -> Result<reqwest::Client> {
     reqwest::Client::builder()
         .user_agent(common::http::USER_AGENT)
         .timeout(BUYER_REQUEST_TIMEOUT)

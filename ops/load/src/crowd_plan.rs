@@ -105,7 +105,7 @@ impl CrowdSpec {
         (0..).map(move |number| self.plan_buyer(number, &mut rng))
     }
 
-    fn plan_buyer(&self, number: u64, rng: &mut SmallRng) -> PlannedBuyer {
+    pub(crate) fn plan_buyer(&self, number: u64, rng: &mut SmallRng) -> PlannedBuyer {
         let first = rng.random_range(0..self.tiers.max(1));
         // Most buyers name a preferred tier and a second choice.
         let named = if rng.random_bool(0.7) { self.tiers.min(2) } else { 1 };
@@ -160,7 +160,7 @@ fn arrival_fraction(curve: ArrivalCurve, draw: f64) -> f64 {
     }
 }
 
-fn pick_weighted(weights: &[f64], draw: f64) -> usize {
+pub(crate) fn pick_weighted(weights: &[f64], draw: f64) -> usize {
     let total: f64 = weights.iter().sum();
     let mut left = draw * total;
     for (index, weight) in weights.iter().enumerate() {

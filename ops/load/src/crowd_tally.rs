@@ -63,6 +63,8 @@ pub struct CrowdTally {
     pub polls: AtomicU64,
     ended: Mutex<BTreeMap<BuyerOutcome, u64>>,
     problems: Mutex<BTreeMap<String, (u64, String)>>,
+    /// Like `problems`, for the errors after which a request was repeated.
+    pub(crate) repeat_causes: Mutex<BTreeMap<String, (u64, String)>>,
     latency_us: Mutex<Histogram<u64>>,
     pub(crate) join_timer: JoinTimer,
     join_to_payment_us: Mutex<Histogram<u64>>,
@@ -81,6 +83,7 @@ impl Default for CrowdTally {
             polls: AtomicU64::new(0),
             ended: Mutex::default(),
             problems: Mutex::default(),
+            repeat_causes: Mutex::default(),
             latency_us: histogram(),
             join_timer: JoinTimer { connection_wait_us: histogram(), answer_us: histogram() },
             join_to_payment_us: histogram(),
@@ -97,6 +100,11 @@ impl CrowdTally {
     pub fn count_error(&self, error: &CallError) {
         let mut problems = self.problems.lock();
         problems.entry(error.code().to_owned()).or_insert_with(|| (0, error.to_string())).0 += 1;
+    }
+    pub(crate) fn count_repeat(&self, error: &CallError) {
+        self.repeats.fetch_add(1, Relaxed);
+        let mut causes = self.repeat_causes.lock();
+        causes.entry(error.code().to_owned()).or_insert_with(|| (0, error.to_string())).0 += 1;
     }
     /// Records the latency of a join.
     pub fn record_latency(&self, took: Duration) {

@@ -6,6 +6,7 @@
 //! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
 //! - [`opening`] sends new guests on connections of their own, who return in [`opening_visits`].
 //! - `visit` sends buyers who act like Chromium, from the first page through the wait.
+//! - `tour` sends the millions of people of a stadium tour, and receives their mails.
 //!
 //! This code competes with the servers for processor time, so it is a crate of its own and fully
 //! optimised, unlike `ops`. An `async fn` is optimised with the crate that awaits it. Plain
@@ -14,6 +15,7 @@
 pub mod bench_requests;
 pub mod buyer;
 pub mod buyer_client;
+mod buyer_connection;
 mod buyer_request;
 mod concert_answer;
 mod connection_pool;
@@ -40,6 +42,9 @@ pub mod sample_networks;
 pub mod shared_connections;
 pub mod sql_batches;
 pub mod ticket_uses;
+#[doc(hidden)]
+pub mod tour;
+mod tour_progress;
 #[doc(hidden)]
 pub mod visit;
 

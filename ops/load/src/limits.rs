@@ -32,3 +32,13 @@ pub(crate) const ATTEMPTS_MAX: usize = 60;
 pub(crate) const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// More redirects in a row are a loop.
 pub(crate) const REDIRECTS_MAX: usize = 5;
+
+/// Arrivals and polls of a tour that are in flight to one region. Payments get half as many again,
+/// so that those of three regions stay below the sandbox's 1,024 concurrent requests.
+pub(crate) const TOUR_REQUESTS_PER_REGION: usize = 512;
+/// People of a tour who confirm an entry at the same time. Each sends one request.
+pub(crate) const TOUR_CONFIRMATIONS_AT_ONCE: usize = 64;
+/// Shortest pause between polls of a tour. Below half of it, a node voids the reservation.
+pub(crate) const TOUR_POLL_PAUSE_MIN: Duration = Duration::from_secs(1);
+/// The people of a tour repeat their requests until the bench ends, so this is longer than any run.
+pub(crate) const TOUR_TIME_MAX: Duration = Duration::from_secs(7 * 24 * 3600);

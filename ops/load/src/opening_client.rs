@@ -42,12 +42,12 @@ enum RequestStyle {
 /// A server that guests connect to.
 pub(crate) struct GuestTarget {
     address: SocketAddr,
-    host: String,
-    origin: String,
+    pub(crate) host: String,
+    pub(crate) origin: String,
     tls: Option<TlsConnector>,
 }
 
-trait GuestStream: AsyncRead + AsyncWrite + Unpin + Send {}
+pub(crate) trait GuestStream: AsyncRead + AsyncWrite + Unpin + Send {}
 
 impl<S: AsyncRead + AsyncWrite + Unpin + Send> GuestStream for S {}
 
@@ -65,7 +65,7 @@ impl GuestTarget {
         Ok(Self { address, host, origin, tls })
     }
 
-    async fn connect(&self, source: Ipv4Addr) -> io::Result<Box<dyn GuestStream>> {
+    pub(crate) async fn connect(&self, source: Ipv4Addr) -> io::Result<Box<dyn GuestStream>> {
         let stream = connect_from(source, self.address).await?;
         let Some(tls) = &self.tls else { return Ok(Box::new(stream)) };
 

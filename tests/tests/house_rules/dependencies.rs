@@ -136,7 +136,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("sandbox", &["common", "region-api", "cluster"]),
     ("local", &["common", "region-api", "arbiter-api", "cluster", "sandbox"]),
     ("install", &["common", "region-api", "arbiter-api", "cluster", "operator"]),
-    ("load", &["common", "region-api", "cluster", "table-files"]),
+    ("load", &["common", "region-api", "cluster", "sandbox", "table-files"]),
     ("verify", &["region-api", "quota-protocol", "arbiter-api", "cluster", "load"]),
     (
         "operator",

@@ -40,18 +40,23 @@ impl Buyer<'_> {
         BuyerOutcome::of(&seen)
     }
 
-    /// Returns the reservation of the offer.
-    async fn wait_for_offer(&mut self, list: &CrowdList) -> Result<Option<String>, CallError> {
+    pub(super) async fn enter_list(&mut self, email: &str) -> Result<(), CallError> {
         let (user, crowd) = (self.user, self.crowd);
-        // Not from the seed: an address has one entry, and may be on the list from an earlier run.
-        let email = format!("{}@load.example", Uuid::from_u128(rand::random()).simple());
         let tiers = Vec::from_iter(user.tiers.iter().map(|tier| &crowd.tiers[*tier]));
         let entry = json!({
             "quantity": user.quantity, "tiers": tiers, "any_quantity": user.any_quantity,
-            "code": crowd.codes.of(user.number), "email": email,
+            "code": self.code, "email": email,
             "reservation": self.reservations.last(),
         });
-        retry!(self, self.client.enter_list(&self.session, &crowd.concert, &entry))?;
+        retry!(self, self.client.enter_list(&self.session, &crowd.concert, &entry))
+    }
+
+    /// Returns the reservation of the offer.
+    async fn wait_for_offer(&mut self, list: &CrowdList) -> Result<Option<String>, CallError> {
+        let crowd = self.crowd;
+        // Not from the seed: an address has one entry, and may be on the list from an earlier run.
+        let email = format!("{}@load.example", Uuid::from_u128(rand::random()).simple());
+        self.enter_list(&email).await?;
         list.tally.lock().entered += 1;
 
         let mail_due = Instant::now() + LIST_MAIL_WAIT;

@@ -36,12 +36,16 @@ impl BuyerClient {
         let Some((_, path)) = link.and_then(|it| it.split_once("/concerts/")) else {
             return Ok(false);
         };
+        self.follow_confirmation(path).await.map(|()| true)
+    }
 
+    /// `path` is the part of the link after `/concerts/`.
+    pub(crate) async fn follow_confirmation(&self, path: &str) -> Result<(), CallError> {
         let request = BuyerRequest::post(format!("{}/concerts/{path}", self.region_url)).form(&[]);
         let (status, _) = self.send(&self.places.admitted, &request).await?;
         let failure = format!("the link that confirms an entry got {status}");
         match status.as_u16() {
-            200 => Ok(true),
+            200 => Ok(()),
             429 | 503 => Err(CallError::NoAnswer(failure)),
             _ => Err(CallError::Broken(failure)),
         }
