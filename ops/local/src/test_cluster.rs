@@ -137,6 +137,28 @@ impl TestCluster {
         cluster.with_started_nodes().await
     }
 
+    /// Like [`Self::start_durable`], for nodes that end TLS and send mails. `sections` are added to
+    /// their configuration. [`Self::restart_node`] starts them.
+    #[doc(hidden)]
+    pub async fn prepare_shop(
+        spec: TestClusterSpec,
+        smtp: SocketAddr,
+        sections: &str,
+        tls_keys: &str,
+    ) -> Result<Self> {
+        let folder = testing::temporary_folder("cluster")?;
+        let mut cluster = Self::start_servers(spec, folder, PostgresPurpose::Region, None).await?;
+        cluster.plan.settings.smtp = Some(smtp);
+        cluster.plan.settings.extra_config.push_str(sections);
+        for region in &cluster.regions {
+            cluster.write_node(region, "state")?;
+        }
+        for region in &mut cluster.regions {
+            region.node.add_tls(&cluster.plan.authority()?, tls_keys)?;
+        }
+        Ok(cluster)
+    }
+
     async fn with_started_nodes(mut self) -> Result<Self> {
         for at in 0..self.regions.len() {
             self.restart_node(at)?;

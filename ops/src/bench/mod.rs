@@ -31,6 +31,8 @@ pub mod scale;
 pub mod scripted_region;
 mod seat_exchange;
 pub mod telemetry;
+#[doc(hidden)]
+pub mod tour;
 mod visit;
 
 use anyhow::{Context as _, Result};
@@ -93,7 +95,10 @@ pub enum BenchName {
     /// Time until a buyer has a chosen seat of the pool or of another region
     #[doc(hidden)]
     Exchange,
-    /// All benches; `scale` only if this user may create cgroups
+    /// A stadium tour with personal codes in three regions, with two faults, and the day after
+    #[doc(hidden)]
+    Tour,
+    /// All benches but `tour`; `scale` only if this user may create cgroups
     All,
 }
 
@@ -156,12 +161,17 @@ pub struct BenchOptions {
     #[arg(long, default_value_t = 100_000,
         value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub concerts: u64,
-    /// One-way latency between the regions of `openings`; in `exchange` also to each arbiter
-    #[arg(long, default_value = "0ms", value_parser = humantime::parse_duration)]
+    /// One-way latency between the regions of `openings`; in `exchange` and `tour` also to each
+    /// arbiter. `tour` has 40ms by default
+    #[arg(long, default_value = "0ms", default_value_if("name", "tour", "40ms"),
+        value_parser = humantime::parse_duration)]
     pub delay: Duration,
     /// Processors shared by all processes; 0 means no limit
     #[arg(long, default_value_t = 2)]
     pub processors: usize,
+    #[command(flatten)]
+    #[doc(hidden)]
+    pub tour: Box<tour::TourOptions>,
 }
 
 /// The command line of `bench`.
@@ -265,6 +275,8 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Orders => back_office::run(&options).await,
             BenchName::Crowd => crowd::run(&options).await,
             BenchName::Scale => scale::run(&options).await,
+            // Prints its results in parts, because it may run for hours.
+            BenchName::Tour => return tour::run(&options, context.json).await,
             BenchName::Burst | BenchName::All => burst::run(&options).await,
         };
         let measured = measured.with_context(|| format!("bench {name:?}"))?;

@@ -41,6 +41,7 @@ mod support;
 mod takeover;
 mod thief;
 mod ticket_moves;
+mod tour;
 mod two_allocators;
 mod wal_archive;
 mod write_off;

@@ -3,7 +3,7 @@
 use super::texts;
 
 /// The folders of these test programs, and their numbers of tests.
-const TEST_COUNTS: [(&str, usize); 2] = [("tests/tests/cluster", 57), ("tests/tests/pages", 32)];
+const TEST_COUNTS: [(&str, usize); 2] = [("tests/tests/cluster", 58), ("tests/tests/pages", 32)];
 
 #[test]
 fn the_number_of_cluster_and_browser_tests_is_fixed() {

@@ -1,0 +1,26 @@
+//! `bench tour`: sells a stadium tour in three regions, checks the books, and does the work of the
+//! day after.
+//!
+//! `options` gives the size, `stadium` and `dates` the concerts, and `servers` the cluster. `sale`
+//! opens the waves and causes the faults while `watch` takes samples. `checks` has the guarantees
+//! that must hold. A step that fails is reported, and the later ones still run.
+
+mod chart;
+mod checks;
+mod command;
+mod dates;
+mod day_after;
+mod figures;
+mod options;
+mod prediction;
+mod report;
+mod sale;
+mod servers;
+mod stadium;
+mod steps;
+mod usage;
+mod watch;
+
+pub use options::TourOptions;
+pub(super) use steps::run;
+pub use steps::run_with_flags;
