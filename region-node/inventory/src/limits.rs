@@ -133,6 +133,9 @@ pub const STATUS_CACHE_MAX: usize = 500_000;
 /// needs a row per tier, and would only be served after all before it gave up. Further entries are
 /// rejected as sold out.
 pub const WAITLIST_MAX: u64 = 100_000;
+/// Entries of a waitlist that a batch reads at least, so that it also passes some that take no
+/// tickets.
+pub(crate) const WAITLIST_READ_MIN: u64 = 32;
 /// Batches of the queue that one housekeeping reads to bound the waitlist. No hold of the concert
 /// is made meanwhile.
 pub(crate) const WAITLIST_SCAN_BATCHES_MAX: usize = 10;

@@ -5,7 +5,9 @@ use super::AllocatorState;
 use super::allocate::{CursorMove, StockPreview};
 use super::allocated_concert::AllocatedConcert;
 use super::announcer::BuyerAnnouncer;
-use super::buyer_check::{BuyerCheck, ServableRequests, check_buyers, end_check};
+use super::buyer_check::{
+    BuyerCheck, ServableRequests, check_buyers, end_check, waitlist_entries_needed,
+};
 use super::connections::SpareConnections;
 use super::lanes::TurnSlot;
 use super::prepared_batch::PreparedBatch;
@@ -52,6 +54,13 @@ pub(super) enum NextBatch {
     AfterChange,
     /// When its definition has been read again.
     AfterHousekeeping,
+}
+
+/// The answers about the buyers of a batch.
+struct CheckedBatch {
+    check: BuyerCheck,
+    /// Requests to decide at most.
+    size_max: usize,
 }
 
 /// Result of [`BatchDecider::decide_batch`].
@@ -134,14 +143,13 @@ impl BatchDecider {
         &self,
         state: &mut AllocatedConcert,
         PreparedBatch { taken, requests, prefetched }: PreparedBatch,
-        check: BuyerCheck,
+        CheckedBatch { check, size_max }: CheckedBatch,
         slot: &mut TurnSlot<'_>,
     ) -> Result<BatchProgress, RegionServicesError> {
         let full = taken.len() >= BATCH_MAX / 2;
         let (concert, products) = (state.concert.clone(), state.products.clone());
         let waitlist_limit =
             WaitlistLimit { taken: state.bound.taken.clone(), extra_max: self.waitlist_max };
-        let size_max = size_max(state);
         let input = Arc::new(BatchInput {
             concert,
             products,
@@ -199,9 +207,10 @@ impl BatchDecider {
         state: &mut AllocatedConcert,
         batch: &mut PreparedBatch,
         slot: &mut TurnSlot<'_>,
-    ) -> Result<BuyerCheck, RegionServicesError> {
+    ) -> Result<CheckedBatch, RegionServicesError> {
+        let mut size_max = size_max(state);
         let Some(announcer) = &self.announcer else {
-            return Ok(BuyerCheck::default());
+            return Ok(CheckedBatch { check: BuyerCheck::default(), size_max });
         };
         let id = state.concert.concert_id;
         let connection = self.connections.take().await?;
@@ -210,18 +219,23 @@ impl BatchDecider {
         if WonSeats::apply_to(&state.concert) {
             stock.available = vec![u64::MAX];
         }
+        let needed = waitlist_entries_needed(&stock, &state.busy_buyers);
         let waitlist = match stock.has_waitlist {
-            true => connection.preview_waitlist(id, BATCH_MAX as i64).await?,
+            true => connection.preview_waitlist(id, needed as i64).await?,
             false => Vec::new(),
         };
         self.connections.put_back(connection);
+        // The queue must not overtake the entries that were not read.
+        if waitlist.len() >= needed {
+            size_max = size_max.min(needed);
+        }
         let (products, busy) = (&state.products, &mut state.busy_buyers);
         let servable = ServableRequests::find(&stock, products, &waitlist, &batch.requests, busy);
         let decided_now = servable.queued;
         let check = check_buyers(announcer, slot, busy, &state.concert, &servable).await?;
         batch.requests.truncate(decided_now);
         state.merged_queue.put_back(batch.taken.split_off(decided_now));
-        Ok(check)
+        Ok(CheckedBatch { check, size_max })
     }
 
     /// Writes one batch: together with others if it is small and they wait too, otherwise alone.

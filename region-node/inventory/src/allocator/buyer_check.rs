@@ -3,6 +3,7 @@
 //! `sale::tickets_elsewhere` decides. A region without others checks nobody: all its buyers are
 //! free.
 
+use super::BATCH_MAX;
 use super::allocate::{HoldIntent, QueuedRequest, StockPreview};
 use super::announcer::BuyerAnnouncer;
 use super::lanes::TurnSlot;
@@ -71,6 +72,13 @@ impl BusyBuyers {
         let until = || Instant::now() + BUSY_BUYER_PAUSE_MAX.mul_f64(rand::random());
         self.0.extend(busy.map(|buyer| (*buyer, until())));
     }
+}
+
+/// The entries of the waitlist that a batch reads. Each takes at least one ticket, so a few
+/// returned tickets need only the head of a long waitlist, unless busy buyers have to be passed.
+pub(super) fn waitlist_entries_needed(stock: &StockPreview, busy: &BusyBuyers) -> usize {
+    let tickets = if busy.any() { u64::MAX } else { stock.available.iter().sum() };
+    tickets.clamp(limits::WAITLIST_READ_MIN, BATCH_MAX as u64) as usize
 }
 
 /// The part of a batch that the available tickets can serve.
@@ -206,6 +214,20 @@ mod tests {
         let found =
             ServableRequests::find(&single_seats, products, &[], &queued, &BusyBuyers::default());
         assert_eq!((found.asked.len(), found.queued), (0, 4), "no pair fits");
+    }
+
+    #[test]
+    fn a_batch_reads_only_as_many_waiting_buyers_as_its_tickets_can_serve() {
+        let stock = |available: &[u64]| StockPreview {
+            available: available.to_vec(),
+            largest_orders: available.to_vec(),
+            has_waitlist: true,
+        };
+        let mut busy = BusyBuyers::default();
+        assert_eq!(waitlist_entries_needed(&stock(&[30, 40]), &busy), 70);
+        assert_eq!(waitlist_entries_needed(&stock(&[u64::MAX]), &busy), BATCH_MAX);
+        busy.0.insert(USER.to_uuid(), Instant::now() + Duration::from_secs(9));
+        assert_eq!(waitlist_entries_needed(&stock(&[30, 40]), &busy), BATCH_MAX);
     }
 
     #[test]

@@ -119,7 +119,8 @@ fn decide_and_write<'a>(
         for input in inputs {
             halls.push(filled_from_middle(&services.db, input.concert.definition.seat_map).await?);
         }
-        let mut snapshots = connection.open(&to_read, BATCH_MAX as i64, lock_wait_max).await?;
+        let size_max = inputs.iter().map(|input| input.size_max).max().unwrap_or(BATCH_MAX);
+        let mut snapshots = connection.open(&to_read, size_max as i64, lock_wait_max).await?;
         for ((input, snapshot), from_middle) in inputs.iter().zip(&mut snapshots).zip(halls) {
             snapshot.from_middle = from_middle;
             snapshot.gate = connection.read_gate(&input.concert).await?;
