@@ -67,10 +67,8 @@ pub(crate) async fn run(
     };
     let plan = plan(concert, now.now_ms, stock, &generations, &now.rejected_ranges, &overflows);
     let reject_waitlist = match &plan.waitlist {
-        Some(rejection) if now.waitlist.count > 0 => {
-            waitlist::has_unservable(&services.db, id, rejection.unsold(products).as_deref())
-                .await?
-        }
+        Some(rejection) if now.waitlist.count > 0 => (rejection.unsold(products))
+            .is_none_or(|unsold| bound.groups.iter().any(|group| group.is_unservable(&unsold))),
         _ => false,
     };
     let close = sale_ended && concert.closed_at_ms.is_none();

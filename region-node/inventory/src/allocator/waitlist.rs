@@ -8,17 +8,17 @@ use store::db::{Db, DbError, ReadColumns as _, query_each_concert, to_smallints,
 use tokio_postgres::{Row, Transaction};
 
 statements! {
-    DEMAND finds ["waitlist_arrival(concert_id)"] = "
-WITH entries AS (
-    SELECT tiers, min_quantity, quantity, arrival_ms,
-           row_number() OVER (PARTITION BY tiers ORDER BY arrival_ms, entry) AS place
-    FROM (SELECT * FROM waitlist WHERE concert_id = $1 AND tier = tiers[1] ORDER BY arrival_ms) w
-)
+    /// Of the concerts `$3`, only the entries that arrived after `$4`. Sorting is off, so each
+    /// group gets its rows in their order.
+    DEMAND finds ["waitlist_arrival(concert_id, arrival_ms)"] = "
 SELECT tiers, sum(quantity) AS tickets, min(min_quantity)::bigint AS least,
-       min(arrival_ms) AS first_ms,
-       coalesce(array_agg(min_quantity::bigint ORDER BY place) FILTER (WHERE place <= $2), '{}')
-           AS head
-FROM entries GROUP BY tiers";
+       min(arrival_ms) AS first_ms, max(arrival_ms) AS last_ms,
+       (array_agg(min_quantity::bigint))[:$2::bigint] AS head
+FROM (
+    SELECT * FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
+        AND arrival_ms > coalesce(($4::bigint[])[array_position($3::integer[], $1)], -1)
+    ORDER BY arrival_ms, entry
+) w GROUP BY tiers";
 
     GROUPS finds ["waitlist_arrival(concert_id)"] = "
 SELECT tiers, min_quantity, count(*) AS requests
@@ -93,11 +93,32 @@ impl WaitlistDemand {
     }
 }
 
+/// The demand of a concert's entries up to an arrival.
+pub(crate) struct ArrivedDemand {
+    pub(crate) groups: Vec<WaitlistDemand>,
+    pub(crate) last_ms: i64,
+}
+
+impl ArrivedDemand {
+    pub(crate) fn tickets(&self) -> u64 {
+        self.groups.iter().map(|group| group.tickets).sum()
+    }
+}
+
 /// Waitlist entries that accept the same tickets.
+#[derive(Debug)]
 pub(super) struct WaitlistGroup {
     pub(super) tiers: TierPreferences,
     pub(super) min_quantity: u16,
     pub(super) requests: u64,
+}
+
+impl WaitlistGroup {
+    /// Whether these unsold tickets, by tier and pass, are too few. An unknown number has enough.
+    pub(super) fn is_unservable(&self, unsold: &[u16]) -> bool {
+        let mut left = unpack_products(&self.tiers).map(|number| unsold.get(usize::from(number)));
+        left.all(|left| left.is_some_and(|left| *left < self.min_quantity))
+    }
 }
 
 /// Counts the entries of a waitlist. Those with the fewest tiers come first.
@@ -125,9 +146,25 @@ pub async fn load_demand(
     concert_ids: &[i32],
     head: u32,
 ) -> Result<HashMap<i32, Vec<WaitlistDemand>>, DbError> {
+    let all = load_demand_after(db, concert_ids, head, &[]).await?;
+    Ok(all.into_iter().map(|(id, demand)| (id, demand.groups)).collect())
+}
+
+/// Like [`load_demand`]. Of the concerts in `after_ms`, reads only the entries that arrived later.
+pub(crate) async fn load_demand_after(
+    db: &Db,
+    concert_ids: &[i32],
+    head: u32,
+    after_ms: &[(i32, i64)],
+) -> Result<HashMap<i32, ArrivedDemand>, DbError> {
+    let (counted, after_ms): (Vec<i32>, Vec<i64>) = after_ms.iter().copied().unzip();
     let (client, head) = (db.client().await?, i64::from(head));
-    let rows = query_each_concert(&client, DEMAND.sql, &[&concert_ids, &head]).await?;
-    let read = |rows: Vec<Row>| rows.iter().map(WaitlistDemand::read).collect();
+    let rows = query_each_concert(&client, DEMAND.sql, &[&concert_ids, &head, &counted, &after_ms])
+        .await?;
+    let read = |rows: Vec<Row>| ArrivedDemand {
+        groups: rows.iter().map(WaitlistDemand::read).collect(),
+        last_ms: rows.iter().map(|row| row.get::<_, i64>("last_ms")).max().unwrap_or(0),
+    };
     Ok(rows.into_iter().map(|(id, rows)| (id, read(rows))).collect())
 }
 

@@ -25,6 +25,8 @@ type ShardPositions = HashMap<(u16, u16), u64>;
 pub(crate) struct WaitlistBound {
     /// Places that the table `waitlist` takes, by product. Batches update them.
     pub(super) taken: Vec<TakenPlaces>,
+    /// The entries of that table at the latest count.
+    pub(super) groups: Vec<waitlist::WaitlistGroup>,
     /// The queued requests that were read, by arrival. One without a place stays until a range
     /// rejects it, because it may have passed for free tickets that others then took.
     queued: Vec<CountedRequest>,
@@ -82,7 +84,7 @@ impl WaitlistBound {
             }
             places
         });
-        self.taken = of_table.taken();
+        (self.taken, self.groups) = (of_table.taken(), groups);
 
         let current: Vec<QueueGeneration> =
             generations.iter().filter(|it| it.survived_seq.is_none()).copied().collect();

@@ -11,7 +11,6 @@
 use foldhash::HashMap;
 use futures::future::join_all;
 use queue::{ConcertQueue, QueueEntry, QueueError, ReadPosition, ShardState};
-use quota_protocol::limits::HEAD_QUANTITIES_MAX;
 use quota_protocol::message::QueueDemand;
 use quota_protocol::{PoolId, SeatSet, Tickets};
 use region_api::wire::ConcertState;
@@ -25,10 +24,11 @@ use store::concerts::snapshot::QueueGeneration;
 use store::db::DbError;
 use store::holder::pool_id;
 
-use super::limits::{HEAD_ENTRIES_MAX, JOINS_SEEN_AFTER, SCAN_ENTRIES_MAX};
+use super::limits::{HEAD_ENTRIES_MAX, JOINS_SEEN_AFTER, LONG_WAITLIST_MIN, SCAN_ENTRIES_MAX};
 use super::pool_tables::ReportedPools;
 use super::tier_queues::{TierQueue, TierQueues, WaitingGroup};
-use crate::allocator::waitlist::{self, WaitlistDemand};
+use super::waitlist_counts::WaitlistCounts;
+use crate::allocator::waitlist::WaitlistDemand;
 use crate::allocator::won_seats::WonSeats;
 use crate::catalog::ConcertCatalog;
 use crate::catalog::concert_view::ConcertView;
@@ -44,6 +44,7 @@ const RATE_SMOOTHING: f64 = 0.2;
 #[derive(Default)]
 pub(super) struct DemandMeter {
     scans: HashMap<(i32, u16, u16), QueueScan>,
+    waitlists: WaitlistCounts,
     rates: BTreeMap<PoolId, DemandRate>,
     /// By concert id.
     passes: HashMap<i32, PassDemand>,
@@ -108,13 +109,15 @@ impl DemandSources {
     async fn load(
         services: &RegionServices,
         views: &[Arc<ConcertView>],
+        counts: &mut WaitlistCounts,
+        reported: &ReportedPools,
     ) -> Result<Vec<Self>, DbError> {
         if views.is_empty() {
             return Ok(Vec::new());
         }
         let ids: Vec<i32> = views.iter().map(|view| view.concert_id()).collect();
-        let (db, head) = (&services.db.reserved(), HEAD_QUANTITIES_MAX as u32);
-        let mut waitlists = waitlist::load_demand(db, &ids, head).await?;
+        let (db, long) = (&services.db.reserved(), long_waitlists(views, reported)?);
+        let mut waitlists = counts.load(db, &ids, &long).await?;
         let mut generations = generations::sql::load_each(db, &ids).await?;
         let tails: Vec<_> = views.iter().map(|view| services.queue.shards(view.queue())).collect();
         let sources = |(id, tails)| Self {
@@ -154,7 +157,8 @@ impl DemandMeter {
             });
         let mut measured =
             Vec::from_iter(served.iter().map(|view| TierQueues::new(view, catalog.now_ms())));
-        for (view, sources) in waiting.iter().zip(DemandSources::load(services, &waiting).await?) {
+        let read = DemandSources::load(services, &waiting, &mut self.waitlists, reported).await?;
+        for (view, sources) in waiting.iter().zip(read) {
             let mut queues = TierQueues::new(view, catalog.now_ms());
             if view.products().has_passes() {
                 queues.passes = self.passes.remove(&view.concert_id()).unwrap_or_default();
@@ -322,6 +326,26 @@ impl DemandMeter {
         }
         Ok(scan.smallest())
     }
+}
+
+/// The concerts with a long waitlist, and all tickets that each has put on hold. A draw adds its
+/// entries by place and a gate is served by exact times, so these are left out.
+fn long_waitlists(
+    views: &[Arc<ConcertView>],
+    reported: &ReportedPools,
+) -> Result<HashMap<i32, u64>, DbError> {
+    let mut long: HashMap<i32, u64> = HashMap::default();
+    for view in views {
+        let (concert, entries) = (&view.parts().concert, view.parts().snapshot.waitlist.count);
+        if entries < LONG_WAITLIST_MIN || concert.awaits_draw() || view.is_gate() {
+            continue;
+        }
+        for tier in &concert.definition.tiers {
+            let pool = pool_id(&concert.concert, &tier.tier)?;
+            *long.entry(concert.concert_id).or_default() += reported.counters(&pool).held_in.get();
+        }
+    }
+    Ok(long)
 }
 
 /// By the counters of the report, which are newer than those of the view.

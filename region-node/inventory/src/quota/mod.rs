@@ -12,6 +12,7 @@
 //! The sync task also uses these modules, which can be read separately:
 //!
 //! - `demand` measures the queues for a report, and `tier_queues` sums them by tier.
+//!   `waitlist_counts` keeps the sums of long waitlists.
 //!   `staff_demand` adds the box office, and `seat_wishes` the seats that buyers have chosen.
 //! - `concert_feed` takes the concerts of an answer and fetches their seat maps; `concerts` stores
 //!   each one.
@@ -38,6 +39,7 @@ pub(crate) mod seat_wishes;
 pub mod staff_demand;
 mod sync;
 mod tier_queues;
+mod waitlist_counts;
 
 pub use arbiter_client::{ArbiterClient, ArbiterClientError};
 pub use sync::{SyncContext, run};

@@ -29,15 +29,12 @@ WHERE q.concert_id = $1 ORDER BY q.tier";
 
     /// One row per waitlist entry (that of its first tier), by arrival.
     SAMPLE_WAITLIST finds ["waitlist_arrival(concert_id)"] = "
-WITH entries AS MATERIALIZED (
-    SELECT arrival_ms, row_number() OVER (ORDER BY arrival_ms) - 1 AS place
-    FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
-), total AS (SELECT count(*) AS entries, greatest(1, count(*) / 256) AS step FROM entries)
-SELECT total.entries, total.step,
-       coalesce((SELECT array_agg(e.arrival_ms ORDER BY e.place) FROM entries e
-                 WHERE e.place % total.step = 0), '{}')
-           AS arrivals_ms
-FROM total";
+SELECT entries::bigint, step::bigint,
+       ARRAY(SELECT arrivals[n] FROM generate_series(1, entries, step) n) AS arrivals_ms
+FROM (
+    SELECT ARRAY(SELECT arrival_ms FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
+                 ORDER BY arrival_ms) AS arrivals OFFSET 0
+) w, cardinality(arrivals) entries, greatest(1, entries / 256) step";
 
     DEPARTURES finds ["reservation_departure(concert_id, changed_at)"] = "
 SELECT asked.concert_id, d.entry, (extract(epoch FROM d.changed_at) * 1000)::bigint AS at_ms
