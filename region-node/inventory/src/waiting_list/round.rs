@@ -24,7 +24,7 @@ use sale::waiting_list::{ListSurvey, OpenTickets, RegionList};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
-use store::concerts::{self, ConcertRow};
+use store::concerts::{self, ConcertRow, snapshot};
 use store::db::DbError;
 use store::node_keys::NodeKeys;
 use tokio_util::sync::CancellationToken;
@@ -101,8 +101,9 @@ impl ListRounds {
         let ids = Vec::from_iter(due.keys().copied().filter(|id| !self.quiet.contains_key(id)));
         for ids in ids.chunks(LISTS_PER_QUESTION_MAX) {
             let concerts = concerts::load_these(&services.db, ids).await?;
+            let stocks = snapshot::load_stocks(&services.db, ids).await?;
             let mut listed = Vec::new();
-            for id in ids {
+            for (id, stock) in ids.iter().zip(&stocks) {
                 let Some(concert) = concerts.iter().find(|row| row.concert_id == *id) else {
                     due_tiers::release(&services.db, *id, &due[id]).await?;
                     continue;
@@ -115,7 +116,13 @@ impl ListRounds {
                 let calls =
                     ConcertCalls { services, keys, concert, products, is_selling, is_connected };
                 let open_calls = calls.advance().await;
+                // Each new entry makes its tiers due. Without tickets, no list has to be read.
+                let is_sold_out = stock.iter().all(|tier| tier.unsold_anywhere() == Some(0));
                 match open_calls {
+                    Ok(0) if is_sold_out => {
+                        self.kept_tiers.remove(id);
+                        due_tiers::release(&services.db, *id, &due[id]).await?;
+                    }
                     Ok(_) if has_list(concert, now_ms) => listed.push((calls, &due[id])),
                     Ok(0) => due_tiers::release(&services.db, *id, &due[id]).await?,
                     Ok(_) => {}
