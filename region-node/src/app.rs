@@ -139,7 +139,7 @@ pub struct AppState {
     pub(crate) gate_key: Option<GateKey>,
     /// Detects reservations that are polled too often.
     pub poll_counter: PollCounter,
-    pub(crate) list_sizes: orders::list_entries::sizes::WaitingListSizes,
+    pub(crate) list_writer: orders::list_entries::writer::ListEntryWriter,
     /// Limits wrong codes.
     pub(crate) guess_limits: GuessLimits,
     /// Limits requests in progress.

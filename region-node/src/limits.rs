@@ -59,6 +59,9 @@ pub(crate) const RETURN_SLOTS_PERCENT: usize = 2;
 /// A return is answered after this time even if its batch still runs: before the ten seconds that
 /// other regions wait for a forwarded request.
 pub(crate) const RETURN_TIMEOUT: Duration = Duration::from_secs(9);
+/// Share that entries of waiting lists may take: a fifth of the slots in which other regions ask
+/// about ticket limits. A region whose answers fail is skipped.
+pub(crate) const LIST_SLOTS_PERCENT: usize = 2;
 /// Share for webhooks: separate from payments, because webhooks complete them.
 pub const WEBHOOK_SLOTS_PERCENT: usize = 5;
 /// Share for sessions and concerts, which are answered from memory.

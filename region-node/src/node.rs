@@ -354,7 +354,7 @@ async fn build_app(
         seller: config.seller.seller(),
         status_reader: StatusReader::start(db.clone()),
         guest_stock: Default::default(),
-        list_sizes: Default::default(),
+        list_writer: crate::list_entries::action::start_writer(&db, public.requests_max),
         guess_limits: Default::default(),
         draws: Default::default(),
         seats: crate::app::seat_reader::SeatReader::new(&config, catalog.clone())?,

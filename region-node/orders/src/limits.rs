@@ -177,7 +177,18 @@ pub const ACCESS_GRANT_LIFE: Duration = Duration::from_secs(24 * 3_600);
 /// Confirmed entries of one waiting list in one region. Far fewer tickets ever come back.
 pub(crate) const LIST_ENTRIES_MAX: usize = 100_000;
 /// How long a node uses its count of a list's entries. Counting a full list reads all of them.
-pub(crate) const LIST_SIZE_LIFE: Duration = Duration::from_secs(2);
+pub(crate) const LIST_SIZE_LIVES: RangeInclusive<Duration> =
+    Duration::from_secs(2)..=Duration::from_secs(20);
+/// That time for each entry: about a thousand times what it takes to read.
+pub(crate) const LIST_SIZE_LIFE_PER_ENTRY: Duration = Duration::from_millis(1);
+/// First entries in one statement: some tens of milliseconds of the database.
+pub(crate) const LIST_BATCH_MAX: usize = 256;
+/// Pause after a single first entry; longer after a batch. From 50 a second, they share statements.
+pub(crate) const LIST_BATCH_PAUSE: Duration = Duration::from_millis(20);
+/// Transactions of a node that change or confirm an entry: a quarter of the default pool.
+pub(crate) const LIST_TRANSACTIONS_MAX: usize = 4;
+/// Wait for one of them: half of what other regions wait for a forwarded request.
+pub(crate) const LIST_TRANSACTION_WAIT_MAX: Duration = Duration::from_secs(5);
 /// First mails of one waiting list to one mailbox. Anybody can enter a stranger's address.
 pub(crate) const LIST_MAILS_PER_MAILBOX: BurstAndRate =
     BurstAndRate { burst: 3, every: Duration::from_secs(8 * 3_600) };

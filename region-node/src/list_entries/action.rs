@@ -4,12 +4,14 @@ use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;
 use orders::list_entries::changes::{self, RequestedListEntry};
 use orders::list_entries::stored::StoredListEntry;
+use orders::list_entries::writer::ListEntryWriter;
 use region_api::wire::{
     ConcertState, Contact, ReservationStatus, WaitingListEntry, WaitingListRequest,
     WaitingListStatus,
 };
 use region_api::{Code, ReservationId, Timestamp};
 use std::sync::Arc;
+use store::db::Db;
 use uuid::Uuid;
 
 use super::place::{find_place_ms, find_rejected};
@@ -17,23 +19,32 @@ use super::regions::ListEntryCaller;
 use crate::app::AppState;
 use crate::join::action::buyer_hash;
 use crate::join::list_checks::{FormerListWish, check_list_entry};
+use crate::limits::LIST_SLOTS_PERCENT;
 use crate::reservation::action::cancel_owned;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::reservation_lookup::look_up_uncached;
 
-/// Stores the caller's entry, or changes it and keeps its place. Mails are in `language`.
+/// Starts the writer of entries, for a node with so many request slots.
+pub(crate) fn start_writer(db: &Db, slots: usize) -> ListEntryWriter {
+    ListEntryWriter::start(db.clone(), (slots * LIST_SLOTS_PERCENT / 100).max(1))
+}
+
+/// Stores the caller's entry, or changes it and keeps its place. Mails are in `language`. Returns
+/// the entry, unless it was deleted meanwhile.
 pub(super) async fn enter(
     caller: ListEntryCaller<'_>,
     view: &ConcertView,
     request: &WaitingListRequest,
     language: &str,
-) -> Result<(), Refusal> {
+) -> Result<Option<WaitingListEntry>, Refusal> {
     let ListEntryCaller { app, parts, session, .. } = caller;
     check_has_list(app, view)?;
+    let _admitted = app.list_writer.admit()?;
     let mut former = find_own(caller, view).await?;
+    let is_first = former.is_none();
     let ended = former.take_if(|it| it.status == WaitingListStatus::Ended);
     if former.as_ref().is_some_and(|it| it.status == WaitingListStatus::Offered) {
-        return Ok(());
+        return Ok(former.map(|it| show(app, view, &it)));
     }
 
     let rejected = match &request.reservation {
@@ -59,7 +70,17 @@ pub(super) async fn enter(
         ended_offer: ended.and_then(|it| it.signed_id),
         has_account: !session.user.is_guest(),
     };
-    Ok(changes::enter(&app.db, &app.list_sizes, &entry).await?)
+    if is_first && app.list_writer.enter_first(&entry).await {
+        return Ok(Some(WaitingListEntry {
+            status: WaitingListStatus::Unconfirmed,
+            since: Timestamp::from_ms(place_ms),
+            quantity: entry.join.quantity.into(),
+            tiers: view.product_names(&entry.join.tiers),
+            reservation: None,
+        }));
+    }
+    app.list_writer.enter(&entry).await?;
+    Ok(find_own(caller, view).await?.map(|it| show(app, view, &it)))
 }
 
 fn check_has_list(app: &AppState, view: &ConcertView) -> Result<(), Refusal> {

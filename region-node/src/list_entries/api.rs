@@ -49,9 +49,9 @@ pub(crate) async fn put_list_entry(
     }
 
     let view = find_public_concert(&app, &concert).await?;
-    Box::pin(action::enter(caller, &view, &request, accepted_language(&parts.headers))).await?;
-    let entry = action::find_own(caller, &view).await?.ok_or_else(no_entry)?;
-    Ok(json_response(StatusCode::OK, &action::show(&app, &view, &entry)))
+    let language = accepted_language(&parts.headers);
+    let entry = Box::pin(action::enter(caller, &view, &request, language)).await?;
+    Ok(json_response(StatusCode::OK, &entry.ok_or_else(no_entry)?))
 }
 
 /// Shows the caller's entry in the waiting list.

@@ -10,7 +10,7 @@ use common::http::Refusal;
 use http::request::Parts;
 use http::{Method, StatusCode};
 use inventory::catalog::concert_view::ConcertView;
-use orders::list_entries::changes::{self, ListEntryError};
+use orders::list_entries::changes::ListEntryError;
 use orders::list_entries::link::ListEntryLink;
 use orders::list_entries::stored::StoredListEntry;
 use std::sync::Arc;
@@ -67,10 +67,11 @@ pub(crate) async fn confirm(
         return Ok(answer);
     }
     let view = find_public_concert(&app, &name).await?;
+    let _admitted = app.list_writer.admit()?;
     if parts.method == Method::POST
         && let Some(entry) = find_linked(&app, &parts, &view).await?
     {
-        match changes::confirm(&app.db, &app.list_sizes, &entry).await {
+        match app.list_writer.confirm(&entry).await {
             Err(ListEntryError::Full) => {
                 let page = ListEntryFacts::notice(ListEntryStage::Full);
                 return page.respond(&app, &parts, &view, StatusCode::CONFLICT);

@@ -1,6 +1,6 @@
 //! The waiting list as buyers see it: they enter, confirm their address, and leave.
 
-mod action;
+pub(crate) mod action;
 pub(crate) mod api;
 mod entry_view;
 pub(crate) mod links;

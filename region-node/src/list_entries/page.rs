@@ -233,7 +233,7 @@ async fn forward_or_enter(
 
     let problem = match opened.to_request(&view, changed.as_ref(), language) {
         Ok(request) => match action::enter(caller, &view, &request, &language.tag).await {
-            Ok(()) => return redirect(&page.link(&list_path(&opened.concert))),
+            Ok(_) => return redirect(&page.link(&list_path(&opened.concert))),
             Err(refusal) => language.say(explain(refusal)?),
         },
         Err(problem) => problem,

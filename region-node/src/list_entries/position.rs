@@ -28,7 +28,7 @@ pub(crate) async fn count_earlier_entries(
     let before_ms = query_value(&parts, "before_ms").and_then(|text| text.parse::<i64>().ok());
     let before_ms = before_ms.ok_or_else(|| Refusal::invalid("before_ms", "must be a number"))?;
     let concert_id = find_concert(&app, &concert).await?.concert_id();
-    let entries = app.list_sizes.count_before(&app.db, concert_id, before_ms).await?;
+    let entries = app.list_writer.sizes.count_before(&app.db, concert_id, before_ms).await?;
     Ok(json_response(StatusCode::OK, &entries))
 }
 
@@ -47,7 +47,8 @@ pub(super) async fn find_position(
     let asked = app.peers.forward_to_all(&request, None, &no_body);
     let answers = tokio::time::timeout(LIST_POSITION_TIMEOUT, asked).await.ok()?;
 
-    let mut ahead = app.list_sizes.count_before(&app.db, entry.concert_id, place_ms).await.ok()?;
+    let mut ahead =
+        app.list_writer.sizes.count_before(&app.db, entry.concert_id, place_ms).await.ok()?;
     for (region, answer) in answers {
         if !app.backups.is_gone(&region) {
             ahead += read_json::<usize>(answer).await?;

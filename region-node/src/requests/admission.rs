@@ -40,7 +40,8 @@ pub(crate) enum RequestKind {
     Other,
     /// Health checks. Never limited, because they decide whether the node counts as alive.
     Health,
-    /// Sessions, concerts and draws. They use the slots of `Other`, but wait for a turn like joins.
+    /// Sessions, concerts, draws and entries of waiting lists. They use the slots of `Other`, but
+    /// wait for a turn like joins.
     BeforeJoin,
 }
 
@@ -68,6 +69,7 @@ impl RequestKind {
             "/" | "/v1/session" | "/v1/challenge" => Self::BeforeJoin,
             _ if starts_with_any(&["/v1/concerts", "/concerts/"]) && reads => Self::BeforeJoin,
             _ if starts_with_any(&["/v1/draws/", "/draws/"]) && reads => Self::BeforeJoin,
+            _ if path.ends_with("/waiting-list") => Self::BeforeJoin,
             _ => Self::Other,
         }
     }
@@ -419,6 +421,8 @@ mod tests {
             (Method::GET, "/concerts/demo", RequestKind::BeforeJoin),
             (Method::GET, "/v1/queues/east/demo", RequestKind::Poll),
             (Method::GET, "/assets/live.js", RequestKind::Other),
+            (Method::PUT, "/v1/concerts/demo/waiting-list", RequestKind::BeforeJoin),
+            (Method::POST, "/v1/waiting-lists", RequestKind::Other),
             (Method::GET, "/readyz", RequestKind::Health),
             (Method::POST, "/concerts/demo/join", RequestKind::Join),
             (Method::GET, "/r/abc", RequestKind::Poll),

@@ -140,6 +140,7 @@ pub async fn enter(
     new: &RequestedListEntry<'_>,
 ) -> Result<(), ListEntryError> {
     let (concert_id, user, email) = (new.concert_id, new.join.user.to_uuid(), &new.contact.email);
+    let is_full = sizes.is_full(db, concert_id).await?;
     let mut client = db.client().await?;
     let tx = client.transaction().await.map_err(DbError::from)?;
     let mut former = lock(&tx, concert_id, user, email).await?;
@@ -156,7 +157,7 @@ pub async fn enter(
         Some(it) if it.is_called && same.is_none() => return Err(ListEntryError::Called),
         _ => {}
     }
-    if former.is_none() && sizes.is_full(&tx, concert_id).await? {
+    if former.is_none() && is_full {
         return Err(ListEntryError::Full);
     }
 
@@ -224,6 +225,7 @@ pub async fn confirm(
     entry: &StoredListEntry,
 ) -> Result<(), ListEntryError> {
     let (concert_id, user, email) = (entry.concert_id, entry.user.to_uuid(), &entry.email);
+    let is_full = sizes.is_full(db, concert_id).await?;
     let mut client = db.client().await?;
     let tx = client.transaction().await.map_err(DbError::from)?;
     let latest = lock(&tx, concert_id, user, email).await?;
@@ -231,7 +233,7 @@ pub async fn confirm(
     if latest.is_none_or(|it| it.status != WaitingListStatus::Unconfirmed) {
         return Ok(());
     }
-    if sizes.is_full(&tx, concert_id).await? {
+    if is_full {
         return Err(ListEntryError::Full);
     }
 

@@ -8,17 +8,25 @@ use region_api::UserHash;
 use sha2::{Digest as _, Sha256};
 use std::time::Duration;
 use store::db::statements::statements;
-use store::db::{Db, DbError, execute, query_one};
+use store::db::{Db, DbError, execute, query};
 
-use crate::limits::{LIST_MAILS_OF_ALL_LISTS, LIST_MAILS_PER_MAILBOX, LIST_MAILS_PER_USER};
+use crate::limits::{
+    BurstAndRate, LIST_MAILS_OF_ALL_LISTS, LIST_MAILS_PER_MAILBOX, LIST_MAILS_PER_USER,
+};
+
+/// In the order of [`subjects`].
+pub(super) const MAIL_LIMITS: [BurstAndRate; 3] =
+    [LIST_MAILS_OF_ALL_LISTS, LIST_MAILS_PER_MAILBOX, LIST_MAILS_PER_USER];
 
 statements! {
-    /// A mail uses `$2` seconds. Returns the seconds of the future that earlier ones have used.
+    /// A mail uses `$2` seconds of each subject. Returns the seconds of the future that are used.
     COUNT_MAIL finds [] = "
-INSERT INTO list_mail_limit AS l VALUES ($1, now() + make_interval(secs => $2))
+INSERT INTO list_mail_limit AS l
+SELECT subject, now() + make_interval(secs => each_s)
+FROM unnest($1::bytea[], $2::float8[]) counted (subject, each_s)
 ON CONFLICT (subject) DO UPDATE
-SET used_until = greatest(l.used_until, now()) + make_interval(secs => $2)
-RETURNING date_part('epoch', used_until - now()) - $2";
+SET used_until = greatest(l.used_until, now()) + (excluded.used_until - now())
+RETURNING subject, date_part('epoch', used_until - now()) AS used_s";
 
     RESET finds ["list_mail_limit_pkey(subject)"] = "
 DELETE FROM list_mail_limit WHERE subject = $1";
@@ -38,6 +46,13 @@ fn mailbox_subjects(concert_id: i32, email: &str) -> [String; 2] {
     [mailbox(email), format!("{concert_id} {}", mailbox(email))]
 }
 
+/// The rows in which a mail counts.
+pub(super) fn subjects(concert_id: i32, user: UserHash, email: &str) -> [Vec<u8>; 3] {
+    let [in_all_lists, in_this_list] = mailbox_subjects(concert_id, email);
+    let of_user = format!("{concert_id} {}", user.to_uuid());
+    [in_all_lists, in_this_list, of_user].map(|subject| Sha256::digest(subject).to_vec())
+}
+
 /// Counts a mail. Beyond a limit, returns the time to wait; the caller must then roll back.
 pub(super) async fn count_mail(
     tx: &Transaction<'_>,
@@ -45,16 +60,15 @@ pub(super) async fn count_mail(
     user: UserHash,
     email: &str,
 ) -> Result<Option<Duration>, DbError> {
-    let [in_all_lists, in_this_list] = mailbox_subjects(concert_id, email);
+    let subjects = subjects(concert_id, user, email);
+    let each_s = MAIL_LIMITS.map(|limit| limit.every.as_secs_f64());
+    let rows = query(tx, COUNT_MAIL.sql, &[&subjects.as_slice(), &each_s.as_slice()]).await?;
+
     let mut wait_s = 0.0_f64;
-    for (subject, limit) in [
-        (in_all_lists, LIST_MAILS_OF_ALL_LISTS),
-        (in_this_list, LIST_MAILS_PER_MAILBOX),
-        (format!("{concert_id} {}", user.to_uuid()), LIST_MAILS_PER_USER),
-    ] {
-        let (subject, each_s) = (Sha256::digest(subject).to_vec(), limit.every.as_secs_f64());
-        let used_s: f64 = query_one(tx, COUNT_MAIL.sql, &[&subject, &each_s]).await?.get(0);
-        wait_s = wait_s.max(used_s - limit.advance().as_secs_f64());
+    for (subject, limit) in subjects.iter().zip(MAIL_LIMITS) {
+        let row = rows.iter().find(|row| row.get::<_, &[u8]>("subject") == subject.as_slice());
+        let used_s: f64 = row.map_or(0.0, |row| row.get("used_s"));
+        wait_s = wait_s.max(used_s - (limit.advance() + limit.every).as_secs_f64());
     }
     Ok((wait_s >= 1.0).then(|| Duration::from_secs_f64(wait_s)))
 }

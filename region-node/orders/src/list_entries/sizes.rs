@@ -1,23 +1,40 @@
 //! Counts the waiting entries of a list. Unconfirmed ones are left out, so they cannot fill it.
 
-use deadpool_postgres::GenericClient;
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::time::Instant;
 use store::db::statements::statements;
-use store::db::{Db, DbError, query_one};
+use store::db::{Db, DbError};
 
-use crate::limits::{LIST_ENTRIES_MAX, LIST_SIZE_LIFE};
+use crate::limits::{LIST_ENTRIES_MAX, LIST_SIZE_LIFE_PER_ENTRY, LIST_SIZE_LIVES};
 
 statements! {
-    PLACES finds ["list_entry_pkey(concert_id)"] = "
-SELECT coalesce(array_agg(place_ms) FILTER (WHERE state = 'waiting'), '{}')
-FROM list_entry WHERE concert_id = $1";
+    PLACES finds ["list_entry_order(concert_id)"] = "
+SELECT ARRAY(
+    SELECT place_ms FROM list_entry WHERE concert_id = $1 AND state = 'waiting' AND min_quantity > 0
+    ORDER BY tiers, min_quantity, place_ms)";
 }
 
 struct CountedListPlaces {
-    read_at: Instant,
+    valid_until: Instant,
     ascending_ms: Vec<i64>,
+}
+
+impl CountedListPlaces {
+    fn new(mut places_ms: Vec<i64>) -> Self {
+        let (shortest, longest) = LIST_SIZE_LIVES.into_inner();
+        let life = (LIST_SIZE_LIFE_PER_ENTRY * places_ms.len() as u32).clamp(shortest, longest);
+        places_ms.sort_unstable();
+        Self { valid_until: Instant::now() + life, ascending_ms: places_ms }
+    }
+
+    fn is_in_use(&self) -> bool {
+        Instant::now() < self.valid_until + *LIST_SIZE_LIVES.end()
+    }
+
+    fn count_before(&self, place_ms: i64) -> usize {
+        self.ascending_ms.partition_point(|ms| *ms < place_ms)
+    }
 }
 
 /// The places in the lists that this node has just read, by concert.
@@ -25,12 +42,8 @@ struct CountedListPlaces {
 pub struct WaitingListSizes(Mutex<HashMap<i32, CountedListPlaces>>);
 
 impl WaitingListSizes {
-    pub(super) async fn is_full(
-        &self,
-        tx: &impl GenericClient,
-        concert_id: i32,
-    ) -> Result<bool, DbError> {
-        Ok(self.count(tx, concert_id, i64::MAX).await? >= LIST_ENTRIES_MAX)
+    pub(super) async fn is_full(&self, db: &Db, concert_id: i32) -> Result<bool, DbError> {
+        Ok(self.count_before(db, concert_id, i64::MAX).await? >= LIST_ENTRIES_MAX)
     }
 
     /// The entries of this region that have an earlier place, in all tiers.
@@ -40,30 +53,39 @@ impl WaitingListSizes {
         concert_id: i32,
         place_ms: i64,
     ) -> Result<usize, DbError> {
-        self.count(&db.client().await?, concert_id, place_ms).await
-    }
-
-    async fn count(
-        &self,
-        client: &impl GenericClient,
-        concert_id: i32,
-        before_ms: i64,
-    ) -> Result<usize, DbError> {
-        let is_fresh = |list: &CountedListPlaces| list.read_at.elapsed() < LIST_SIZE_LIFE;
-        let count =
-            |list: &CountedListPlaces| list.ascending_ms.partition_point(|ms| *ms < before_ms);
-        let known = self.0.lock().get(&concert_id).filter(|list| is_fresh(list)).map(count);
-        if let Some(entries) = known {
+        if let Some(entries) = self.count_known(concert_id, place_ms) {
             return Ok(entries);
         }
 
-        let mut ascending_ms: Vec<i64> =
-            query_one(client, PLACES.sql, &[&concert_id]).await?.get(0);
-        ascending_ms.sort_unstable();
-        let list = CountedListPlaces { read_at: Instant::now(), ascending_ms };
-        let (entries, mut lists) = (count(&list), self.0.lock());
-        lists.retain(|_, list| is_fresh(list));
+        let list = CountedListPlaces::new(db.query_one(PLACES.sql, &[&concert_id]).await?.get(0));
+        let (entries, mut lists) = (list.count_before(place_ms), self.0.lock());
+        lists.retain(|_, list| list.is_in_use());
         lists.insert(concert_id, list);
         Ok(entries)
+    }
+
+    /// `None` if the caller has to read the list. Others use its former places meanwhile, because
+    /// every request of a crowd would otherwise read it too.
+    fn count_known(&self, concert_id: i32, place_ms: i64) -> Option<usize> {
+        let mut lists = self.0.lock();
+        let list = lists.get_mut(&concert_id).filter(|list| list.is_in_use())?;
+        if Instant::now() < list.valid_until {
+            return Some(list.count_before(place_ms));
+        }
+        list.valid_until = Instant::now() + *LIST_SIZE_LIVES.start();
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_one_request_reads_an_outdated_list() {
+        let sizes = WaitingListSizes::default();
+        let list = CountedListPlaces { valid_until: Instant::now(), ascending_ms: vec![1, 5] };
+        sizes.0.lock().insert(7, list);
+        assert_eq!([sizes.count_known(7, 3), sizes.count_known(7, 3)], [None, Some(1)]);
     }
 }

@@ -2,11 +2,17 @@
 
 use super::export::{all_pages, region_with_sales};
 use super::name;
+use futures::future::join_all;
 use harness::local::testing::TestDatabase;
 use orders::export::count_list_entries;
+use orders::list_entries::changes::{ListEntryError, RequestedListEntry};
+use orders::list_entries::writer::ListEntryWriter;
 use orders::notifications::sql::contact::remove_old;
 use orders::settlement::{archive, people};
+use queue::QueueItem;
+use region_api::UserHash;
 use region_api::export::ExportKind;
+use region_api::wire::Contact;
 use region_api::wire::people::PersonRequest;
 use serde_json::json;
 use store::db::{Db, DbError};
@@ -74,4 +80,47 @@ async fn the_archiving_deletes_the_list() {
     archive::delete_rows(&db, &[1]).await.unwrap();
     assert_eq!(stored_entries(&db).await, 0);
     assert!(db.query("SELECT FROM list_due", &[]).await.unwrap().is_empty());
+}
+
+fn guest_entry(user: u8, mailbox: u8) -> RequestedListEntry<'static> {
+    RequestedListEntry {
+        concert_id: 1,
+        join: QueueItem {
+            user: UserHash([user; 16]),
+            request_id: uuid::Uuid::nil(),
+            quantity: 2,
+            tiers: [0].into_iter().collect(),
+            any_quantity: false,
+            identity: None,
+        },
+        contact: Contact { name: "Kim".to_owned(), email: format!("fan{mailbox}@example.org") },
+        language: "en",
+        place_ms: 9,
+        ended_offer: None,
+        has_account: false,
+    }
+}
+
+#[tokio::test]
+async fn first_entries_share_a_transaction_and_count_against_the_limits_of_mails() {
+    let (_database, db) = region_with_sales().await;
+    ListEntryWriter::start(db.clone(), 1).enter(&guest_entry(1, 1)).await.unwrap();
+    let writer = ListEntryWriter::start(db.clone(), 1);
+    let _admitted = writer.admit().unwrap();
+    assert!(writer.admit().is_err());
+    assert_eq!(writer.sizes.count_before(&db, 1, i64::MAX).await.unwrap(), 0);
+
+    let crowd = [(2, 2), (3, 1), (4, 4), (4, 5), (6, 2), (7, 7)].map(|it| guest_entry(it.0, it.1));
+    let stored = join_all(crowd.iter().map(|entry| writer.enter_first(entry))).await;
+    assert_eq!(stored, [true, false, true, false, false, true]);
+    let count = "SELECT count(*), count(DISTINCT e.xmin::text)
+        FROM list_entry e JOIN notification ON notification_id = mail_id";
+    let row = db.query_one(count, &[]).await.unwrap();
+    assert_eq!((row.get::<_, i64>(0), row.get::<_, i64>(1)), (4, 2));
+
+    for user in [8, 9] {
+        writer.enter(&guest_entry(user, 7)).await.unwrap();
+    }
+    let fourth = writer.enter(&guest_entry(10, 7)).await;
+    assert!(matches!(fourth, Err(ListEntryError::TooManyMails(_))));
 }

@@ -1,0 +1,75 @@
+//! Writes a node's entries, and bounds what they take from other sales. All losers of a stadium
+//! come at the same moment.
+
+use common::http::Refusal;
+use deadpool_postgres::{PoolError, TimeoutType};
+use store::db::batcher::DbBatcher;
+use store::db::{Db, DbError};
+use tokio::sync::{Semaphore, SemaphorePermit};
+
+use super::changes::{self, ListEntryError, RequestedListEntry};
+use super::first_entries::{self, FirstListEntry};
+use super::sizes::WaitingListSizes;
+use super::stored::StoredListEntry;
+use crate::limits::{
+    LIST_BATCH_MAX, LIST_BATCH_PAUSE, LIST_TRANSACTION_WAIT_MAX, LIST_TRANSACTIONS_MAX,
+};
+
+/// The batches and the transactions of a node's entries.
+pub struct ListEntryWriter {
+    db: Db,
+    /// The lists that this node has counted.
+    pub sizes: WaitingListSizes,
+    first_entries: DbBatcher<FirstListEntry, bool>,
+    requests: Semaphore,
+    transactions: Semaphore,
+}
+
+impl ListEntryWriter {
+    /// Starts the task of the batches. [`Self::admit`] lets `requests_max` requests pass at a time.
+    pub fn start(db: Db, requests_max: usize) -> Self {
+        let shared = db.clone();
+        let store_all = move |entries| first_entries::store_all(shared.clone(), entries);
+        Self {
+            db,
+            sizes: WaitingListSizes::default(),
+            first_entries: DbBatcher::spawn_paced(LIST_BATCH_MAX, LIST_BATCH_PAUSE, store_all),
+            requests: Semaphore::new(requests_max),
+            transactions: Semaphore::new(LIST_TRANSACTIONS_MAX),
+        }
+    }
+
+    /// Admits a request that makes or confirms an entry, until the result is dropped.
+    pub fn admit(&self) -> Result<SemaphorePermit<'_>, Refusal> {
+        let permit = self.requests.try_acquire();
+        permit.map_err(|_| Refusal::overloaded("too many people are entering waiting lists"))
+    }
+
+    /// Stores the entry of a buyer who has none, unconfirmed and as part of a batch. Returns
+    /// `false` if it needs [`Self::enter`], which also reports any error.
+    pub async fn enter_first(&self, new: &RequestedListEntry<'_>) -> bool {
+        if new.has_account || self.sizes.is_full(&self.db, new.concert_id).await.unwrap_or(true) {
+            return false;
+        }
+        self.first_entries.run(FirstListEntry::of(new)).await.unwrap_or(false)
+    }
+
+    /// See [`changes::enter`].
+    pub async fn enter(&self, new: &RequestedListEntry<'_>) -> Result<(), ListEntryError> {
+        let _turn = self.wait_for_turn().await?;
+        changes::enter(&self.db, &self.sizes, new).await
+    }
+
+    /// See [`changes::confirm`].
+    pub async fn confirm(&self, entry: &StoredListEntry) -> Result<(), ListEntryError> {
+        let _turn = self.wait_for_turn().await?;
+        changes::confirm(&self.db, &self.sizes, entry).await
+    }
+
+    async fn wait_for_turn(&self) -> Result<SemaphorePermit<'_>, DbError> {
+        match tokio::time::timeout(LIST_TRANSACTION_WAIT_MAX, self.transactions.acquire()).await {
+            Ok(Ok(turn)) => Ok(turn),
+            _ => Err(PoolError::Timeout(TimeoutType::Wait).into()),
+        }
+    }
+}
