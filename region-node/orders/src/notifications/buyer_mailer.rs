@@ -440,8 +440,8 @@ impl NotificationSender for BuyerMailer {
                 Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
             }
             // Staff may have changed the address meanwhile. The former one must get no new code.
-            let latest = order::load(&self.db, *concert_id, *entry, *refund_id).await?;
-            if latest.is_none_or(|latest| latest.contact.email != order.contact.email) {
+            let latest = order::load_address(&self.db, *concert_id, *entry).await?;
+            if latest.as_ref() != Some(&order.contact.email) {
                 return Ok(DeliveryResult::postponed());
             }
         }

@@ -53,6 +53,12 @@ CROSS JOIN LATERAL (
     WHERE k.concert_id = r.concert_id AND k.entry = r.entry AND k.user_hash = r.user_hash
     LIMIT 1
 ) k";
+
+    ADDRESS finds [
+        "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
+    ] = "
+SELECT email FROM contact WHERE concert_id = $1 AND entry = $2
+    AND user_hash = (SELECT user_hash FROM reservation WHERE concert_id = $1 AND entry = $2)";
 }
 
 /// A reservation that had tickets, with everything that a mail about it needs.
@@ -204,6 +210,15 @@ pub async fn load(
     refund: Option<Uuid>,
 ) -> Result<Option<ReservedOrder>, DbError> {
     load_in(db, concert_id, entry, refund, None).await
+}
+
+/// Loads only the buyer's e-mail address.
+pub(crate) async fn load_address(
+    db: &Db,
+    concert_id: i32,
+    entry: i64,
+) -> Result<Option<String>, DbError> {
+    Ok(db.query_opt(ADDRESS.sql, &[&concert_id, &entry]).await?.map(|row| row.get("email")))
 }
 
 /// Like [`load`], with the concert's texts in this language instead of the buyer's.
