@@ -28,6 +28,8 @@ pub(super) const REPEAT_AFTER_HEARTBEATS: f64 = 1.5;
 pub(super) const REPORT_GAP_MIN: Duration = Duration::from_millis(10);
 /// Shortest time before a requested report, because it aborts the long poll of the previous one.
 pub(super) const REQUESTED_REPORT_GAP: Duration = Duration::from_millis(50);
+/// Aborted reports in a row after which the next one is answered at once, and not aborted.
+pub(super) const ABORTED_REPORTS_MAX: u32 = 2;
 /// How often the time of the last contact is stored, for the status and for nodes that wait for a
 /// contact after their start.
 pub(super) const CONTACT_STORE_INTERVAL: Duration = Duration::from_secs(2);

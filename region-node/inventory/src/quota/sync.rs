@@ -17,6 +17,7 @@ mod registration;
 
 use arbiter_api::limits::WAIT_MS_MAX;
 use arbiter_api::{ChangeSpan, PoolStock, SyncBody, SyncReply};
+use futures::FutureExt as _;
 use metrics::{counter, gauge};
 use quota_protocol::holder::{HaltReason, RegistrationStep};
 use quota_protocol::message::CurrentRegistration;
@@ -34,9 +35,10 @@ use tokio_util::sync::CancellationToken;
 use super::arbiter_client::{ArbiterClient, ArbiterClientConfig, ArbiterClientError};
 use super::concert_feed::ConcertFeed;
 use super::limits::{
-    ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN, CONTACT_STORE_INTERVAL, HEARTBEAT_MAX,
-    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPEAT_AFTER_HEARTBEATS, REPORT_GAP_MIN,
-    REPORTS_PER_HEARTBEAT_MAX, REQUESTED_REPORT_GAP, STOCK_CONFIRM_INTERVAL,
+    ABORTED_REPORTS_MAX, ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN,
+    CONTACT_STORE_INTERVAL, HEARTBEAT_MAX, HEARTBEAT_MIN, IDLE_READ_INTERVAL,
+    REPEAT_AFTER_HEARTBEATS, REPORT_GAP_MIN, REPORTS_PER_HEARTBEAT_MAX, REQUESTED_REPORT_GAP,
+    STOCK_CONFIRM_INTERVAL,
 };
 use super::pool_exchange::PoolExchange;
 use super::report_repeater::ReportRepeater;
@@ -195,6 +197,8 @@ struct SyncSession<'a> {
     contact_at: Option<Instant>,
     stock_confirmed_at: Option<Instant>,
     idle_rounds: u32,
+    /// Reports since the last answer that a newer one has replaced.
+    aborted_reports: u32,
 }
 
 impl<'a> SyncSession<'a> {
@@ -228,6 +232,7 @@ impl<'a> SyncSession<'a> {
             contact_at: None,
             stock_confirmed_at: None,
             idle_rounds: 0,
+            aborted_reports: 0,
         }))
     }
 
@@ -322,7 +327,11 @@ impl<'a> SyncSession<'a> {
             return Ok(NextExchange::AtOnce);
         };
         db_fail_point!("quota.before_report");
-        let may_wait = span.is_last && !pools.has_backlog();
+        // Many sales request reports faster than a far arbiter answers. If each request aborted a
+        // report, no grant would arrive.
+        let is_requested = self.services.arbiter_lease.report_requested().now_or_never().is_some();
+        let is_hurried = is_requested || self.aborted_reports >= ABORTED_REPORTS_MAX;
+        let may_wait = span.is_last && !pools.has_backlog() && !is_hurried;
         let wait_ms =
             if may_wait { (self.heartbeat.as_millis() as u64).min(WAIT_MS_MAX) } else { 0 };
         let body = SyncBody {
@@ -341,13 +350,15 @@ impl<'a> SyncSession<'a> {
             reply = self.client.sync(&body) => reply?,
             // A region that catches up is answered at once, and must not drop its page.
             () = report_requested, if may_wait && !self.has_more_concerts => {
+                self.aborted_reports += 1;
                 return Ok(NextExchange::AtOnce);
             }
         };
         counter!("boxoffice_quota_syncs_total").increment(1);
+        self.aborted_reports = 0;
         pools.acknowledge(reply.report_cursor);
         let is_reported = span.is_last && reply.report_cursor == Some(span.end());
-        self.handle_reply(reply, &state, pools, is_reported).await
+        self.handle_reply(reply, &state, pools, is_reported && !is_hurried).await
     }
 
     /// A reply to a repetition renews the calls that the leader keeps for this region. The rest is

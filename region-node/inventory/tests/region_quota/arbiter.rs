@@ -46,6 +46,8 @@ pub(crate) struct ArbiterState {
     /// Percentages of exchanges whose request is lost, whose reply is lost, whose request is
     /// handled twice, and whose reply is delayed.
     pub(crate) faults: [u32; 4],
+    /// Delays every report.
+    pub(crate) round_trip: Option<Duration>,
     pub(crate) heard: u64,
     /// Reports that waited for changes, which a repetition never does.
     pub(crate) long_polls: u64,
@@ -345,6 +347,10 @@ async fn sync(Shared(arbiter): Shared<TestArbiter>, Json(body): Json<SyncBody>) 
     }
     if happens_randomly(late) {
         tokio::time::sleep(Duration::from_millis(rand::random::<u64>() % 60)).await;
+    }
+    let round_trip = arbiter.state.lock().round_trip;
+    if let Some(round_trip) = round_trip {
+        tokio::time::sleep(round_trip).await;
     }
     // A reply that was made before the report was handled arrives like one that was overtaken.
     let early = arbiter.state.lock().reply(&body);

@@ -8,6 +8,7 @@ use inventory::peers::outage_watch::{self, OutageWatch};
 use quota_protocol::{PoolId, QuotaCommand};
 use region_api::Timestamp;
 use std::sync::Arc;
+use std::time::Duration;
 use store::db::Db;
 use tests::region::{db_config, migrated_database};
 use tests::wait_until;
@@ -191,4 +192,24 @@ async fn a_report_without_a_free_connection_keeps_the_session() {
     drop(occupied);
     busy.wait_for_heartbeats().await;
     assert_eq!(session().await, before);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn grants_arrive_although_reports_are_requested_faster_than_they_are_answered() {
+    let busy = BusyRegion::start(&["demo"]).await;
+    let services = busy.region.services().clone();
+    busy.arbiter.state.lock().round_trip = Some(Duration::from_millis(120));
+    let sales = tokio::spawn(async move {
+        let mut batches = tokio::time::interval(Duration::from_millis(10));
+        loop {
+            batches.tick().await;
+            services.arbiter_lease.request_report();
+        }
+    });
+
+    for granted in [20, 30] {
+        busy.order("demo", granted, 0);
+        busy.wait_for_report("demo", granted, 0).await;
+    }
+    sales.abort();
 }
