@@ -469,6 +469,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     let (db, queue, region) = (app.db.clone(), app.queue.clone(), app.config.region.clone());
     spawn(Box::pin(catalog::run(app.catalog.clone(), db, queue, region, stop())));
     spawn(Box::pin(app.db.clone().close_idle_connections(stop())));
+    spawn(Box::pin(store::db::idle_watch::run(app.db.clone(), stop())));
     spawn(Box::pin(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop())));
     spawn(Box::pin(rollback_guard::run(app.services.clone(), stop())));
     spawn(Box::pin(orders::revenue::run(app.db.clone(), app.shop_zone(), stop())));

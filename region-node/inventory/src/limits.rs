@@ -58,8 +58,7 @@ pub const TICKET_SUMS_INTERVALS: RangeInclusive<Duration> =
     Duration::from_secs(10)..=Duration::from_secs(30);
 /// That interval for each concert on sale: about a thousand times what its rows take to read.
 pub const TICKET_SUMS_PAUSE_PER_CONCERT: Duration = Duration::from_millis(15);
-/// Longest pause of a background task that finds no work. Its queries are most of what an idle
-/// region costs.
+/// Longest pause of a background task that finds no work, unless the whole region is idle.
 pub const IDLE_TASK_PAUSE: Duration = Duration::from_secs(1);
 /// Pages of lists that a node keeps, each up to a megabyte.
 pub const CACHED_LISTS_MAX: usize = 32;

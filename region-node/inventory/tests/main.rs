@@ -5,6 +5,7 @@
 extern crate region_node_inventory as inventory;
 
 mod allocator_steps;
+mod idle_region;
 mod region_books;
 mod region_quota;
 mod revocations;

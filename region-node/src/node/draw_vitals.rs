@@ -25,6 +25,8 @@ pub(super) struct DrawReadings {
     /// When each draw was first seen in its present state.
     since: BTreeMap<(DrawName, DrawState), Instant>,
     draw_reading: JoinSet<Option<Vec<DrawStatus>>>,
+    /// When the latest reading began, unless it failed or found draws.
+    read_at: Option<Instant>,
     beacon: BeaconVitals,
     /// When the beacon was last asked, and whether it gave a valid round.
     beacon_answer: Option<(Instant, bool)>,
@@ -40,6 +42,7 @@ impl DrawReadings {
             draws: Vec::new(),
             since: BTreeMap::new(),
             draw_reading: JoinSet::new(),
+            read_at: None,
             beacon: BeaconVitals { key, is_quicknet, answers: None },
             beacon_answer: None,
             beacon_check: JoinSet::new(),
@@ -52,12 +55,14 @@ impl DrawReadings {
             self.beacon_answer = Some((Instant::now(), answers));
         }
         if let Some(Ok(draws)) = self.draw_reading.try_join_next() {
+            self.read_at = self.read_at.filter(|_| draws.as_ref().is_some_and(Vec::is_empty));
             self.note(draws);
         }
 
         if !app.allocator.is_coordinator() {
             self.note(Some(Vec::new()));
-        } else if self.draw_reading.is_empty() {
+        } else if self.draw_reading.is_empty() && !app.db.idle().is_idle_since(self.read_at) {
+            self.read_at = Some(Instant::now());
             let (db, region) = (app.db.clone(), app.config.region.clone());
             self.draw_reading.spawn(async move {
                 timeout(DRAW_VITALS_TIMEOUT, status::load_running(&db, &region)).await.ok()?.ok()

@@ -34,8 +34,8 @@ use region_api::wire::OrderHistory;
 use region_api::{ReservationId, Timestamp};
 use std::cmp::Reverse;
 use std::collections::VecDeque;
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use store::db::DbError;
 use tokio::task::JoinSet;
@@ -319,7 +319,10 @@ fn node_name(app: &AppState) -> String {
 }
 
 fn capacity(app: &AppState) -> NodeCapacity {
-    let available = std::thread::available_parallelism().map_or(1, usize::from);
+    // Read once, like the runtime does, because it opens several files of the cgroup.
+    static AVAILABLE: OnceLock<usize> = OnceLock::new();
+    let read = || std::thread::available_parallelism().map_or(1, usize::from);
+    let available = *AVAILABLE.get_or_init(read);
     let processors = app.config.worker_threads.unwrap_or(available).min(available);
     let redis_shards = app.queue.health().servers.iter().filter(|server| server.up).count();
     NodeCapacity {
@@ -361,6 +364,9 @@ fn waiting_calls(app: &AppState) -> u32 {
 async fn count_paying(app: &AppState) -> Option<u32> {
     if !app.allocator.is_coordinator() {
         return None;
+    }
+    if app.db.idle().is_idle() {
+        return Some(0);
     }
     let count = timeout(VITALS_QUERY_TIMEOUT, console::count_holds(&app.db, PAYING_COUNTED_MAX));
     count.await.ok()?.ok().map(to_u32)

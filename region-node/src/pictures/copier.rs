@@ -27,7 +27,7 @@ pub(crate) async fn run(app: Arc<AppState>) {
                     tracing::warn!(picture = %id, cause = refusal.detail(), "picture.not_copied");
                 }
             }
-            tokio::time::sleep(limits::MISSING_PICTURES_INTERVAL).await;
+            app.db.idle().pause(limits::MISSING_PICTURES_INTERVAL).await;
         }
     };
     app.shutdown.run_until_cancelled(work).await;

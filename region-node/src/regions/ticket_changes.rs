@@ -2,11 +2,12 @@
 //! records which of them that one admitted while this region was lost.
 
 use axum::extract::State;
-use axum::response::Response;
+use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use common::http::Refusal;
-use http::StatusCode;
+use http::header::{ETAG, IF_NONE_MATCH};
 use http::request::Parts;
+use http::{HeaderValue, StatusCode};
 use orders::tickets::sql::{door_events, invoice_copies};
 use region_api::Code;
 use region_api::wire::admitted_codes::AdmittedCodes;
@@ -14,12 +15,14 @@ use region_api::wire::invoice_copies::SeriesPosition;
 use region_api::wire::undo_check::UndoneCheckIns;
 use region_api::wire::{TicketChangesAnswer, TicketChangesRequest};
 use std::sync::Arc;
+use store::db::idle_watch;
 
 use crate::app::AppState;
 use crate::requests::caller;
 use crate::requests::handler_helpers::json_response;
 
-/// Lists changed tickets for the backup region.
+/// Lists changed tickets for the backup region. The `ETag` of an idle region stands for its whole
+/// database, so `304` also says that there are no new invoices.
 pub(crate) async fn get_ticket_changes(
     State(app): State<Arc<AppState>>,
     parts: Parts,
@@ -35,6 +38,11 @@ pub(crate) async fn get_ticket_changes(
         complete?;
     }
     app.outage_watch.note_report(asked.more_used);
+
+    let tag = idle_watch::read_tag(&app.db).await.and_then(|it| HeaderValue::try_from(it).ok());
+    if tag.is_some() && parts.headers.get(IF_NONE_MATCH) == tag.as_ref() {
+        return Ok(StatusCode::NOT_MODIFIED.into_response());
+    }
     let changes = match asked.copied {
         // An older copy of the database must not replace the copies that a continuation needs.
         Some(position) if !app.services.arbiter_lease.is_registered() => {
@@ -42,7 +50,11 @@ pub(crate) async fn get_ticket_changes(
         }
         copied => app.tickets.changes(copied.as_ref()).await?,
     };
-    Ok(json_response(StatusCode::OK, &changes))
+    let mut response = json_response(StatusCode::OK, &changes);
+    if let Some(tag) = tag {
+        response.headers_mut().insert(ETAG, tag);
+    }
+    Ok(response)
 }
 
 /// `POST /v1/tickets/invoices`: lists invoices and credit notes for the backup region.

@@ -67,6 +67,20 @@ pub(crate) const OPENING_FAILURES_LIFE: Duration = Duration::from_secs(60);
 /// the tickets. Payments open slower if necessary.
 pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
 
+/// Time without a commit or an active concert after which a region may be idle. Longer than the
+/// pauses between the steps of background work.
+pub(crate) const IDLE_AFTER: Duration = Duration::from_secs(3);
+/// Interval of looking for commits: as short as the pause of any task that rests meanwhile.
+pub(crate) const IDLE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// Interval at which an idle region looks for work that becomes due without a commit.
+pub(crate) const IDLE_SEARCH_INTERVAL_MS: u64 = 20_000;
+/// How far it looks ahead: more than that interval and the minute in which a sale is prepared.
+pub(crate) const IDLE_LOOK_AHEAD: Duration = Duration::from_secs(90);
+/// Longest rest of a task, in case that search misses its work.
+pub(crate) const IDLE_PAUSE_MAX: Duration = Duration::from_secs(120);
+/// Time between two tasks that wake: enough for a query that finds nothing.
+pub(crate) const IDLE_WAKE_GAP: Duration = Duration::from_millis(5);
+
 /// JSON of the seat maps in a node's memory: 16 stadiums, or 3,000 theatres. Reading triples it.
 pub const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;
 /// Days for which a map without a concert is kept: longer than a theatre's break between seasons.

@@ -149,8 +149,9 @@ impl PaymentPace {
             return Ok(());
         }
         let Ok(changing) = self.changing.clone().try_lock_owned() else { return Ok(()) };
-        let due_follow_ups = sql::count_due_follow_ups(db).await?;
-        let wait = sql::load(db).await?.wait;
+        let is_idle = db.idle().is_idle() && self.waiting_calls() == 0;
+        let due_follow_ups = if is_idle { 0 } else { sql::count_due_follow_ups(db).await? };
+        let wait = if is_idle { Duration::ZERO } else { sql::load(db).await?.wait };
 
         // Taken first, so that a full pool cannot prevent the move after the limits have changed.
         let client = db.client().await?;

@@ -7,6 +7,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("buyer_limits", crate::leases::buyer_limits::STATEMENTS),
     ("continuation", crate::holder::continuation::STATEMENTS),
     ("holder", crate::holder::STATEMENTS),
+    ("idle_watch", crate::db::idle_watch::sql::STATEMENTS),
     ("notifications::store", crate::notifications::store::STATEMENTS),
     ("payments::pace", crate::payment_pace::sql::STATEMENTS),
     ("settlement", crate::concerts::settlement::STATEMENTS),

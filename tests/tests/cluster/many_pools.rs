@@ -136,7 +136,11 @@ async fn idle_work(test_cluster: &TestCluster) -> [i64; 3] {
         [row.get(0), row.get(1), reports]
     };
     let before = so_far().await;
-    tokio::time::sleep(Duration::from_secs(4)).await;
+    for _ in 0..4 {
+        // An empty commit keeps the background tasks from resting, which would hide their cost.
+        sql.batch_execute("SELECT pg_current_xact_id()").await.unwrap();
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
     let after = so_far().await;
     std::array::from_fn(|n| after[n] - before[n])
 }

@@ -79,10 +79,13 @@ async fn work_so_far(test_region: &TestRegion) -> [i64; 3] {
     [row.get(0), row.get(1), info.get("total_commands_processed").unwrap()]
 }
 
-/// The work of five seconds in which only an edge asks for the status.
+/// The work of five seconds in which only an edge asks for the status. Empty commits keep the
+/// background tasks from resting, which would hide their cost.
 async fn idle_work(test_region: &TestRegion) -> [i64; 3] {
+    let sql = test_region.sql().await.unwrap();
     let before = work_so_far(test_region).await;
     for _ in 0..5 {
+        sql.batch_execute("SELECT pg_current_xact_id()").await.unwrap();
         test_region.status().await.unwrap();
         tokio::time::sleep(Duration::from_secs(1)).await;
     }

@@ -116,12 +116,12 @@ async fn keep_lease(
     state: &AllocatorState,
 ) -> Result<Infallible, DbError> {
     let arbiter_lease = &services.arbiter_lease;
-    let (mut renewed_at, mut cleaned_at) = (Instant::now(), Instant::now());
+    let (mut renew_at, mut cleaned_at) = (Instant::now() + RENEWAL_INTERVAL, Instant::now());
     loop {
         let another_reports = !lease.is_coordinator && !arbiter_lease.is_standalone();
         tokio::select! {
-            () = sleep_until(renewed_at + RENEWAL_INTERVAL) => {
-                renewed_at = Instant::now();
+            () = sleep_until(renew_at) => {
+                renew_at = Instant::now() + services.db.idle().align(RENEWAL_INTERVAL);
                 renew_lease(lease, services, state).await?;
             }
             () = sleep_until(cleaned_at + CLEAN_UP_INTERVAL), if lease.is_coordinator => {

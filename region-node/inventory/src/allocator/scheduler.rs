@@ -53,6 +53,8 @@ pub struct Allocator {
     /// When the next pass is due, and how many there were.
     pass_at: Instant,
     passes: u32,
+    /// The region was idle at the latest pass.
+    has_skipped_pass: bool,
 }
 
 impl Allocator {
@@ -92,6 +94,7 @@ impl Allocator {
             turns: JoinSet::new(),
             pass_at: Instant::now(),
             passes: 0,
+            has_skipped_pass: false,
         })
     }
 
@@ -163,6 +166,8 @@ impl Allocator {
         let is_idle = self.running.is_empty() && self.waiting.is_empty();
         let interval = if is_idle { IDLE_WAIT } else { BATCH_WAIT };
         let rest = interval.saturating_sub(round_began.elapsed()).max(Duration::from_millis(1));
+        let is_aligned = self.decider.services.db.idle().is_idle();
+        let rest = if is_aligned { store::clock::until_next(interval) } else { rest };
         tokio::select! {
             () = tokio::time::sleep(rest) => {}
             () = self.decider.services.stock_returned.notified() => {}
@@ -175,8 +180,12 @@ impl Allocator {
         if !services.arbiter_lease.is_registered() {
             return Ok(());
         }
-        let is_pass = self.pass_at <= Instant::now();
+        let has_woken = self.has_skipped_pass && !services.db.idle().is_idle();
+        let is_pass = has_woken || self.pass_at <= Instant::now();
         let mut marks = services.queue.marks((!is_pass).then_some(RECENT_MARKS)).await?;
+        if !marks.is_empty() {
+            services.db.idle().note_activity();
+        }
         marks.retain(|concert_id, _| self.share.contains(*concert_id));
         for (&concert_id, &age) in &marks {
             if let Some(marked) = self.running.get(&concert_id) {
@@ -247,8 +256,19 @@ impl Allocator {
         marks: &MarkAges,
     ) -> Result<(), RegionServicesError> {
         let db = &services.db;
+        let has_concerts = !self.waiting.is_empty() || !self.running.is_empty();
+        let searches = self.passes.is_multiple_of(SEARCH_PASSES);
+        self.has_skipped_pass = db.idle().is_idle() && !has_concerts && !searches;
         if self.share.is_coordinator {
             services.payment_pace.follow_limits(db).await?;
+        }
+        if self.has_skipped_pass {
+            self.decider.connections.prepare(0, false).await;
+            self.passes = self.passes.wrapping_add(1);
+            return Ok(());
+        }
+
+        if self.share.is_coordinator {
             concert_activity::close_sales_without_queue(db, limits::SALES_CLOSED_MAX).await?;
         }
         self.follow_marks(services, marks).await?;
@@ -263,7 +283,7 @@ impl Allocator {
         } else {
             self.due_elsewhere.extend(due.iter().filter(|id| !self.share.contains(**id)));
         }
-        if self.passes.is_multiple_of(SEARCH_PASSES) {
+        if searches {
             due.extend(waitlist::concerts_with_waiting_buyers(db).await?);
         }
         for concert_id in due {

@@ -159,6 +159,9 @@ impl ConcertView {
             self.used.store(true, Ordering::Relaxed);
         }
     }
+    pub(super) fn is_used(&self) -> bool {
+        self.used.load(Ordering::Relaxed)
+    }
     pub(super) fn take_used(&self) -> bool {
         self.used.swap(false, Ordering::Relaxed)
     }

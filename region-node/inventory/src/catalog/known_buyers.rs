@@ -24,7 +24,7 @@ pub struct KnownBuyers {
     known: RwLock<HashSet<(i32, u64), RandomState>>,
 }
 
-/// Time of the newest sale that was read.
+/// Time until which the sales were read.
 #[derive(Debug, Default)]
 pub(super) struct BuyersProgress {
     since_ms: u64,
@@ -46,6 +46,7 @@ impl KnownBuyers {
         &self,
         db: &Db,
         progress: &mut BuyersProgress,
+        now_ms: u64,
     ) -> Result<(), DbError> {
         let most = limits::BUYERS_READ_MAX;
         let mut since_ms = progress.since_ms.saturating_sub(LATE_ROWS_MS);
@@ -57,6 +58,9 @@ impl KnownBuyers {
             progress.since_ms = progress.since_ms.max(newest_ms);
             since_ms = newest_ms;
             if !more {
+                // Otherwise the last seconds of a sale would be read again until the next sale.
+                let settled_ms = now_ms.saturating_sub(limits::LATE_ROWS_MS);
+                progress.since_ms = progress.since_ms.max(settled_ms);
                 break;
             }
         }

@@ -12,6 +12,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 use store::concerts::concert_activity::{self, ConcertStamp};
 use store::db::{Db, DbError};
+use tokio::time::sleep;
 
 use super::concert_view::ConcertView;
 use super::known_buyers::BuyersProgress;
@@ -46,6 +47,7 @@ pub(super) async fn run(catalog: &ConcertCatalog, builder: &ViewBuilder) {
     let mut refresher = CatalogRefresher::default();
     let (mut failing, mut is_full) = (false, true);
     loop {
+        let began = Instant::now();
         let refreshed = match is_full {
             true => refresher.refresh_all(catalog, builder).await,
             false => refresher.refresh_definitions(catalog, builder).await,
@@ -60,10 +62,31 @@ pub(super) async fn run(catalog: &ConcertCatalog, builder: &ViewBuilder) {
             catalog.has_failed.store(failing, Ordering::Relaxed);
         }
         catalog.refreshed.notify_waiters();
+
+        let (idle, until) = (builder.db.idle(), refresher.sums_due_at.unwrap_or(began));
+        let is_current = is_full && !failing && idle.is_idle_since(Some(began));
         is_full = tokio::select! {
-            () = tokio::time::sleep(limits::CATALOG_REFRESH / 2) => !is_full || failing,
+            () = sleep(limits::CATALOG_REFRESH / 2), if !is_current => !is_full || failing,
+            () = confirm_while_unused(catalog, builder, until), if is_current => true,
+            () = idle.wait_for_activity(), if is_current => true,
             () = catalog.wake.notified() => true,
         };
+    }
+}
+
+/// Counts the catalog of an idle region as refreshed, until buyers come or the time is over.
+async fn confirm_while_unused(catalog: &ConcertCatalog, builder: &ViewBuilder, until: Instant) {
+    loop {
+        sleep(store::clock::until_next(limits::CATALOG_REFRESH)).await;
+        let is_used = catalog.views.load().values().any(|it| it.is_used() || it.waiting() > 0);
+        if is_used || until <= Instant::now() {
+            return;
+        }
+        let has_no_marks = builder.queue.marks(None).await.is_ok_and(|marks| marks.is_empty());
+        if !has_no_marks || !builder.db.idle().is_idle() {
+            return;
+        }
+        catalog.refreshed_at_ms.store(catalog.uptime_ms(Instant::now()).max(1), Ordering::Relaxed);
     }
 }
 
@@ -99,6 +122,9 @@ impl CatalogRefresher {
         catalog.has_due_lists.store(notable.has_due_lists, Ordering::Relaxed);
         // Without Redis nobody can join.
         let marks = builder.queue.marks(None).await.ok();
+        if marks.as_ref().is_none_or(|marks| !marks.is_empty()) {
+            db.idle().note_activity();
+        }
         let noted: Vec<_> = catalog.cancelled.lock().iter().copied().collect();
         let cancelled: Vec<i32> = noted.iter().map(|(id, _)| *id).collect();
         let joined = catalog.joined.load(Ordering::Relaxed);
@@ -122,7 +148,7 @@ impl CatalogRefresher {
         // These entries had been written to the database before it was read.
         catalog.forget_cancelled(&noted);
         catalog.refreshed_at_ms.store(catalog.uptime_ms(Instant::now()).max(1), Ordering::Relaxed);
-        catalog.buyers.refresh(db, &mut self.buyers).await
+        catalog.buyers.refresh(db, &mut self.buyers, notable.now_ms).await
     }
 
     /// Sums up the tickets on sale when that is due: less often if there are many concerts.

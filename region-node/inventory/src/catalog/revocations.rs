@@ -241,7 +241,7 @@ pub async fn send(
             }
         };
         tokio::select! {
-            () = tokio::time::sleep(pause) => {}
+            () = db.idle().pause(pause) => {}
             () = added, if is_idle => {}
             () = shutdown.cancelled() => return,
         }

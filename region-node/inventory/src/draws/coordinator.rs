@@ -65,7 +65,7 @@ pub async fn run(context: DrawContext, shutdown: CancellationToken) {
             }
         }
         tokio::select! {
-            () = tokio::time::sleep(limits::DRAW_SEARCH_INTERVAL) => {}
+            () = context.services.db.idle().pause(limits::DRAW_SEARCH_INTERVAL) => {}
             () = shutdown.cancelled() => return,
         }
     }

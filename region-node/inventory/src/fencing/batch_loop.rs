@@ -88,7 +88,7 @@ pub async fn run<W: BatchTask>(task: &W, services: &RegionServices, shutdown: &C
         };
         failing_concerts.set(batches.failing.0.len() as f64);
         tokio::select! {
-            () = tokio::time::sleep(pause) => {}
+            () = services.db.idle().pause(pause) => {}
             Some(ended) = batches.running.next() => batches.note_end(ended),
             () = shutdown.cancelled() => return batches.finish().await,
         }

@@ -36,7 +36,7 @@ pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
             }
         };
         tokio::select! {
-            () = tokio::time::sleep(pause) => {}
+            () = services.db.idle().pause(pause) => {}
             () = shutdown.cancelled() => return,
         }
     }

@@ -82,7 +82,7 @@ pub async fn run(watch: Arc<OutageWatch>, db: Db, shutdown: CancellationToken) {
             if works {
                 watch.note_database_answer();
             }
-            sleep(limits::PEER_CHECK_INTERVAL).await;
+            sleep(db.idle().align(limits::PEER_CHECK_INTERVAL)).await;
         }
     };
     shutdown.run_until_cancelled(checks).await;
@@ -91,6 +91,10 @@ pub async fn run(watch: Arc<OutageWatch>, db: Db, shutdown: CancellationToken) {
 /// A server whose commits fill the pool while they wait for a lost standby answers, but serves
 /// nobody.
 async fn is_working(db: &Db) -> Result<bool, DbError> {
+    // The idle watch has just had an answer.
+    if db.idle().is_idle() {
+        return Ok(true);
+    }
     if !db.is_pool_full() {
         return db.query_one("SELECT 1", &[]).await.map(|_| true);
     }

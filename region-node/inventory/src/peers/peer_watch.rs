@@ -236,7 +236,7 @@ pub async fn run(watch: Arc<PeerWatch>, peer: PeerClient, shutdown: Cancellation
             .map(|answer| JoinIntake::of_answer(answer.headers(), answer.status().is_success()));
         watch.note(&peer.region, began, found);
         tokio::select! {
-            () = tokio::time::sleep(limits::PEER_CHECK_INTERVAL) => {}
+            () = tokio::time::sleep(clock::until_next(limits::PEER_CHECK_INTERVAL)) => {}
             () = shutdown.cancelled() => return,
         }
     }

@@ -78,8 +78,7 @@ pub(super) const MOVING_CONCERTS_MAX: usize = 100;
 /// How often the newest ledger rows are read again, for transactions that committed late.
 pub(super) const LEDGER_RECHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Each recheck also reads the counters of this many unchanged concerts: 2,000 in four minutes.
-/// It only finds a transaction that took seconds and was the last one of its concert, and it is the
-/// most expensive query of an idle region.
+/// It only finds a transaction that took seconds and was the last one of its concert.
 pub(super) const SWEPT_CONCERTS_MAX: usize = 8;
 /// Wait after which a buyer also asks for the tiers after the first. Free tickets of the first tier
 /// arrive from other regions within a few heartbeats.

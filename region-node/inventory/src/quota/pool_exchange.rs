@@ -52,6 +52,8 @@ pub(super) struct PoolExchange {
     is_moving: bool,
     /// When a pool last changed whose buyers may be choosing seats.
     seats_changed_at: Option<Instant>,
+    /// All counters were read after this time. `None` while there is demand.
+    complete_at: Option<Instant>,
 }
 
 impl PoolExchange {
@@ -77,6 +79,7 @@ impl PoolExchange {
             answered: None,
             is_moving: false,
             seats_changed_at: None,
+            complete_at: None,
         })
     }
 
@@ -87,6 +90,7 @@ impl PoolExchange {
         catalog: &ConcertCatalog,
     ) -> Result<RegionHolderState, DbError> {
         self.is_moving |= self.collect_moves().await;
+        self.complete_at = None;
         self.unread.extend(self.ledger.concerts_to_read(&self.db, &self.reported).await?);
         let state = self.read_counters().await?;
         let mut demands = self.demand_meter.measure(services, catalog, &self.reported).await?;
@@ -94,8 +98,15 @@ impl PoolExchange {
         if self.reported.has_seat_choice() {
             seat_wishes::add_to(&self.db, &mut demands).await?;
         }
+        self.complete_at = self.ledger.full_sweep_at.filter(|_| demands.is_empty());
         self.reported.store_demands(demands);
         Ok(state)
+    }
+
+    /// Whether [`Self::read_changes`] would find nothing, because the region is idle.
+    pub(super) fn is_current(&self) -> bool {
+        let has_work = self.has_backlog() || !self.unread.is_empty() || self.mover.running() > 0;
+        !has_work && self.db.idle().is_idle_since(self.complete_at)
     }
 
     /// Returns whether tickets have moved since the last call.
@@ -330,13 +341,23 @@ struct LedgerWatch {
     rechecked_at: Instant,
     /// The concert after which the sweep continues.
     swept: Option<ConcertId>,
+    sweep_began_at: Instant,
+    /// When the latest sweep began that has reached the last concert.
+    full_sweep_at: Option<Instant>,
 }
 
 impl LedgerWatch {
     /// Begins at the end of the ledger. Read all counters afterwards.
     async fn start(db: &Db) -> Result<Self, DbError> {
         let latest = holder::last_ledger_id(db).await?;
-        Ok(Self { latest, earlier: [latest; 2], rechecked_at: Instant::now(), swept: None })
+        Ok(Self {
+            latest,
+            earlier: [latest; 2],
+            rechecked_at: Instant::now(),
+            swept: None,
+            sweep_began_at: Instant::now(),
+            full_sweep_at: None,
+        })
     }
 
     /// The concerts whose counters have to be read for the next report.
@@ -352,8 +373,14 @@ impl LedgerWatch {
         let mut concerts: BTreeSet<_> = moved.into_keys().collect();
         if rechecks {
             (self.earlier, self.rechecked_at) = ([self.earlier[1], self.latest], Instant::now());
+            if self.swept.is_none() {
+                self.sweep_began_at = self.rechecked_at;
+            }
             let swept = reported.concerts_after(self.swept, SWEPT_CONCERTS_MAX);
             self.swept = swept.last().copied().filter(|_| swept.len() == SWEPT_CONCERTS_MAX);
+            if self.swept.is_none() {
+                self.full_sweep_at = Some(self.sweep_began_at);
+            }
             concerts.extend(swept);
         }
         Ok(concerts)

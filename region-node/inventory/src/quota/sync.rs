@@ -16,7 +16,7 @@
 mod registration;
 
 use arbiter_api::limits::WAIT_MS_MAX;
-use arbiter_api::{ChangeSpan, PoolStock, SyncBody, SyncReply};
+use arbiter_api::{PoolStock, SyncBody, SyncReply};
 use futures::FutureExt as _;
 use metrics::{counter, gauge};
 use quota_protocol::holder::{HaltReason, RegistrationStep};
@@ -199,6 +199,8 @@ struct SyncSession<'a> {
     idle_rounds: u32,
     /// Reports since the last answer that a newer one has replaced.
     aborted_reports: u32,
+    /// The state after the latest answer, if that left nothing to do in an idle region.
+    idle_state: Option<RegionHolderState>,
 }
 
 impl<'a> SyncSession<'a> {
@@ -233,6 +235,7 @@ impl<'a> SyncSession<'a> {
             stock_confirmed_at: None,
             idle_rounds: 0,
             aborted_reports: 0,
+            idle_state: None,
         }))
     }
 
@@ -245,7 +248,11 @@ impl<'a> SyncSession<'a> {
         self.idle_rounds =
             if self.context.allocator.is_coordinator() { 0 } else { self.idle_rounds + 1 };
         self.client.refresh();
-        let state = self.load_state().await?;
+        let is_current = self.pools.as_ref().is_some_and(PoolExchange::is_current);
+        let state = match self.idle_state.take() {
+            Some(state) if is_current => state,
+            _ => self.load_state().await?,
+        };
         if state.holder().halted().is_some() {
             self.repeater.forget();
             if state.holder().is_continuing() {
@@ -263,7 +270,7 @@ impl<'a> SyncSession<'a> {
                 Some(pools) => pools,
                 None => PoolExchange::start(&self.context.services).await?,
             };
-            let next = self.report(&mut pools).await;
+            let next = self.report(&mut pools, state).await;
             self.pools = Some(pools);
             next?
         };
@@ -319,8 +326,15 @@ impl<'a> SyncSession<'a> {
 
     /// Sends a heartbeat with a report. The arbiters answer when they have changes. Stops waiting
     /// if this region requests a new report.
-    async fn report(&mut self, pools: &mut PoolExchange) -> Result<NextExchange, SyncError> {
-        let state = pools.read_changes(self.services, &self.context.catalog).await?;
+    async fn report(
+        &mut self,
+        pools: &mut PoolExchange,
+        mut state: RegionHolderState,
+    ) -> Result<NextExchange, SyncError> {
+        let is_idle = pools.is_current();
+        if !is_idle {
+            state = pools.read_changes(self.services, &self.context.catalog).await?;
+        }
         pools.return_seats(&state).await?;
         let Some((report, span)) = pools.next_report(&state) else {
             self.must_check_registration = true;
@@ -330,6 +344,9 @@ impl<'a> SyncSession<'a> {
         // Many sales request reports faster than a far arbiter answers. If each request aborted a
         // report, no grant would arrive.
         let is_requested = self.services.arbiter_lease.report_requested().now_or_never().is_some();
+        if is_requested {
+            self.db.idle().note_activity();
+        }
         let is_hurried = is_requested || self.aborted_reports >= ABORTED_REPORTS_MAX;
         let may_wait = span.is_last && !pools.has_backlog() && !is_hurried;
         let wait_ms =
@@ -343,8 +360,14 @@ impl<'a> SyncSession<'a> {
         let gap = REQUESTED_REPORT_GAP.saturating_sub(self.sent_at.elapsed());
         let services = self.services;
         let report_requested = async {
-            tokio::time::sleep(gap).await;
-            services.arbiter_lease.report_requested().await;
+            let idle = services.db.idle();
+            if !is_idle {
+                tokio::time::sleep(gap).await;
+            }
+            tokio::select! {
+                () = services.arbiter_lease.report_requested() => idle.note_activity(),
+                () = idle.wait_for_activity(), if is_idle => {}
+            }
         };
         let reply = tokio::select! {
             reply = self.client.sync(&body) => reply?,
@@ -409,7 +432,11 @@ impl<'a> SyncSession<'a> {
                 return Ok(NextExchange::AfterHeartbeat);
             }
         }
-        self.note_contact().await?;
+        if span.is_last {
+            self.note_heartbeat().await?;
+        } else {
+            self.note_contact().await?;
+        }
         let is_asked = pools.asks_for_seats(&answered);
         let (state, floors) = pools.next_moves(state, answered, &self.concerts).await?;
         let checked = holder::deliver(&self.db, &state, &floors, None, self.services).await?;
@@ -417,6 +444,7 @@ impl<'a> SyncSession<'a> {
             self.log_halt(&reason).await?;
             return Ok(NextExchange::AfterHeartbeat);
         }
+        self.idle_state = pools.is_current().then(|| state.clone());
         let changed = pools.move_tickets(state, &floors, source, span).await;
         let has_more = changed || self.has_more_concerts || !is_reported || !span.is_last;
         let is_urgent = is_asked || pools.expects_wishes();
@@ -461,7 +489,10 @@ impl<'a> SyncSession<'a> {
         let version = self.concerts.store_page(self.context, &self.client, orders).await?;
         let version = version.unwrap_or(reply.concerts_version);
         holder::store_operator_actions(&self.db, &reply.operator_actions).await?;
-        self.store_stock(&reply.stock, reply.answer_span).await?;
+        let step = sent.holder().next_registration_step(&registration);
+        let is_heartbeat =
+            matches!(step, RegistrationStep::Registered) && !self.must_check_registration;
+        self.store_stock(&reply.stock, reply.answer_span.is_last && !is_heartbeat).await?;
         // The cursor is stored last: after that, neither concerts nor their stock are sent again.
         let cursor = ConcertsCursor { incarnation: registration.incarnation, version };
         self.concerts
@@ -470,17 +501,16 @@ impl<'a> SyncSession<'a> {
         Ok((registration, grants))
     }
 
+    /// The stock in the answer to a heartbeat is confirmed later, by [`Self::note_heartbeat`].
     async fn store_stock(
         &mut self,
         stock: &BTreeMap<PoolId, PoolStock>,
-        span: ChangeSpan,
+        may_confirm: bool,
     ) -> Result<(), SyncError> {
         if !stock.is_empty() {
             holder::store_global_stock(&self.db, stock).await?;
         }
-        let is_due =
-            self.stock_confirmed_at.is_none_or(|at| at.elapsed() >= STOCK_CONFIRM_INTERVAL);
-        if span.is_last && is_due {
+        if may_confirm && self.is_confirmation_due() {
             holder::confirm_global_stock(&self.db).await?;
             self.stock_confirmed_at = Some(Instant::now());
         }
@@ -498,11 +528,29 @@ impl<'a> SyncSession<'a> {
         Ok(())
     }
 
-    async fn note_contact(&mut self) -> Result<(), SyncError> {
+    fn is_confirmation_due(&self) -> bool {
+        self.stock_confirmed_at.is_none_or(|at| at.elapsed() >= STOCK_CONFIRM_INTERVAL)
+    }
+
+    fn is_contact_due(&self) -> bool {
         let autonomy = self.context.config.autonomy_ms.map(Duration::from_millis);
         let every =
             autonomy.map_or(CONTACT_STORE_INTERVAL, |most| CONTACT_STORE_INTERVAL.min(most / 4));
-        if self.contact_at.is_none_or(|at| at.elapsed() >= every) {
+        self.contact_at.is_none_or(|at| at.elapsed() >= every)
+    }
+
+    /// Stores the contact and confirms the stock, in one transaction.
+    async fn note_heartbeat(&mut self) -> Result<(), SyncError> {
+        if self.is_contact_due() || self.is_confirmation_due() {
+            self.services.arbiter_lease.update(holder::note_heartbeat(&self.db).await?);
+            self.contact_at = Some(Instant::now());
+            self.stock_confirmed_at = self.contact_at;
+        }
+        Ok(())
+    }
+
+    async fn note_contact(&mut self) -> Result<(), SyncError> {
+        if self.is_contact_due() {
             self.services.arbiter_lease.update(holder::note_contact(&self.db).await?);
             self.contact_at = Some(Instant::now());
         }

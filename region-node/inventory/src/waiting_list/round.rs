@@ -48,7 +48,8 @@ pub struct ListContext {
 /// Runs until shutdown.
 pub async fn run(context: ListContext, shutdown: CancellationToken) {
     let mut rounds = ListRounds::default();
-    while shutdown.run_until_cancelled(tokio::time::sleep(LIST_ROUND_PAUSE)).await.is_some() {
+    let idle = context.services.db.idle();
+    while shutdown.run_until_cancelled(idle.pause(LIST_ROUND_PAUSE)).await.is_some() {
         let is_due = context.catalog.has_due_lists.load(Ordering::Relaxed);
         if !is_due || !context.allocator.is_coordinator() || !context.services.may_allocate() {
             gauge!("boxoffice_list_due_concerts").set(0.0);

@@ -143,9 +143,12 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
                 backoff(failures)
             }
         };
+        let pause = pause.max(sender.remaining_pause());
+        let pause_max = pause.max(measure_at.saturating_duration_since(Instant::now()));
         tokio::select! {
             () = shutdown.cancelled() => return,
-            () = tokio::time::sleep(pause.max(sender.remaining_pause())) => {}
+            () = db.idle().pause(pause) => {}
+            () = tokio::time::sleep(pause_max), if S::CHANNEL == NotificationChannel::Mail => {}
         }
     }
 }
@@ -186,7 +189,7 @@ pub async fn announce_moves(db: Db, shutdown: CancellationToken) {
                 tracing::warn!(%error, "notifications.move_not_announced");
                 false
             });
-            tokio::time::sleep(if has_more { INTERVAL } else { MOVE_INTERVAL }).await;
+            db.idle().pause(if has_more { INTERVAL } else { MOVE_INTERVAL }).await;
         }
     };
     shutdown.run_until_cancelled(work).await;

@@ -10,7 +10,7 @@
 use super::backlog::{BacklogQueue, PaymentBacklog, PaymentJob};
 use super::batch_sale::BatchSaleOutcome;
 use super::follow_ups::FollowUpPace;
-use super::service::{PaymentService, pause};
+use super::service::PaymentService;
 use super::sql::settle::PaymentReport;
 use super::sql::{self, DuePayment, DuePaymentState};
 use crate::limits::{EXPIRY_BATCHES_MARKED, EXPIRY_CALLS_AT_ONCE, EXPIRY_CHECKS_MAX};
@@ -66,7 +66,9 @@ pub(super) async fn run(
             _ if worked_at.elapsed() <= config.jitter => config.poll,
             _ => config.idle_poll(),
         });
-        if shutdown.is_cancelled() || !rest.is_zero() && !pause(shutdown, None, rest).await {
+        if shutdown.is_cancelled()
+            || !rest.is_zero() && !payments.0.rest(shutdown, None, rest).await
+        {
             return;
         }
     }

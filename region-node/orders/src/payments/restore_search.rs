@@ -7,7 +7,7 @@
 
 use super::follow_ups::FollowUpPace;
 use super::refunds::written_off::{PAGE_LEASE, REPEAT_PAUSE, SearchError};
-use super::service::{PaymentService, pause};
+use super::service::PaymentService;
 use super::sql::restore_search::{self, BookedMoney, RestoreSearch};
 use super::sql::store_events;
 use crate::limits::RESTORE_PAGE_PAYMENTS;
@@ -24,7 +24,7 @@ pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
             false
         });
         let rest = if searched { pace.pause() } else { payments.0.config.retry };
-        if !pause(shutdown, None, rest).await {
+        if !payments.0.rest(shutdown, None, rest).await {
             return;
         }
     }

@@ -76,8 +76,7 @@ impl PaymentsConfig {
         }
     }
 
-    /// Pause after a search that found nothing, for work that may begin later. These searches
-    /// are a fifth of the queries of an idle region.
+    /// Pause after a search that found nothing, for work that may begin later.
     pub(super) fn idle_poll(&self) -> Duration {
         self.poll * 2
     }
@@ -198,11 +197,31 @@ impl PaymentService {
     }
 }
 
+impl ServiceState {
+    /// Like [`pause`], but lasts while the region is idle.
+    pub(super) async fn rest(
+        &self,
+        shutdown: &CancellationToken,
+        wake: Option<&Notify>,
+        time: Duration,
+    ) -> bool {
+        pause_until(shutdown, wake, self.db.idle().pause(time)).await
+    }
+}
+
 /// Waits for `wake` or `at_most`. Returns `false` at shutdown.
 pub(super) async fn pause(
     shutdown: &CancellationToken,
     wake: Option<&Notify>,
     at_most: Duration,
+) -> bool {
+    pause_until(shutdown, wake, tokio::time::sleep(at_most)).await
+}
+
+async fn pause_until(
+    shutdown: &CancellationToken,
+    wake: Option<&Notify>,
+    end: impl Future<Output = ()>,
 ) -> bool {
     let woken = async {
         match wake {
@@ -212,7 +231,7 @@ pub(super) async fn pause(
     };
     tokio::select! {
         () = shutdown.cancelled() => false,
-        () = tokio::time::sleep(at_most) => true,
+        () = end => true,
         () = woken => true,
     }
 }

@@ -268,7 +268,7 @@ pub(super) async fn run(
         }
         inner.sales_speed.note_round(claimed_count, begun.elapsed());
         let continues = match claimed_count {
-            0 => pause(shutdown, Some(&inner.arrived), inner.config.poll).await,
+            0 => inner.rest(shutdown, Some(&inner.arrived), inner.config.poll).await,
             CLAIM => !shutdown.is_cancelled(),
             2..SMALL_ROUND => pause(shutdown, None, SELL_PAUSE * 3).await,
             _ => pause(shutdown, None, SELL_PAUSE).await,

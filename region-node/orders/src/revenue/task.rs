@@ -7,7 +7,7 @@ use crate::limits::{
 };
 use futures::future::BoxFuture;
 use region_api::VenueZone;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use store::db::statements::statements;
 use store::db::{Db, DbError};
 use tokio::time::sleep;
@@ -29,6 +29,7 @@ pub async fn run(db: Db, shop_zone: VenueZone, shutdown: CancellationToken) {
                 tracing::warn!(%error, "revenue.postponed");
             }
             next_round.await;
+            db.idle().pause(Duration::ZERO).await;
         }
     };
     shutdown.run_until_cancelled(work).await;

@@ -89,7 +89,7 @@ impl CopyCollector {
                         tracing::warn!(%region, error, "tickets.not_collected");
                     }
                 }
-                tokio::time::sleep(limits::TICKET_COPY_INTERVAL).await;
+                tokio::time::sleep(self.db.idle().align(limits::TICKET_COPY_INTERVAL)).await;
             }
         };
         shutdown.run_until_cancelled(work).await;

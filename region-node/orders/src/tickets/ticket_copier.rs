@@ -5,15 +5,19 @@
 //! This region asks, so the other one keeps no state and waits for nothing. A region that was away
 //! continues where it stopped, and an empty one begins at the first ticket; either way in messages
 //! of limited size. Several nodes may copy at once, see [`ticket_copies::store`].
+//!
+//! While both regions are idle, one conditional request replaces a round.
 
+use http::header::{ETAG, IF_NONE_MATCH};
+use http::{HeaderValue, StatusCode};
 use inventory::peers::backup_regions::BackupRegions;
 use inventory::peers::peer_tls::PeerClient;
 use region_api::limits::INVOICE_COPIES_PER_MESSAGE;
 use region_api::wire::invoice_copies::InvoiceCopy;
-use region_api::wire::{TicketChangesAnswer, TicketChangesRequest};
+use region_api::wire::{CopyPosition, TicketChangesAnswer, TicketChangesRequest};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use store::db::Db;
+use store::db::{Db, idle_watch};
 use tokio_util::sync::CancellationToken;
 
 use super::sql::{invoice_copies, ticket_copies};
@@ -41,6 +45,13 @@ impl CopyProgress {
     }
 }
 
+/// A round that began while both regions were idle. See [`idle_watch::read_tag`].
+struct IdleRound {
+    own_tag: String,
+    peer_tag: HeaderValue,
+    position: CopyPosition,
+}
+
 /// Copies the tickets of `copied`.
 pub struct TicketCopier {
     /// The region's database.
@@ -57,18 +68,22 @@ impl TicketCopier {
         let work = async {
             loop {
                 self.copy_while_assigned().await;
-                tokio::time::sleep(limits::TICKET_COPY_INTERVAL).await;
+                self.pause().await;
             }
         };
         shutdown.run_until_cancelled(work).await;
+    }
+
+    async fn pause(&self) {
+        tokio::time::sleep(self.db.idle().align(limits::TICKET_COPY_INTERVAL)).await;
     }
 
     async fn copy_while_assigned(&self) {
         let region = &self.copied.region;
         let (mut is_first, mut is_failing) = (true, false);
         while self.backups.must_copy(region) {
-            let began = Instant::now();
-            let mut progress = self.copy_next_pages().await;
+            let (began, mut idle_round) = (Instant::now(), None);
+            let mut progress = self.copy_next_pages(&mut idle_round).await;
 
             if matches!(progress, Ok(CopyProgress::Complete)) {
                 self.backups.set_copy_age(region, Some(began.elapsed()));
@@ -87,15 +102,44 @@ impl TicketCopier {
             // No longer after a failure: until this region has reported its admissions, a region
             // that returns admits nobody.
             if !matches!(progress, Ok(CopyProgress::More)) {
-                tokio::time::sleep(limits::TICKET_COPY_INTERVAL).await;
+                self.pause().await;
+            }
+            if let (Ok(CopyProgress::Complete), Some(round)) = (progress, idle_round) {
+                self.wait_for_change(round).await;
             }
         }
         self.backups.set_copy_age(region, None);
     }
 
+    /// Counts the copies as complete until one of the regions has committed anything, or fails.
+    async fn wait_for_change(&self, IdleRound { own_tag, peer_tag, position }: IdleRound) {
+        let PeerClient { region, address, .. } = &self.copied;
+        let Ok(url) = address.join("/v1/tickets/changes") else { return };
+        let message =
+            TicketChangesRequest { copied: Some(position), used: Vec::new(), more_used: false };
+        // `is_lost` comes before the tag, so that no admission is added after this empty report.
+        while self.backups.must_copy(region)
+            && !self.backups.is_lost(region)
+            && idle_watch::read_tag(&self.db).await.as_ref() == Some(&own_tag)
+        {
+            let began = Instant::now();
+            let request = self.copied.http().post(url.clone()).json(&message);
+            let request = request.header(IF_NONE_MATCH, peer_tag.clone());
+            let sent = request.timeout(inventory::limits::PEER_CHECK_TIMEOUT).send().await;
+            if !sent.is_ok_and(|answer| answer.status() == StatusCode::NOT_MODIFIED) {
+                return;
+            }
+            self.backups.set_copy_age(region, Some(began.elapsed()));
+            self.pause().await;
+        }
+    }
+
     /// Copies the next changes of the region's own tickets, and of those that it has inherited.
-    async fn copy_next_pages(&self) -> anyhow::Result<CopyProgress> {
-        let mut progress = self.copy_page().await?;
+    async fn copy_next_pages(
+        &self,
+        idle_round: &mut Option<IdleRound>,
+    ) -> anyhow::Result<CopyProgress> {
+        let mut progress = self.copy_page(idle_round).await?;
         for (sold_by, until) in self.backups.inherited_by(&self.copied.region) {
             if common::fail_points::is_switched_off("peers.inherited_tickets") {
                 break;
@@ -119,7 +163,7 @@ impl TicketCopier {
         let sent = request.timeout(inventory::limits::FORWARD_TIMEOUT).json(&copied).send().await;
         let answer = sent.map_err(reqwest::Error::without_url)?;
         // An older release lacks the route.
-        if answer.status() == http::StatusCode::METHOD_NOT_ALLOWED {
+        if answer.status() == StatusCode::METHOD_NOT_ALLOWED {
             return Ok(CopyProgress::Complete);
         }
         let page = async { answer.error_for_status()?.json().await };
@@ -128,7 +172,7 @@ impl TicketCopier {
             return Ok(CopyProgress::Complete);
         }
 
-        let tickets = self.copy_page().await?;
+        let tickets = self.copy_page(&mut None).await?;
         if tickets != CopyProgress::Complete {
             return Ok(tickets);
         }
@@ -137,9 +181,10 @@ impl TicketCopier {
         Ok(if is_last { CopyProgress::Complete } else { CopyProgress::More })
     }
 
-    /// Copies the next changes of the region's own tickets.
-    async fn copy_page(&self) -> anyhow::Result<CopyProgress> {
+    /// Copies the next changes of the region's own tickets. Sets `idle_round` if there are none.
+    async fn copy_page(&self, idle_round: &mut Option<IdleRound>) -> anyhow::Result<CopyProgress> {
         let PeerClient { region, address, .. } = &self.copied;
+        let own_tag = idle_watch::read_tag(&self.db).await;
         let copied = ticket_copies::position(&self.db, region).await?;
         let most = region_api::limits::TICKET_USES_PER_MESSAGE_MAX;
         // Read before the admissions, so that none is added after the last report.
@@ -155,7 +200,9 @@ impl TicketCopier {
             .post(address.join("/v1/tickets/changes")?)
             .timeout(inventory::limits::FORWARD_TIMEOUT)
             .json(&message);
-        let answer = async { request.send().await?.error_for_status()?.json().await };
+        let response = request.send().await.map_err(reqwest::Error::without_url)?;
+        let tags = own_tag.zip(response.headers().get(ETAG).cloned());
+        let answer = async { response.error_for_status()?.json().await };
         let mut answer: TicketChangesAnswer = answer.await.map_err(reqwest::Error::without_url)?;
         // The old database of a region that was written off may return. Payments for tickets that
         // were not copied before are refunded.
@@ -164,6 +211,8 @@ impl TicketCopier {
         let TicketChangesRequest { copied, used, .. } = message;
         if copied.as_ref() == Some(&answer.position) && used.is_empty() && answer.tickets.is_empty()
         {
+            let position = answer.position.clone();
+            *idle_round = tags.map(|(own_tag, peer_tag)| IdleRound { own_tag, peer_tag, position });
             return Ok(CopyProgress::after(&answer));
         }
         ticket_copies::store(&self.db, region, copied.as_ref(), &used, &answer).await?;

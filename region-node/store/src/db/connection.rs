@@ -6,6 +6,7 @@
 
 use super::DbError;
 use super::concert_turns::{ConcertClient, ConcertTurns};
+use super::idle_watch::IdleWatch;
 use super::server_settings::SESSION_SETTINGS;
 use super::statements::for_each_concert;
 use crate::limits::{BUSY_SEARCH_PAUSE, CONCERT_TURN_WAIT_MAX, URGENT_CONNECTIONS};
@@ -255,6 +256,7 @@ pub struct Db {
     connects: Arc<AtomicU64>,
     enabled_channels: EnabledChannels,
     pool: PoolChoice,
+    idle: Arc<IdleWatch>,
 }
 
 impl fmt::Debug for Db {
@@ -281,6 +283,7 @@ impl Db {
             connects,
             enabled_channels: EnabledChannels::default(),
             pool: PoolChoice::Shared,
+            idle: Arc::default(),
         };
         db.clone().find_primary().await;
         drop(db.client().await?);
@@ -359,6 +362,12 @@ impl Db {
     #[doc(hidden)]
     pub fn is_pool_full(&self) -> bool {
         is_full(&self.primary.of(&self.servers).shared)
+    }
+
+    /// Tells background tasks whether the region is idle.
+    #[doc(hidden)]
+    pub fn idle(&self) -> &IdleWatch {
+        &self.idle
     }
 
     /// Channels for which transactions store notifications.

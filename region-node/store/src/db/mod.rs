@@ -36,6 +36,8 @@ mod columns;
 mod concert_turns;
 pub(crate) mod connection;
 mod error;
+#[doc(hidden)]
+pub mod idle_watch;
 mod seat_column;
 pub(crate) mod server_settings;
 pub mod statements;

@@ -50,6 +50,14 @@ UNION ALL
 SELECT slot_name::text, false, false FROM pg_replication_slots
 WHERE slot_type = 'physical' AND NOT active";
 
+/// NULL while there are standbys for which commits do not wait, because their progress matters.
+const SUMMARY: &str = "
+SELECT CASE WHEN current_setting($1) <> ''
+        OR NOT EXISTS (SELECT FROM pg_stat_get_wal_senders())
+        AND NOT EXISTS (SELECT FROM pg_get_replication_slots())
+    THEN concat_ws('|', current_setting('fsync'), current_setting('full_page_writes'),
+        current_setting($1), current_setting($2, true)) END";
+
 /// The settings that one pooled connection sees.
 #[derive(Debug)]
 pub(crate) struct ServerSettings {
@@ -92,6 +100,12 @@ pub(crate) async fn read(db: &Db) -> Result<ServerSettings, DbError> {
         values: rows.iter().map(|row| (row.get("name"), row.get("setting"))).collect(),
         has_pooler: rows.iter().all(|row| row.get::<_, &str>("source") != "client"),
     })
+}
+
+/// Everything that the checks read and that can change without a commit or a pooler. Much cheaper
+/// than `pg_settings`, which formats hundreds of settings. `None` if only a whole check can tell.
+pub(crate) async fn read_summary(db: &Db) -> Option<String> {
+    db.query_one(SUMMARY, &[&REQUIRED_STANDBYS, &STANDBY_RELEASED_SETTING]).await.ok()?.get(0)
 }
 
 impl ServerSettings {

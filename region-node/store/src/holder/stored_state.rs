@@ -67,9 +67,16 @@ SELECT r.region, (SELECT database_identity()) AS identity, r.incarnation, r.regi
     };
 }
 
-/// Like [`STORED`] for no concerts. It runs twice a second in an idle region, where the joins
+/// Like [`STORED`] for no concerts. It runs with every heartbeat, where the joins
 /// would cost time although they find nothing.
 const REGISTRATION: &str = concat!(select_region!(), ", NULL::text AS concert FROM region r");
+
+const HEARTBEAT: &str = concat!(
+    "WITH r AS (UPDATE region SET last_contact_at = clock_timestamp(), stock_confirmed_at = now()
+                RETURNING *)",
+    select_region!(),
+    ", NULL::text AS concert FROM r"
+);
 
 statements! {
     /// One row per quota row with a grant, each with the columns of the region. Without such rows,
@@ -281,6 +288,13 @@ pub fn pool_id(concert: &ConcertName, tier: &TierName) -> Result<PoolId, DbError
 pub async fn note_contact(db: &Db) -> Result<RegionHolderState, DbError> {
     db.execute("UPDATE region SET last_contact_at = clock_timestamp()", &[]).await?;
     read_registration(db).await
+}
+
+/// Like [`note_contact`], and confirms the stock of all regions. The idle watch ignores this one
+/// transaction, so it must change nothing else.
+#[doc(hidden)]
+pub async fn note_heartbeat(db: &Db) -> Result<RegionHolderState, DbError> {
+    holder_state(&db.query(HEARTBEAT, &[]).await?)
 }
 
 /// Checks that the configuration fits the database: with or without arbiters. Stores the mode in a

@@ -35,6 +35,13 @@ impl StandbyHistory {
         single_disk_warning(risks, text?)
     }
 
+    /// Notes a check that found the same state as the previous one.
+    pub(super) fn repeat(&mut self, now: Instant) {
+        if self.caught_up.is_empty() {
+            self.alone_at = self.alone_at.map(|_| now);
+        }
+    }
+
     fn judge_rows(
         &mut self,
         rows: &[StandbyRow],

@@ -65,6 +65,16 @@ pub struct DatabaseChecker {
     risks: AcceptedRisks,
     standbys: StandbyHistory,
     findings: Arc<DatabaseFindings>,
+    has_pooler: bool,
+    /// When the latest check of an idle region began, and the server's state before it.
+    idle_check: Option<(Instant, ServerSummary)>,
+}
+
+#[derive(PartialEq)]
+struct ServerSummary {
+    settings: String,
+    /// A new connection may lead through a pooler.
+    connects: u64,
 }
 
 impl DatabaseChecker {
@@ -74,7 +84,9 @@ impl DatabaseChecker {
         risks: AcceptedRisks,
         findings: Arc<DatabaseFindings>,
     ) -> Result<Self, DbError> {
-        let mut checker = Self { db, risks, standbys: StandbyHistory::default(), findings };
+        let standbys = StandbyHistory::default();
+        let mut checker =
+            Self { db, risks, standbys, findings, has_pooler: false, idle_check: None };
         checker.check().await?;
         Ok(checker)
     }
@@ -83,8 +95,8 @@ impl DatabaseChecker {
     pub async fn run(mut self, shutdown: CancellationToken) {
         let checks = async {
             loop {
-                sleep(SETTINGS_CHECK_INTERVAL).await;
-                match timeout(SETTINGS_CHECK_TIMEOUT, self.check()).await {
+                sleep(self.db.idle().align(SETTINGS_CHECK_INTERVAL)).await;
+                match timeout(SETTINGS_CHECK_TIMEOUT, self.check_if_changed()).await {
                     Ok(Ok(())) => {}
                     Ok(Err(error)) => tracing::warn!(%error, "database.settings_check_failed"),
                     Err(error) => tracing::warn!(%error, "database.settings_check_failed"),
@@ -94,8 +106,28 @@ impl DatabaseChecker {
         shutdown.run_until_cancelled(checks).await;
     }
 
+    async fn check_if_changed(&mut self) -> Result<(), DbError> {
+        let (began, earlier) = (Instant::now(), self.idle_check.take());
+        if self.has_pooler || !self.db.idle().is_idle() {
+            return self.check().await;
+        }
+        let settings = server_settings::read_summary(&self.db).await;
+        let summary =
+            settings.map(|it| ServerSummary { settings: it, connects: self.db.connects() });
+
+        let current = earlier.filter(|(at, _)| self.db.idle().is_idle_since(Some(*at)));
+        if current.is_some_and(|(_, known)| Some(known) == summary) {
+            self.standbys.repeat(began);
+        } else {
+            self.check().await?;
+        }
+        self.idle_check = summary.map(|summary| (began, summary));
+        Ok(())
+    }
+
     async fn check(&mut self) -> Result<(), DbError> {
         let settings = server_settings::read(&self.db).await?;
+        self.has_pooler = settings.has_pooler;
         if settings.shares_sessions(&self.db).await? {
             self.findings.replace(vec![stop("pool_mode", SHARED_SESSIONS)]);
             return Ok(());

@@ -45,7 +45,7 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
         }
 
         let continues = if running.is_empty() {
-            pause(shutdown, Some(&inner.card_entered), inner.config.poll).await
+            inner.rest(shutdown, Some(&inner.card_entered), inner.config.poll).await
         } else {
             pause(shutdown, None, CARD_JOBS_PAUSE.min(inner.config.poll)).await
         };

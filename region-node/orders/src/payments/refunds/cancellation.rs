@@ -4,7 +4,7 @@
 //! Every node runs this task. The progress is in the database, so another node can continue.
 
 use super::sql::cancellation;
-use crate::payments::service::{PaymentService, pause};
+use crate::payments::service::PaymentService;
 use store::db::DbError;
 use tokio_util::sync::CancellationToken;
 
@@ -16,7 +16,7 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
             false
         });
         if shutdown.is_cancelled()
-            || !more && !pause(shutdown, None, payments.0.config.idle_poll()).await
+            || !more && !payments.0.rest(shutdown, None, payments.0.config.idle_poll()).await
         {
             return;
         }

@@ -218,7 +218,7 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
         pace.count(&inner.db, calls).await;
 
         if !pause(shutdown, None, pace.pause()).await
-            || !more && !pause(shutdown, Some(&inner.reversed), retry).await
+            || !more && !inner.rest(shutdown, Some(&inner.reversed), retry).await
         {
             return;
         }

@@ -48,7 +48,7 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
         let rest = pace.pause();
         if shutdown.is_cancelled()
             || !rest.is_zero() && !pause(shutdown, None, rest).await
-            || !more && !pause(shutdown, Some(&inner.owed), inner.config.idle_poll()).await
+            || !more && !inner.rest(shutdown, Some(&inner.owed), inner.config.idle_poll()).await
         {
             return;
         }

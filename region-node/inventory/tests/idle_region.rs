@@ -1,0 +1,59 @@
+//! Tests of the idle watch.
+
+use harness::local::testing;
+use std::time::{Duration, Instant};
+use store::db::idle_watch;
+use tests::region::{connect, east, migrated_database};
+use tests::wait_until;
+use tokio_util::sync::CancellationToken;
+
+#[tokio::test]
+async fn a_commit_wakes_resting_tasks_and_a_heartbeat_does_not() {
+    // The transactions of other tests would count too.
+    let postgres = testing::private_postgres().await.unwrap();
+    let db = connect(&postgres.ensure_database("idle", "idle", "idle").await.unwrap()).await;
+    db.migrate(&east()).await.unwrap();
+    store::holder::note_heartbeat(&db).await.unwrap();
+    tokio::spawn(idle_watch::run(db.clone(), CancellationToken::new()));
+
+    wait_until("the region stays idle during a heartbeat", async || {
+        let Some(tag) = idle_watch::read_tag(&db).await else { return false };
+        store::holder::note_heartbeat(&db).await.unwrap();
+        idle_watch::read_tag(&db).await == Some(tag)
+    })
+    .await;
+    let (read_at, tag) = (Instant::now(), idle_watch::read_tag(&db).await);
+    let resting = db.clone();
+    let task = tokio::spawn(async move { resting.idle().pause(Duration::ZERO).await });
+
+    db.execute("UPDATE region SET draining = true", &[]).await.unwrap();
+    assert!(idle_watch::read_tag(&db).await.is_none_or(|new| Some(new) != tag));
+    wait_until("the task wakes", async || task.is_finished()).await;
+    wait_until("the read is outdated", async || !db.idle().is_idle_since(Some(read_at))).await;
+}
+
+#[tokio::test]
+async fn a_sale_that_opens_or_closes_soon_is_work() {
+    let database = migrated_database().await;
+    let db = connect(database.address()).await;
+    let mut statements = store::statement_list::BY_MODULE.iter().flat_map(|(_, all)| *all);
+    let search = statements.find(|statement| statement.name == "HAS_WORK").unwrap();
+    let insert = "
+        INSERT INTO concert (concert, title, venue, sale_opens_at, hold_ms, max_per_order,
+            max_per_person, shards)
+        VALUES ('demo', 'Demo', 'Hall', now(), 60000, 1, 1, 1)";
+    db.execute(insert, &[]).await.unwrap();
+
+    for (change, has_work) in [
+        ("sale_opens_at = now() + interval '1 day'", false),
+        ("sale_opens_at = now() + interval '80 s'", true),
+        ("has_queue = true", true),
+        ("sale_opens_at = now() - interval '1 day'", false),
+        ("sale_closes_at = now() + interval '80 s'", true),
+        ("closed_at = now()", false),
+    ] {
+        db.execute(&format!("UPDATE concert SET {change}"), &[]).await.unwrap();
+        let found = db.query_one(search.sql, &[&90.0_f64]).await.unwrap();
+        assert_eq!(found.get::<_, bool>("has_work"), has_work, "{change}");
+    }
+}
