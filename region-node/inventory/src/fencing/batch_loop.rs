@@ -28,6 +28,10 @@ pub trait BatchTask {
     const NAME: &'static str;
     /// Pause after a round without a full batch. It doubles while there is no work.
     const INTERVAL: Duration;
+    /// The pause grows by [`Self::INTERVAL`] for each concert that had work, up to so many. Small
+    /// batches cost nearly as much as large ones, and a tour sells many concerts at once.
+    #[doc(hidden)]
+    const INTERVALS_MAX: u32 = 1;
     /// Size of a full batch.
     const BATCH_MAX: u64;
     /// Whether batches wait for the concert lock. Otherwise no two of them ever run at once.
@@ -78,7 +82,9 @@ pub async fn run<W: BatchTask>(task: &W, services: &RegionServices, shutdown: &C
         pause = match batches.run_round::<W>(services, start).await {
             Ok(()) => {
                 failures = 0;
-                next_pause(pause, W::INTERVAL, std::mem::take(&mut batches.rows), W::BATCH_MAX)
+                let rows = std::mem::take(&mut batches.rows);
+                let intervals = std::mem::take(&mut batches.with_rows).clamp(1, W::INTERVALS_MAX);
+                next_pause(pause, W::INTERVAL, rows, W::BATCH_MAX) * intervals
             }
             Err(error) => {
                 failures += 1;
@@ -131,6 +137,8 @@ struct RunningBatches<F> {
     failing: FailingConcerts,
     /// Rows of the batches that have ended.
     rows: u64,
+    /// Number of those batches that had rows.
+    with_rows: u32,
     /// An error that concerns all concerts, and ends the round.
     outage: Option<RegionServicesError>,
     /// The first error that concerned only its own concert.
@@ -140,7 +148,16 @@ struct RunningBatches<F> {
 impl<F: Future<Output = EndedBatch>> RunningBatches<F> {
     fn new(task: &'static str) -> Self {
         let (running, concert_ids, failing) = Default::default();
-        Self { task, running, concert_ids, failing, rows: 0, outage: None, first_error: None }
+        Self {
+            task,
+            running,
+            concert_ids,
+            failing,
+            rows: 0,
+            with_rows: 0,
+            outage: None,
+            first_error: None,
+        }
     }
 
     async fn run_round<W: BatchTask>(
@@ -196,6 +213,7 @@ impl<F: Future<Output = EndedBatch>> RunningBatches<F> {
             Ok(rows) => {
                 self.failing.0.remove(&concert_id);
                 self.rows += rows;
+                self.with_rows += u32::from(rows > 0);
             }
             Err(RegionServicesError::Db(error)) if error.is_busy() => {
                 tracing::warn!(task = self.task, %concert, %error, "batch_loop.concert_busy");

@@ -65,6 +65,7 @@ struct Numbering(InvoiceSeller);
 impl BatchTask for Numbering {
     const NAME: &'static str = "invoices";
     const INTERVAL: Duration = INVOICE_INTERVAL;
+    const INTERVALS_MAX: u32 = 4;
     const BATCH_MAX: u64 = INVOICE_BATCH_MAX;
 
     async fn concerts_with_work(services: &RegionServices) -> Result<Vec<i32>, DbError> {
