@@ -47,6 +47,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ("V24__waiting_list", include_str!("../../../migrations/V24__waiting_list.sql")),
     ("V25__seat_choice", include_str!("../../../migrations/V25__seat_choice.sql")),
     ("V26__passes", include_str!("../../../migrations/V26__passes.sql")),
+    ("V27__tour_compatible", include_str!("../../../migrations/V27__tour_compatible.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.
