@@ -165,6 +165,8 @@ fn note_failure(context: &SyncContext, error: &SyncError, failures: u32) {
 enum NextExchange {
     /// There is more to report or to fetch.
     AtOnce,
+    /// A requested report was answered without waiting for its grants.
+    AfterGap,
     /// An answer was applied. Further changes reach the region only while it polls.
     Soon,
     /// The exchange has ended with a problem.
@@ -277,6 +279,7 @@ impl<'a> SyncSession<'a> {
         let rest = self.heartbeat.saturating_sub(self.sent_at.elapsed());
         Ok(match next {
             NextExchange::AtOnce => REPORT_GAP_MIN,
+            NextExchange::AfterGap => REQUESTED_REPORT_GAP.saturating_sub(self.sent_at.elapsed()),
             NextExchange::Soon => rest.min(self.heartbeat / REPORTS_PER_HEARTBEAT_MAX),
             NextExchange::AfterHeartbeat => rest,
         })
@@ -381,7 +384,11 @@ impl<'a> SyncSession<'a> {
         self.aborted_reports = 0;
         pools.acknowledge(reply.report_cursor);
         let is_reported = span.is_last && reply.report_cursor == Some(span.end());
-        self.handle_reply(reply, &state, pools, is_reported && !is_hurried).await
+        let next = self.handle_reply(reply, &state, pools, is_reported).await?;
+        Ok(match next {
+            NextExchange::Soon if is_hurried => NextExchange::AfterGap,
+            next => next,
+        })
     }
 
     /// A reply to a repetition renews the calls that the leader keeps for this region. The rest is
