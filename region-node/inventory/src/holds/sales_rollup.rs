@@ -18,7 +18,6 @@ struct SalesRollup;
 impl BatchTask for SalesRollup {
     const NAME: &'static str = "sales_rollup";
     const INTERVAL: Duration = Duration::from_millis(500);
-    const INTERVALS_MAX: u32 = 4;
     const BATCH_MAX: u64 = 5_000;
     const TAKES_CONCERT_LOCK: bool = true;
 
