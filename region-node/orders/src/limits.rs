@@ -71,7 +71,7 @@ pub(crate) const CODE_PAUSE: Duration = Duration::from_secs(1);
 pub(crate) const SUMMARY_BATCH_MAX: i64 = 500;
 /// Shortest time from one round over all concerts with changed orders to the next.
 pub(crate) const SUMMARY_INTERVAL: Duration = Duration::from_millis(500);
-/// The task rests this many times as long as a batch took, which leaves the database to the sale.
+/// During a sale, the task rests this many times as long as a batch took. Otherwise just as long.
 pub(crate) const SUMMARY_REST_FACTOR: u32 = 9;
 /// Ends the rest after a batch that has waited for a stalled database.
 pub(crate) const SUMMARY_REST_MAX: Duration = Duration::from_secs(5);

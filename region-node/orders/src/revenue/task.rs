@@ -6,6 +6,7 @@ use crate::limits::{
     SUMMARY_REST_MAX,
 };
 use futures::future::BoxFuture;
+use inventory::holds::sales_rollup::sql::concerts_with_sales_to_roll_up;
 use region_api::VenueZone;
 use std::time::{Duration, Instant};
 use store::db::statements::statements;
@@ -44,7 +45,10 @@ async fn run_round(db: &Db, shop_zone: &VenueZone) -> Result<(), DbError> {
         if let Err(error) = summarise_batch(db, concert_id, shop_zone).await {
             tracing::warn!(%error, concert_id, "revenue.postponed");
         }
-        sleep((began.elapsed() * SUMMARY_REST_FACTOR).min(SUMMARY_REST_MAX)).await;
+        let worked = began.elapsed();
+        let is_selling = !concerts_with_sales_to_roll_up(db).await?.is_empty();
+        let factor = if is_selling { SUMMARY_REST_FACTOR } else { 1 };
+        sleep((worked * factor).min(SUMMARY_REST_MAX)).await;
     }
     Ok(())
 }
