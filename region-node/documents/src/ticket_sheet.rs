@@ -4,10 +4,9 @@
 //! Pure. Lengths are in points (1/72 inch), from the top left corner.
 
 use krilla::color::rgb;
-use krilla::geom::{Path, PathBuilder, Rect, Transform};
-use krilla::paint::{Fill, Paint, Stroke, StrokeDash};
+use krilla::geom::{Path, PathBuilder, Transform};
+use krilla::paint::{Fill, FillRule, Paint, Stroke, StrokeDash};
 use krilla::surface::Surface;
-use qrcode::Color;
 use std::ops::RangeInclusive;
 
 use crate::pdf_text::{GlyphCluster, ShapedText};
@@ -233,27 +232,30 @@ fn draw_perforation(surface: &mut Surface<'_>, y: f32) {
     surface.set_stroke(None);
 }
 
-/// Draws the runs of dark modules of each row as one path, so that viewers show no gaps.
+/// Draws the outlines of the dark modules as one path, so that viewers show no gaps.
 fn draw_code(surface: &mut Surface<'_>, code: &QrSymbol, left: f32, top: f32) {
     fill(surface, WHITE, panel(left, top, CODE_SIDE, CODE_SIDE, 8.0));
 
     // The path counts in modules, because whole numbers are quicker to write and to compress.
     let place = |modules: usize| (modules + QUIET_ZONE) as f32;
     let mut path = PathBuilder::new();
-    for (row, modules) in code.modules.chunks(code.width).enumerate() {
-        let mut column = 0;
-        for run in modules.chunk_by(|a, b| a == b) {
-            let end = column + run.len();
-            let area = Rect::from_ltrb(place(column), place(row), place(end), place(row + 1));
-            if let (Color::Dark, Some(area)) = (run[0], area) {
-                path.push_rect(area);
-            }
-            column = end;
+    for outline in code.outlines() {
+        let [x, y] = outline[0];
+        path.move_to(place(x), place(y));
+        for &[x, y] in &outline[1..] {
+            path.line_to(place(x), place(y));
         }
+        path.close();
     }
+    let Some(path) = path.finish() else { return };
 
     let module = CODE_SIDE / (code.width + 2 * QUIET_ZONE) as f32;
     surface.push_transform(&Transform::from_row(module, 0.0, 0.0, module, left, top));
-    fill(surface, BLACK, path.finish());
+    surface.set_fill(Some(Fill {
+        paint: paint(BLACK),
+        rule: FillRule::EvenOdd,
+        ..Fill::default()
+    }));
+    surface.draw_path(&path);
     surface.pop();
 }

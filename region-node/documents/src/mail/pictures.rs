@@ -1,8 +1,7 @@
 //! The pictures in a mail. They are JPEG or PNG, because many mail programs show no SVG or WebP.
 
+use image::ExtendedColorType;
 use image::codecs::jpeg::JpegEncoder;
-use image::codecs::png::{CompressionType, FilterType, PngEncoder};
-use image::{ExtendedColorType, ImageEncoder as _};
 use qrcode::Color;
 
 use super::limits::{JPEG_QUALITY, LOGO_MAX, MODULE_PIXELS, POSTER_MAX};
@@ -18,7 +17,7 @@ pub enum MailRenderError {
     Code(#[from] qrcode::types::QrError),
     /// Its picture could not be written.
     #[error("no PNG file: {0}")]
-    File(#[from] image::ImageError),
+    File(#[from] png::EncodingError),
     /// The template failed.
     #[error("no HTML: {0}")]
     Template(#[from] askama::Error),
@@ -66,20 +65,31 @@ impl MailPicture {
         let code = QrSymbol::new(text)?;
         let border = QUIET_ZONE * MODULE_PIXELS;
         let side = code.width * MODULE_PIXELS + 2 * border;
-        let mut pixels = vec![u8::MAX; side * border];
+
+        // One bit for each pixel, because the time for the compression grows with the bytes.
+        let row_bytes = side.div_ceil(8);
+        let mut pixels = vec![u8::MAX; row_bytes * border];
         for modules in code.modules.chunks(code.width) {
-            let mut row = vec![u8::MAX; border];
-            for module in modules {
-                row.extend([if *module == Color::Dark { 0 } else { u8::MAX }; MODULE_PIXELS]);
+            let mut row = vec![u8::MAX; row_bytes];
+            for (column, _) in modules.iter().enumerate().filter(|(_, it)| **it == Color::Dark) {
+                let left = border + column * MODULE_PIXELS;
+                for x in left..left + MODULE_PIXELS {
+                    row[x / 8] &= !(0x80_u8 >> (x % 8));
+                }
             }
-            row.resize(side, u8::MAX);
             pixels.extend(row.repeat(MODULE_PIXELS));
         }
-        pixels.resize(side * side, u8::MAX);
+        pixels.resize(row_bytes * side, u8::MAX);
 
-        let (side, mut content) = (side as u32, Vec::new());
-        PngEncoder::new_with_quality(&mut content, CompressionType::Level(3), FilterType::Up)
-            .write_image(&pixels, side, side, ExtendedColorType::L8)?;
+        let (side, mut content) = (side as u32, Vec::<u8>::new());
+        let mut encoder = png::Encoder::new(&mut content, side, side);
+        encoder.set_color(png::ColorType::Grayscale);
+        encoder.set_depth(png::BitDepth::One);
+        encoder.set_deflate_compression(png::DeflateCompression::Level(2));
+        encoder.set_filter(png::Filter::NoFilter);
+        let mut writer = encoder.write_header()?;
+        writer.write_image_data(&pixels)?;
+        writer.finish()?;
         Ok(Self { name, media_type: "image/png", content, width: side * 2 / 3 })
     }
 }
