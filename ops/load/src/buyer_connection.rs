@@ -10,6 +10,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use tokio::sync::Mutex;
+use tokio::time::timeout;
 
 /// Opens with the first request, and again after a failed one.
 pub(crate) struct BuyerConnection {
@@ -32,20 +33,19 @@ impl BuyerConnection {
 
     /// Sends a request once, and returns the status and the body of its response.
     pub(crate) async fn send(&self, request: &[u8]) -> io::Result<(StatusCode, Vec<u8>)> {
-        let answered = tokio::time::timeout(BUYER_REQUEST_TIMEOUT, self.exchange(request)).await;
-        answered.map_err(|_| io::Error::new(ErrorKind::TimedOut, "operation timed out"))?
-    }
-
-    async fn exchange(&self, request: &[u8]) -> io::Result<(StatusCode, Vec<u8>)> {
         let mut kept = self.stream.lock().await;
         let stream = match kept.take() {
             Some(stream) => stream,
-            None => self.target.connect(self.source).await?,
+            None => {
+                let opened = timeout(BUYER_REQUEST_TIMEOUT, self.target.connect(self.source)).await;
+                opened.map_err(|_| timed_out("the TLS handshake"))??
+            }
         };
         let mut connection = HttpConnection::new(stream);
 
         self.requests.fetch_add(1, Relaxed);
-        let response = connection.exchange(request).await?;
+        let answered = timeout(BUYER_REQUEST_TIMEOUT, connection.exchange(request)).await;
+        let response = answered.map_err(|_| timed_out("the request"))??;
         let status = StatusCode::from_u16(response.status).map_err(io::Error::other)?;
         let body = response.body.to_vec();
 
@@ -54,4 +54,8 @@ impl BuyerConnection {
         }
         Ok((status, body))
     }
+}
+
+fn timed_out(step: &str) -> io::Error {
+    io::Error::new(ErrorKind::TimedOut, format!("{step} timed out"))
 }

@@ -33,10 +33,10 @@ pub(crate) const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// More redirects in a row are a loop.
 pub(crate) const REDIRECTS_MAX: usize = 5;
 
-/// Arrivals and polls of a tour that are in flight to one region. Payments get half as many again,
-/// so that those of three regions stay below the sandbox's 1,024 concurrent requests.
-pub(crate) const TOUR_REQUESTS_PER_REGION: usize = 512;
-/// People of a tour who confirm an entry at the same time. Each sends one request.
+/// Active buyers of a tour for each arrival or poll in flight. More requests would only wait in the
+/// generator's run queue, and delay the provider and the samples there.
+pub(crate) const TOUR_BUYERS_PER_REQUEST: usize = 2;
+/// Confirmations of list entries that a tour has in flight. They share the places of payments.
 pub(crate) const TOUR_CONFIRMATIONS_AT_ONCE: usize = 64;
 /// Shortest pause between polls of a tour. Below half of it, a node voids the reservation.
 pub(crate) const TOUR_POLL_PAUSE_MIN: Duration = Duration::from_secs(1);

@@ -16,7 +16,7 @@ use crate::crowd_codes::CrowdCodes;
 use crate::crowd_journal::CrowdJournal;
 use crate::crowd_tally::CrowdTally;
 use crate::limits::{
-    TOUR_CONFIRMATIONS_AT_ONCE, TOUR_POLL_PAUSE_MIN, TOUR_REQUESTS_PER_REGION, TOUR_TIME_MAX,
+    TOUR_BUYERS_PER_REQUEST, TOUR_CONFIRMATIONS_AT_ONCE, TOUR_POLL_PAUSE_MIN, TOUR_TIME_MAX,
 };
 use crate::opening_client::{GuestTarget, source_address};
 use crate::tour_progress::TourProgress;
@@ -247,13 +247,15 @@ impl TourCrowdState {
 fn prepare_regions(spec: &TourSpec) -> Result<Vec<VisitedRegion>> {
     common::server::install_crypto_provider();
     let (http, provider) = (build_http_client(0)?, format!("http://{}", spec.provider));
-    let pool = ConnectionPool::for_url(&provider, TOUR_REQUESTS_PER_REGION);
+    let requests = spec.buyers.at_once as usize / TOUR_BUYERS_PER_REQUEST;
+    let pool = ConnectionPool::for_url(&provider, requests);
     let pools: Arc<[ConnectionPool]> = pool.into_iter().collect();
 
     let mut regions = Vec::new();
     for address in &spec.regions {
         let target = Arc::new(GuestTarget::new(*address, Some(spec.ca_file.as_path()))?);
-        let (places, url) = (RequestPlaces::new(TOUR_REQUESTS_PER_REGION), target.origin.clone());
+        let (places, url) =
+            (RequestPlaces::new(requests / spec.regions.len()), target.origin.clone());
         let client = BuyerClient::new(http.clone(), places, url, Some(provider.clone()));
         regions.push(VisitedRegion { target, client: client.with_pools(Arc::clone(&pools)) });
     }

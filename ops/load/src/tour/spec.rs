@@ -44,7 +44,7 @@ pub struct TourSpec {
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub struct TourBuyerOptions {
     /// Buyers of `tour` who join or pay at the same time; the next arrives when one leaves or waits
-    #[arg(long, value_name = "BUYERS", default_value_t = 3_000,
+    #[arg(long, value_name = "BUYERS", default_value_t = 1_500,
         value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub at_once: u32,
     /// Share of the buyers of `tour` who let their hold expire
