@@ -149,6 +149,8 @@ impl TestCluster {
         let folder = testing::temporary_folder("cluster")?;
         let mut cluster = Self::start_servers(spec, folder, PostgresPurpose::Region, None).await?;
         cluster.plan.settings.smtp = Some(smtp);
+        // As `init` configures regions that each have an endpoint at the provider.
+        cluster.plan.settings.payment_keys = "webhooks_to_all_regions = true\n".to_owned();
         cluster.plan.settings.extra_config.push_str(sections);
         for region in &cluster.regions {
             cluster.write_node(region, "state")?;
