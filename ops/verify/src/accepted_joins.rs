@@ -237,7 +237,7 @@ fn check_join(
     let place = entries.books.label();
     let id = &join.id;
     let same_user = user_id(join.user).is_some_and(|user| user_matches_hash(ring, &user, id.user));
-    if !same_user || id.quantity != join.quantity {
+    if !same_user || !is_quantity_of_join(id, join.quantity) {
         problems.add(
             INVARIANT,
             &place,
@@ -283,6 +283,11 @@ fn check_join(
         }
         _ => {}
     }
+}
+
+/// A join that accepts fewer tickets is lowered to those that a waiting list leaves open.
+fn is_quantity_of_join(id: &ReservationId, asked: u8) -> bool {
+    id.quantity == asked || (id.any_quantity && id.quantity < asked)
 }
 
 fn is_entry_of(row: &DrawEntryRow, id: &ReservationId) -> bool {
@@ -372,5 +377,31 @@ fn check_tickets(
             join.id.entry
         );
         problems.add(INVARIANT, &entries.books.label(), detail);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use region_api::{Entry, UserHash};
+
+    #[test]
+    fn only_a_join_that_accepts_fewer_tickets_may_be_lowered() {
+        for (quantity, any_quantity, expected) in
+            [(4, false, true), (3, true, true), (3, false, false), (5, true, false)]
+        {
+            let id = ReservationId {
+                region: RegionName::new("east").unwrap(),
+                concert: ConcertName::new("demo").unwrap(),
+                entry: Entry::new(0, 1, 1).unwrap(),
+                arrival_ms: 1,
+                user: UserHash([1; 16]),
+                quantity,
+                tiers: [0_u8].into_iter().collect(),
+                any_quantity,
+                identity: None,
+            };
+            assert_eq!(is_quantity_of_join(&id, 4), expected, "{id:?}");
+        }
     }
 }
