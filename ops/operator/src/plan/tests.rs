@@ -319,6 +319,11 @@ fn the_built_in_figures_include_the_visit() {
 }
 
 #[test]
+fn the_built_in_figures_include_the_tour() {
+    assert!(CrowdFigures::built_in().unwrap().tour.is_some(), "measure them with `bench tour`");
+}
+
+#[test]
 fn helm_values_exist_in_the_chart_and_in_the_node_s_configuration() {
     let values = helm_values(&rush("").regions[0], 4);
     let schema = source("packages/helm/boxoffice/values.schema.json");
