@@ -1,16 +1,19 @@
 //! The flags of `bench tour`, and the size of a tour at a scale.
 
+use anyhow::{Result, ensure};
 use load::tour::TourBuyerOptions;
+use region_api::limits::SEATS_PER_MAP_MAX;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::time::Duration;
 
-pub(super) const WAVES: usize = 4;
+const WAVES: usize = 4;
 const DATES: usize = 52;
 const STADIUMS: usize = 20;
 const SEATS_PER_STADIUM: f64 = 46_000.0;
 const CODES: f64 = 1_500_000.0;
-/// Below it, a tier would have fewer seats than two orders.
+/// With fewer, a tier would be too small for two orders.
+const SEATS_PER_DATE_MIN: u32 = 50;
 const SCALE_MIN: f64 = 0.0001;
 
 #[derive(Debug, Clone, clap::Args)]
@@ -18,6 +21,9 @@ pub struct TourOptions {
     /// Size of `tour`, such as 1/10 or 0.1. At 1 it has 52 dates and 3 million people
     #[arg(long, default_value = "1/100", value_parser = parse_scale)]
     pub(super) scale: f64,
+    /// Spread the seats of `tour` over this many dates; by default 52 × the scale, and at least 4
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=99))]
+    pub(super) dates: Option<u16>,
     /// Length of the holds and offers of `tour`
     #[arg(long, value_name = "TIME", default_value = "20s",
         value_parser = humantime::parse_duration)]
@@ -68,29 +74,30 @@ pub(super) struct TourSize {
 }
 
 impl TourSize {
-    pub(super) fn at(scale: f64) -> Self {
-        let dates = WAVES.max((DATES as f64 * scale).round() as usize);
+    pub(super) fn at(scale: f64, dates: Option<u16>) -> Result<Self> {
+        let dates = dates.map_or(WAVES.max((DATES as f64 * scale).round() as usize), usize::from);
         let per_date = |total: f64| (total * scale / dates as f64).round() as u32;
-        Self {
-            dates,
-            stadiums: (dates * STADIUMS).div_ceil(DATES),
-            seats_per_date: per_date(DATES as f64 * SEATS_PER_STADIUM),
-            codes_per_date: per_date(CODES),
-        }
+        let seats_per_date = per_date(DATES as f64 * SEATS_PER_STADIUM);
+        ensure!(
+            (SEATS_PER_DATE_MIN..=SEATS_PER_MAP_MAX).contains(&seats_per_date),
+            "a date needs {SEATS_PER_DATE_MIN} to {SEATS_PER_MAP_MAX} seats, and would have \
+             {seats_per_date}: change --dates or --scale"
+        );
+        let stadiums = (dates * STADIUMS).div_ceil(DATES);
+        Ok(Self { dates, stadiums, seats_per_date, codes_per_date: per_date(CODES) })
     }
 
     pub(super) fn seats(self) -> u64 {
         self.dates as u64 * u64::from(self.seats_per_date)
     }
 
-    /// The number of people who come for this many dates.
-    pub(super) fn people_of(self, dates: usize) -> u64 {
-        2 * dates as u64 * u64::from(self.codes_per_date)
+    pub(super) fn waves(self) -> usize {
+        WAVES.min(self.dates)
     }
 
     /// The dates of a wave. Both are numbered from 0.
     pub(super) fn wave(self, number: usize) -> Range<usize> {
-        self.dates * number / WAVES..self.dates * (number + 1) / WAVES
+        self.dates * number / self.waves()..self.dates * (number + 1) / self.waves()
     }
 }
 
@@ -100,14 +107,15 @@ mod tests {
 
     #[test]
     fn a_smaller_tour_has_fewer_dates_and_then_smaller_stadiums() {
-        for (scale, expected) in [
-            ("1", (52, 20, 46_000, 28_846)),
-            ("0.1", (5, 2, 47_840, 30_000)),
-            ("1/100", (4, 2, 5_980, 3_750)),
+        for (scale, dates, expected) in [
+            ("1", None, (52, 20, 46_000, 28_846)),
+            ("0.1", None, (5, 2, 47_840, 30_000)),
+            ("1/100", None, (4, 2, 5_980, 3_750)),
+            ("1/52", Some(1), (1, 1, 46_000, 28_846)),
         ] {
-            let it = TourSize::at(parse_scale(scale).unwrap());
+            let it = TourSize::at(parse_scale(scale).unwrap(), dates).unwrap();
             assert_eq!((it.dates, it.stadiums, it.seats_per_date, it.codes_per_date), expected);
-            assert!((0..WAVES).flat_map(|number| it.wave(number)).eq(0..it.dates));
+            assert!((0..it.waves()).flat_map(|number| it.wave(number)).eq(0..it.dates));
         }
     }
 
@@ -116,6 +124,7 @@ mod tests {
         for text in ["", "0", "2", "-1", "1/0", "0/0", "NaN", "1/10001", "1/2/3", "half"] {
             assert!(parse_scale(text).is_err(), "{text}");
         }
-        assert!(parse_scale("1/10000").is_ok());
+        assert!(TourSize::at(parse_scale("1/10000").unwrap(), None).is_ok());
+        assert!(TourSize::at(SCALE_MIN, Some(52)).is_err() && TourSize::at(1.0, Some(1)).is_err());
     }
 }

@@ -5,7 +5,7 @@
 
 use super::dates::{TourCalendar, now};
 use super::figures::{SaleEvent, SaleFigures, SaleSample};
-use super::options::{TourOptions, WAVES};
+use super::options::{TourOptions, TourSize};
 use super::report::TourReport;
 use super::watch::SaleWatch;
 use crate::bench::BenchOptions;
@@ -13,19 +13,26 @@ use crate::bench::crowd_servers::worker_threads;
 use anyhow::{Context as _, Result, ensure};
 use load::tour::{TourCrowd, TourDate, TourMailbox, TourProgress, TourSpec};
 use local::TestCluster;
+use local::server_start::{check_url, repeat_check};
 use operator::output;
 use std::ops::Range;
+use std::sync::LazyLock;
 use std::time::Duration;
+use tokio::runtime::Runtime;
 use tokio::time::sleep;
 
-/// Waves and regions are numbered from 0.
-const CUT_WAVE: usize = 1;
+/// A fault comes when this part of its wave's seats is sold.
+const FAULT_AFTER_ONE_IN: u64 = 8;
 const CUT_REGION: usize = 2;
-const KILL_WAVE: usize = 2;
 const KILLED_REGION: usize = 0;
 /// A sale has failed if it stands still for this long beyond a hold and the cut.
 const STALL_MAX: Duration = Duration::from_secs(90);
-const ARRIVALS_READ_INTERVAL: Duration = Duration::from_millis(100);
+const CHECK_EVERY: Duration = Duration::from_millis(100);
+
+/// Thousands of buyers are ready to run at any time. On the same threads, the payment provider and
+/// the samples would wait for about a second behind them.
+static BUYER_THREADS: LazyLock<Runtime> =
+    LazyLock::new(|| Runtime::new().expect("the buyers' threads start"));
 
 /// The input of the day after.
 pub(super) struct SoldTour {
@@ -59,7 +66,8 @@ pub(super) async fn run(
     report: &mut TourReport,
 ) -> Result<TourSaleRecord> {
     let (size, cut) = (calendar.size, options.tour.cut());
-    let crowd = TourCrowd::new(describe_crowd(cluster, calendar, &options.tour)?, mailbox.clone())?;
+    let spec = describe_crowd(cluster, calendar, &options.tour)?;
+    let crowd = with_buyer_threads(async { TourCrowd::new(spec, mailbox.clone()) }).await?;
     let watch = SaleWatch::start(cluster, &crowd, mailbox).await?;
     let (events, faults) = (Vec::new(), FaultTimes::default());
     let mut sale = RunningSale { cluster, watch: &watch, cut, events, faults };
@@ -99,6 +107,16 @@ pub(super) async fn run(
     report.add_sale(&figures);
     report_buyers(&progress, report);
     Ok(TourSaleRecord { figures, samples, events: sale.events, faults: sale.faults })
+}
+
+/// Runs `work` here, and the tasks that it spawns on [`BUYER_THREADS`].
+async fn with_buyer_threads<T>(work: impl Future<Output = T>) -> T {
+    let mut work = std::pin::pin!(work);
+    let entered = std::future::poll_fn(|context| {
+        let _guard = BUYER_THREADS.enter();
+        work.as_mut().poll(context)
+    });
+    entered.await
 }
 
 fn describe_crowd(
@@ -146,17 +164,17 @@ impl RunningSale<'_> {
     /// Returns the time until all work was done, in seconds.
     async fn sell(&mut self, calendar: &mut TourCalendar) -> Result<f64> {
         let (size, crowd) = (calendar.size, self.watch.crowd);
-        for wave in 0..WAVES {
+        for wave in 0..size.waves() {
             let dates = size.wave(wave);
             calendar.open_presale(self.cluster, dates.clone()).await?;
             self.add_event(&format!("wave {}", wave + 1), None);
-            let fault_after = size.people_of(dates.start) + size.people_of(dates.len()) / 4;
-            tokio::try_join!(crowd.send_presale(dates), self.cause_fault(wave, fault_after))?;
+            let arrivals = with_buyer_threads(crowd.send_presale(dates));
+            tokio::try_join!(arrivals, self.cause_faults(size, wave))?;
         }
 
         calendar.open_public_sale(self.cluster).await?;
         self.add_event("public sale", None);
-        crowd.send_public(0..size.dates).await?;
+        with_buyer_threads(crowd.send_public(0..size.dates)).await?;
         self.watch.wait_until_at_rest(size.seats()).await
     }
 
@@ -167,20 +185,34 @@ impl RunningSale<'_> {
         self.events.push(SaleEvent { at_s, until_s, label: label.to_owned() });
     }
 
-    /// Causes the fault of a wave, if it has one, when this many people have arrived.
-    async fn cause_fault(&mut self, wave: usize, people: u64) -> Result<()> {
-        while self.watch.crowd.progress().arrived < people {
-            sleep(ARRIVALS_READ_INTERVAL).await;
+    /// The cut comes in the second of four waves, and the kill in the third. One wave has both.
+    async fn cause_faults(&mut self, size: TourSize, wave: usize) -> Result<()> {
+        let seats = size.wave(wave).len() as u64 * u64::from(size.seats_per_date);
+        if wave == size.waves() / 2 {
+            self.wait_for_sales(seats / FAULT_AFTER_ONE_IN).await;
+            self.kill_node().await?;
         }
-        match wave {
-            CUT_WAVE if !self.cut.is_zero() => self.cut_region().await,
-            KILL_WAVE => self.kill_node().await,
-            _ => Ok(()),
+        if wave == size.waves() / 4 && !self.cut.is_zero() {
+            self.wait_for_sales(seats / FAULT_AFTER_ONE_IN).await;
+            self.cut_region().await;
+        }
+        Ok(())
+    }
+
+    /// Waits until buyers have this many further tickets, or all have left.
+    async fn wait_for_sales(&self, tickets: u64) {
+        let wanted = self.watch.crowd.progress().tickets + tickets;
+        loop {
+            sleep(CHECK_EVERY).await;
+            let progress = self.watch.crowd.progress();
+            if progress.tickets >= wanted || progress.present == 0 {
+                return;
+            }
         }
     }
 
     /// Separates a region from the arbiters and the other regions. Its buyers still reach it.
-    async fn cut_region(&mut self) -> Result<()> {
+    async fn cut_region(&mut self) {
         self.add_event("region cut off", Some(self.cut));
         let begun_ms = now().ms();
         self.cluster.cut_region(CUT_REGION);
@@ -192,11 +224,10 @@ impl RunningSale<'_> {
         sleep(self.cut).await;
         // A short cut must not pass between two messages.
         while self.cluster.partition_proxy.silenced_pairs().is_empty() {
-            sleep(ARRIVALS_READ_INTERVAL).await;
+            sleep(CHECK_EVERY).await;
         }
         self.cluster.partition_proxy.heal();
         self.faults.cut_ms = begun_ms..now().ms();
-        Ok(())
     }
 
     /// Kills a region's only node and starts it again at once, as systemd does.
@@ -211,7 +242,13 @@ impl RunningSale<'_> {
 
         self.cluster.restart_node(KILLED_REGION)?;
         self.watch.meter.lock().replace(killed, pid(self.cluster)?)?;
-        self.cluster.wait_until_ready().await?;
+        let (http, node) =
+            (self.cluster.http().clone(), &mut self.cluster.regions[KILLED_REGION].node);
+        let url = format!("http://{}/readyz", node.public);
+        // A node that never gets ready stalls the sale, which has its own time limit.
+        let ready =
+            repeat_check(Duration::MAX, CHECK_EVERY, || check_url(&http, &url), || node.ended());
+        ready.await.context("restarting the node")?;
         self.faults.restart_ms = begun_ms..now().ms();
         Ok(())
     }

@@ -38,6 +38,7 @@ async fn measure(
     spec: TestClusterSpec,
     mut report: TourReport,
 ) -> Result<Vec<BenchResult>> {
+    let size = TourSize::at(options.tour.scale, options.tour.dates)?;
     common::server::install_crypto_provider();
     common::open_files::raise_open_files_limit()?;
     let logs = options.tour.logs.clone().unwrap_or_else(|| source_root().join("target/tour"));
@@ -47,7 +48,7 @@ async fn measure(
     let mut cluster = Box::pin(servers::start(options, spec, smtp)).await?;
     output::note(format_args!("the cluster runs in {}", cluster.write_cluster_file()?.display()));
 
-    let ended = Box::pin(run_steps(&mut cluster, mailbox, options, &logs, &mut report)).await;
+    let ended = Box::pin(run_steps(&mut cluster, mailbox, size, options, &logs, &mut report)).await;
     report.check("the tour", ended);
     report.check("saving the logs", servers::save_logs(&cluster, &logs));
     output::note(format_args!("the servers' logs are in {}", logs.display()));
@@ -61,11 +62,12 @@ async fn measure(
 async fn run_steps(
     cluster: &mut TestCluster,
     mailbox: TourMailbox,
+    size: TourSize,
     options: &BenchOptions,
     logs: &Path,
     report: &mut TourReport,
 ) -> Result<()> {
-    let (size, begun) = (TourSize::at(options.tour.scale), Instant::now());
+    let begun = Instant::now();
     let mut calendar = TourCalendar::create(cluster, size, options.tour.hold).await?;
     report.add("stadiums and dates created", begun.elapsed().as_secs_f64(), "s");
 

@@ -12,12 +12,14 @@ use parking_lot::Mutex;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
-use tokio_postgres::Client;
+use tokio_postgres::{Client, Row};
 
 const SAMPLE_EVERY: Duration = Duration::from_secs(1);
 const SAMPLES_PER_LINE: usize = 5;
 /// Reading the memory of all servers takes processor time from them.
-const SAMPLES_PER_USAGE: usize = 20;
+const SAMPLES_PER_USAGE: usize = 60;
+/// Rows of one backlog and region that a line counts. Counting a million mails would slow the sale.
+const BACKLOG_COUNTED_MAX: i64 = 10_000;
 /// A waiting list offers a free seat within this time, if any entry fits.
 const OFFERED_WITHIN: Duration = Duration::from_secs(6);
 
@@ -71,10 +73,15 @@ impl<'a> SaleWatch<'a> {
         self.begun.elapsed().as_secs_f64()
     }
 
+    /// One row from each region.
+    async fn query_regions(&self, query: &str) -> Result<Vec<Row>> {
+        let rows = self.databases.iter().map(|database| database.query_one(query, &[]));
+        Ok(futures::future::try_join_all(rows).await?)
+    }
+
     pub(super) async fn take_sample(&self) -> Result<SaleSample> {
         let (mut held, mut sold) = (0, 0);
-        for database in &self.databases {
-            let row = database.query_one(TICKETS, &[]).await?;
+        for row in self.query_regions(TICKETS).await? {
             held += u64::try_from(row.get::<_, i64>("held"))?;
             sold += u64::try_from(row.get::<_, i64>("sold"))?;
         }
@@ -89,8 +96,7 @@ impl<'a> SaleWatch<'a> {
             .map(|(_, rows)| format!("(SELECT count(*) FROM (SELECT FROM {rows} LIMIT {most}) r)"));
         let query = format!("SELECT {}", counts.join(", "));
         let mut backlogs = BTreeMap::<&'static str, i64>::new();
-        for database in &self.databases {
-            let row = database.query_one(query.as_str(), &[]).await?;
+        for row in self.query_regions(&query).await? {
             for (column, (kind, _)) in BACKLOGS.into_iter().enumerate() {
                 *backlogs.entry(kind).or_default() += row.get::<_, i64>(column);
             }
@@ -120,7 +126,7 @@ impl<'a> SaleWatch<'a> {
 
             let SaleSample { at_s, arrived, joined, held, sold, listed, mails } = sample;
             let TourProgress { present, errors, .. } = self.crowd.progress();
-            let backlogs = self.count_backlogs(i64::MAX).await?;
+            let backlogs = self.count_backlogs(BACKLOG_COUNTED_MAX).await?;
             let counts = format!(
                 "{arrived} came, {present} present, {joined} joined, {held} held, {sold} sold, \
                  {listed} listed, {mails} mails"
