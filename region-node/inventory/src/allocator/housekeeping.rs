@@ -11,13 +11,15 @@ use super::sale_products::SaleProducts;
 use super::waitlist;
 use super::waitlist_bound::{QueueOverflow, WaitlistBound, largest_free_order};
 use crate::fencing::services::{RegionServices, RegionServicesError};
+use deadpool_postgres::Transaction;
+use futures::try_join;
 use queue::ShardState;
 use std::collections::BTreeSet;
 use store::concerts::ConcertRow;
 use store::concerts::concert_lock::{self, FencingSource as _};
 use store::concerts::snapshot::{self, QueueGeneration, RangeReason, RejectedRange, TierStock};
-use store::db::{DbError, db_fail_point, to_u64};
-use tokio_postgres::Transaction;
+use store::db::{DbError, db_fail_point, query, query_one, to_u64};
+use tokio_postgres::types::ToSql;
 
 /// Waitlist entries rejected per transaction, so that the concert lock is not held for long.
 const WAITLIST_REJECTIONS_MAX: i64 = 5_000;
@@ -131,7 +133,7 @@ async fn trim_rejected(
 /// lock.
 async fn lock_definition(tx: &Transaction<'_>, concert: &ConcertRow) -> Result<bool, DbError> {
     let lock = "SELECT version FROM concert WHERE concert_id = $1 FOR NO KEY UPDATE";
-    let version: i64 = tx.query_one(lock, &[&concert.concert_id]).await?.get(0);
+    let version: i64 = query_one(tx, lock, &[&concert.concert_id]).await?.get(0);
     Ok(to_u64(version) == concert.version)
 }
 
@@ -149,9 +151,12 @@ async fn read(
     tx: &Transaction<'_>,
     id: i32,
 ) -> Result<(Vec<TierStock>, Vec<QueueGeneration>, Vec<RejectedRange>), DbError> {
-    let stock = tx.query(snapshot::STOCK, &[&id]).await?;
-    let generations = tx.query(snapshot::GENERATIONS, &[&id]).await?;
-    let ranges = tx.query(snapshot::REJECTED_RANGES, &[&id]).await?;
+    let id: [&(dyn ToSql + Sync); 1] = [&id];
+    let (stock, generations, ranges) = try_join!(
+        query(tx, snapshot::STOCK, &id),
+        query(tx, snapshot::GENERATIONS, &id),
+        query(tx, snapshot::REJECTED_RANGES, &id),
+    )?;
     Ok((
         stock.iter().map(TierStock::read).collect(),
         generations.iter().map(QueueGeneration::read).collect(),
