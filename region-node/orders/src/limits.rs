@@ -183,9 +183,11 @@ pub(crate) const LIST_SIZE_LIVES: RangeInclusive<Duration> =
 pub(crate) const LIST_SIZE_LIFE_PER_ENTRY: Duration = Duration::from_millis(1);
 /// First entries in one statement: some tens of milliseconds of the database.
 pub(crate) const LIST_BATCH_MAX: usize = 256;
-/// Pause after a single first entry; longer after a batch. From 50 a second, they share statements.
+/// Confirmations in one batch. Each takes an advisory lock, and PostgreSQL plans for 64 locks.
+pub(crate) const LIST_CONFIRMATIONS_MAX: usize = 64;
+/// Pause after a single one of either; longer after a batch. From 50 a second, they share batches.
 pub(crate) const LIST_BATCH_PAUSE: Duration = Duration::from_millis(20);
-/// Transactions of a node that change or confirm an entry: a quarter of the default pool.
+/// Transactions of a node for other changes of entries: a quarter of the default pool.
 pub(crate) const LIST_TRANSACTIONS_MAX: usize = 4;
 /// Wait for one of them: half of what other regions wait for a forwarded request.
 pub(crate) const LIST_TRANSACTION_WAIT_MAX: Duration = Duration::from_secs(5);

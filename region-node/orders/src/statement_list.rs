@@ -31,6 +31,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("invoices::numbered_order", crate::invoices::numbered_order::STATEMENTS),
     ("invoices::numbering", crate::invoices::numbering::STATEMENTS),
     ("list_entries::changes", crate::list_entries::changes::STATEMENTS),
+    ("list_entries::confirmations", crate::list_entries::confirmations::STATEMENTS),
     ("list_entries::first_entries", crate::list_entries::first_entries::STATEMENTS),
     ("list_entries::mail_limit", crate::list_entries::mail_limit::STATEMENTS),
     ("list_entries::sizes", crate::list_entries::sizes::STATEMENTS),

@@ -68,19 +68,19 @@ pub(crate) async fn confirm(
     }
     let view = find_public_concert(&app, &name).await?;
     let _admitted = app.list_writer.admit()?;
+    let mut entry = find_linked(&app, &parts, &view).await?;
     if parts.method == Method::POST
-        && let Some(entry) = find_linked(&app, &parts, &view).await?
+        && let Some(found) = entry.take()
     {
-        match app.list_writer.confirm(&entry).await {
+        match Box::pin(app.list_writer.confirm(found)).await {
             Err(ListEntryError::Full) => {
                 let page = ListEntryFacts::notice(ListEntryStage::Full);
                 return page.respond(&app, &parts, &view, StatusCode::CONFLICT);
             }
-            confirmed => confirmed?,
+            confirmed => entry = confirmed?,
         }
     }
 
-    let entry = find_linked(&app, &parts, &view).await?;
     let Some(entry) = entry else { return unknown_link(&app, &parts, &view) };
     let stage = match ListEntryStage::of(&app, &view, &entry) {
         ListEntryStage::MailSent => ListEntryStage::ToConfirm,

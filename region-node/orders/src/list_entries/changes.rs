@@ -21,8 +21,28 @@ use super::sizes::WaitingListSizes;
 use super::stored::{LOCK, StoredListEntry};
 use crate::limits::{LIST_MAIL_AGAIN_AFTER, ON_SALE_MARK_LIFE, UNCONFIRMED_ENTRY_DAYS};
 
-/// The first number is arbitrary.
-const LOCK_ADDRESS: &str = "SELECT pg_advisory_xact_lock(1835100524, hashtext(lower($1)))";
+/// The first key of the advisory locks of addresses. The number is arbitrary.
+pub(super) const ADDRESS_LOCK: i32 = 1_835_100_524;
+const LOCK_ADDRESS: &str = "SELECT pg_advisory_xact_lock($1, hashtext(lower($2)))";
+
+/// SQL that marks an entry `e` of the concert `$1` for `$3` seconds if a join would get its
+/// tickets, so that it does not buy a long hold. Reads the counters, because a view may still show
+/// tickets that are gone.
+macro_rules! on_sale_until {
+    () => {
+        "coalesce((
+    SELECT now() + make_interval(secs => $3)
+    FROM tier t WHERE t.concert_id = $1 AND t.tier = ANY (e.tiers)
+        AND e.min_quantity <= (
+            SELECT min(least(d.open_tickets, q.longest_free_run,
+                q.granted - q.returned - q.held_in + q.released + q.refunded))
+            FROM quota q LEFT JOIN list_due d USING (concert_id, tier)
+            WHERE q.concert_id = $1 AND q.tier = ANY (coalesce(t.takes, ARRAY[t.tier])))
+    LIMIT 1
+), on_sale_until)"
+    };
+}
+pub(super) use on_sale_until;
 
 statements! {
     IS_ADDRESS_FREE finds ["list_entry_email(lower(email))"] = "
@@ -62,20 +82,10 @@ UPDATE list_entry
 SET state = 'waiting', place_ms = least(place_ms, (SELECT min(created_ms) FROM replaced))
 WHERE concert_id = $1 AND user_hash = $2";
 
-    /// Marks an entry whose tickets a join would get, so that it does not buy a long hold. Reads
-    /// the counters, because a view may still show tickets that are gone.
-    NOTE_ON_SALE finds ["list_entry_pkey(concert_id, user_hash)"] = "
-UPDATE list_entry e SET on_sale_until = coalesce((
-    SELECT now() + make_interval(secs => $3)
-    FROM tier t WHERE t.concert_id = $1 AND t.tier = ANY (e.tiers) AND e.state = 'waiting'
-        AND e.min_quantity <= (
-            SELECT min(least(d.open_tickets, q.longest_free_run,
-                q.granted - q.returned - q.held_in + q.released + q.refunded))
-            FROM quota q LEFT JOIN list_due d USING (concert_id, tier)
-            WHERE q.concert_id = $1 AND q.tier = ANY (coalesce(t.takes, ARRAY[t.tier])))
-    LIMIT 1
-), on_sale_until)
-WHERE concert_id = $1 AND user_hash = $2";
+    NOTE_ON_SALE finds ["list_entry_pkey(concert_id, user_hash)"] = concat!("
+UPDATE list_entry e
+SET on_sale_until = CASE WHEN state = 'waiting' THEN ", on_sale_until!(), " ELSE on_sale_until END
+WHERE concert_id = $1 AND user_hash = $2");
 
     REMOVE finds ["list_entry_pkey(concert_id, user_hash)"] = "
 DELETE FROM list_entry WHERE concert_id = $1 AND user_hash = $2";
@@ -189,7 +199,7 @@ async fn lock(
     user: Uuid,
     email: &str,
 ) -> Result<Option<StoredListEntry>, DbError> {
-    execute(tx, LOCK_ADDRESS, &[&email]).await?;
+    execute(tx, LOCK_ADDRESS, &[&ADDRESS_LOCK, &email]).await?;
     StoredListEntry::read(query_opt(tx, LOCK.sql, &[&concert_id, &user]).await?)
 }
 

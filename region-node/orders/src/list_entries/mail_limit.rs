@@ -42,15 +42,17 @@ fn mailbox(email: &str) -> String {
     format!("{name}@{domain}").to_lowercase()
 }
 
-fn mailbox_subjects(concert_id: i32, email: &str) -> [String; 2] {
-    [mailbox(email), format!("{concert_id} {}", mailbox(email))]
+/// The rows that a confirmation resets.
+pub(super) fn mailbox_subjects(concert_id: i32, email: &str) -> [Vec<u8>; 2] {
+    let texts = [mailbox(email), format!("{concert_id} {}", mailbox(email))];
+    texts.map(|text| Sha256::digest(text).to_vec())
 }
 
 /// The rows in which a mail counts.
 pub(super) fn subjects(concert_id: i32, user: UserHash, email: &str) -> [Vec<u8>; 3] {
     let [in_all_lists, in_this_list] = mailbox_subjects(concert_id, email);
     let of_user = format!("{concert_id} {}", user.to_uuid());
-    [in_all_lists, in_this_list, of_user].map(|subject| Sha256::digest(subject).to_vec())
+    [in_all_lists, in_this_list, Sha256::digest(of_user).to_vec()]
 }
 
 /// Counts a mail. Beyond a limit, returns the time to wait; the caller must then roll back.
@@ -79,7 +81,6 @@ pub(super) async fn reset(
     email: &str,
 ) -> Result<(), DbError> {
     for subject in mailbox_subjects(concert_id, email) {
-        let subject = Sha256::digest(subject).to_vec();
         execute(tx, RESET.sql, &[&subject]).await?;
     }
     Ok(())

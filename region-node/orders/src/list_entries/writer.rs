@@ -3,16 +3,19 @@
 
 use common::http::Refusal;
 use deadpool_postgres::{PoolError, TimeoutType};
+use region_api::wire::WaitingListStatus;
 use store::db::batcher::DbBatcher;
 use store::db::{Db, DbError};
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use super::changes::{self, ListEntryError, RequestedListEntry};
+use super::confirmations::{self, ListConfirmation};
 use super::first_entries::{self, FirstListEntry};
 use super::sizes::WaitingListSizes;
 use super::stored::StoredListEntry;
 use crate::limits::{
-    LIST_BATCH_MAX, LIST_BATCH_PAUSE, LIST_TRANSACTION_WAIT_MAX, LIST_TRANSACTIONS_MAX,
+    LIST_BATCH_MAX, LIST_BATCH_PAUSE, LIST_CONFIRMATIONS_MAX, LIST_TRANSACTION_WAIT_MAX,
+    LIST_TRANSACTIONS_MAX,
 };
 
 /// The batches and the transactions of a node's entries.
@@ -21,19 +24,27 @@ pub struct ListEntryWriter {
     /// The lists that this node has counted.
     pub sizes: WaitingListSizes,
     first_entries: DbBatcher<FirstListEntry, bool>,
+    confirmations: DbBatcher<ListConfirmation, bool>,
     requests: Semaphore,
     transactions: Semaphore,
 }
 
 impl ListEntryWriter {
-    /// Starts the task of the batches. [`Self::admit`] lets `requests_max` requests pass at a time.
+    /// Starts the tasks of the batches. [`Self::admit`] lets `requests_max` requests pass at once.
     pub fn start(db: Db, requests_max: usize) -> Self {
         let shared = db.clone();
         let store_all = move |entries| first_entries::store_all(shared.clone(), entries);
+        let shared = db.clone();
+        let confirm_all = move |entries| confirmations::confirm_all(shared.clone(), entries);
         Self {
             db,
             sizes: WaitingListSizes::default(),
             first_entries: DbBatcher::spawn_paced(LIST_BATCH_MAX, LIST_BATCH_PAUSE, store_all),
+            confirmations: DbBatcher::spawn_paced(
+                LIST_CONFIRMATIONS_MAX,
+                LIST_BATCH_PAUSE,
+                confirm_all,
+            ),
             requests: Semaphore::new(requests_max),
             transactions: Semaphore::new(LIST_TRANSACTIONS_MAX),
         }
@@ -60,10 +71,23 @@ impl ListEntryWriter {
         changes::enter(&self.db, &self.sizes, new).await
     }
 
-    /// See [`changes::confirm`].
-    pub async fn confirm(&self, entry: &StoredListEntry) -> Result<(), ListEntryError> {
+    /// Like [`changes::confirm`], as part of a batch if possible. Returns the entry as it is then.
+    pub async fn confirm(
+        &self,
+        mut entry: StoredListEntry,
+    ) -> Result<Option<StoredListEntry>, ListEntryError> {
+        if entry.status != WaitingListStatus::Unconfirmed {
+            return Ok(Some(entry));
+        }
+        let is_full = self.sizes.is_full(&self.db, entry.concert_id).await?;
+        if !is_full && self.confirmations.run(ListConfirmation::of(&entry)).await? {
+            entry.status = WaitingListStatus::Waiting;
+            return Ok(Some(entry));
+        }
+
         let _turn = self.wait_for_turn().await?;
-        changes::confirm(&self.db, &self.sizes, entry).await
+        changes::confirm(&self.db, &self.sizes, &entry).await?;
+        Ok(StoredListEntry::of_link(&self.db, entry.link.key).await?)
     }
 
     async fn wait_for_turn(&self) -> Result<SemaphorePermit<'_>, DbError> {

@@ -6,6 +6,7 @@ use futures::future::join_all;
 use harness::local::testing::TestDatabase;
 use orders::export::count_list_entries;
 use orders::list_entries::changes::{ListEntryError, RequestedListEntry};
+use orders::list_entries::stored::StoredListEntry;
 use orders::list_entries::writer::ListEntryWriter;
 use orders::notifications::sql::contact::remove_old;
 use orders::settlement::{archive, people};
@@ -123,4 +124,25 @@ async fn first_entries_share_a_transaction_and_count_against_the_limits_of_mails
     }
     let fourth = writer.enter(&guest_entry(10, 7)).await;
     assert!(matches!(fourth, Err(ListEntryError::TooManyMails(_))));
+}
+
+#[tokio::test]
+async fn confirmations_share_a_transaction_and_leave_one_waiting_entry_for_each_address() {
+    let (_database, db) = region_with_sales().await;
+    let (writer, mut entries) = (ListEntryWriter::start(db.clone(), 1), Vec::new());
+    for (user, mailbox) in [(1, 1), (2, 2), (3, 3), (4, 3)] {
+        writer.enter(&guest_entry(user, mailbox)).await.unwrap();
+        entries.extend(StoredListEntry::of_user(&db, 1, UserHash([user; 16])).await.unwrap());
+    }
+
+    // With a fresh count of the list, all reach the same batch.
+    let writer = ListEntryWriter::start(db.clone(), 1);
+    writer.sizes.count_before(&db, 1, 0).await.unwrap();
+    let results = join_all(entries.into_iter().map(|entry| writer.confirm(entry))).await;
+    assert!(results.iter().all(Result::is_ok));
+    let count =
+        "SELECT count(*), count(DISTINCT xmin::text), (SELECT count(*) FROM list_mail_limit)
+        FROM list_entry WHERE state = 'waiting'";
+    let row = db.query_one(count, &[]).await.unwrap();
+    assert_eq!([0, 1, 2].map(|column: usize| row.get::<_, i64>(column)), [3, 2, 4]);
 }
