@@ -202,6 +202,8 @@ async fn many_archived_concerts_leave_only_summaries_and_payment_ids_despite_a_c
     let (all, began) = (names.join(" "), Instant::now());
     ops.text(&format!("concert settle {all}")).await;
     let settled_in = began.elapsed();
+    let is_mailed = async || count(&sql, "notification WHERE state = 'waiting'").await == 0;
+    wait_until("the mails are sent", is_mailed).await;
     assert!(sql.execute("DELETE FROM ledger WHERE kind = 'hold'", &[]).await.is_err());
 
     let node = &mut test_region.nodes[0];

@@ -49,8 +49,9 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: SettleAr
     step.done(format_args!("are correct: {} payments", verdict.looked_at.payments));
 
     cluster.advance(&unsettled, SettlementStage::Settled, &no_archives).await?;
-    // `archive` may follow at once, and needs this stage in every region.
-    let open = cluster.wait_for(&unsettled, SettlementStage::Settled).await;
+    // `archive` may follow at once, and needs this stage in every region. The work that only the
+    // archive needs can take a day.
+    let open = cluster.wait_until_received(&unsettled, SettlementStage::Settled).await;
     if !open.is_empty() {
         output::note(format_args!("{}\nRegions do the rest by themselves.", list(&open)));
     }

@@ -1,5 +1,6 @@
 //! Reads and advances the stages of concerts, at the arbiters or in a standalone region.
 
+use self::OpenSettlementStep::{Unreceived, Work};
 use crate::CommandFailure;
 use crate::clock::now;
 use anyhow::{Result, anyhow, bail};
@@ -38,6 +39,20 @@ pub struct SettlementSelection {
     /// Do not ask the payment provider. Compare the account with its records by hand
     #[arg(long)]
     without_provider: bool,
+}
+
+/// A sentence about one server.
+enum OpenSettlementStep {
+    /// The server lacks a decision, or does not answer.
+    Unreceived(String),
+    /// The server has work to do before the next stage.
+    Work(String),
+}
+
+impl OpenSettlementStep {
+    fn is_unreceived(&self) -> bool {
+        matches!(self, Unreceived(_))
+    }
 }
 
 /// The servers that take part in a settlement: the arbiters, if there are any, and all regions that
@@ -121,17 +136,39 @@ impl SettlementCluster {
     /// Regions must know all write-offs, because copied tickets are in their books only then.
     /// Returns what is still open at the end of the waiting time.
     pub async fn wait_for(&self, names: &[ConcertName], stage: SettlementStage) -> Vec<String> {
+        self.wait_while(names, stage, |_| true).await
+    }
+
+    /// Like [`Self::wait_for`], but only reports the work that comes before the next stage.
+    pub(super) async fn wait_until_received(
+        &self,
+        names: &[ConcertName],
+        stage: SettlementStage,
+    ) -> Vec<String> {
+        self.wait_while(names, stage, OpenSettlementStep::is_unreceived).await
+    }
+
+    async fn wait_while(
+        &self,
+        names: &[ConcertName],
+        stage: SettlementStage,
+        is_awaited: fn(&OpenSettlementStep) -> bool,
+    ) -> Vec<String> {
         let deadline = Instant::now() + self.wait;
         loop {
             let open = self.open_work(names, stage).await;
-            if open.is_empty() || Instant::now() >= deadline {
-                return open;
+            if !open.iter().any(is_awaited) || Instant::now() >= deadline {
+                return open.into_iter().map(|(Unreceived(text) | Work(text))| text).collect();
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
-    async fn open_work(&self, names: &[ConcertName], stage: SettlementStage) -> Vec<String> {
+    async fn open_work(
+        &self,
+        names: &[ConcertName],
+        stage: SettlementStage,
+    ) -> Vec<OpenSettlementStep> {
         let servers: Vec<_> = self.regions().chain(self.arbiters()).collect();
         let answers = futures::future::join_all(servers.iter().map(|it| it.ask(names))).await;
         // The last server decides on stages: the arbiters, or the only region.
@@ -140,7 +177,7 @@ impl SettlementCluster {
             Ok(known) => {
                 describe_work(&server.name(), known, decided.unwrap_or(known), names, stage)
             }
-            Err(error) => vec![format!("no answer from {}: {error:#}", server.name())],
+            Err(error) => vec![Unreceived(format!("no answer from {}: {error:#}", server.name()))],
         };
         servers.iter().zip(&answers).flat_map(describe).collect()
     }
@@ -220,7 +257,7 @@ fn describe_work(
     decided: &SettlementAnswer,
     names: &[ConcertName],
     stage: SettlementStage,
-) -> Vec<String> {
+) -> Vec<OpenSettlementStep> {
     let missed =
         decided.write_offs.iter().filter(|(of, at)| known.write_offs.get(*of) != Some(*at));
     let missed = missed.map(|(of, _)| format!("{place} has not received the write-off of {of}"));
@@ -234,10 +271,11 @@ fn describe_work(
     let all: BTreeMap<_, _> = known.concerts.iter().map(|it| (&it.concert, it)).collect();
     let describe = |name: &ConcertName| match all.get(name) {
         Some(status) if is_current(status) => (!status.waits_for.is_empty())
-            .then(|| format!("{name} in {place} waits for {}", status.waits_for.join(", "))),
-        _ => Some(format!("{place} has not received the latest change of {name}")),
+            .then(|| format!("{name} in {place} waits for {}", status.waits_for.join(", ")))
+            .map(Work),
+        _ => Some(Unreceived(format!("{place} has not received the latest change of {name}"))),
     };
-    missed.chain(names.iter().filter_map(describe)).collect()
+    missed.map(Unreceived).chain(names.iter().filter_map(describe)).collect()
 }
 
 /// The first of these lines, indented.
@@ -261,5 +299,25 @@ pub(super) fn confirmation_word(names: &[ConcertName]) -> String {
     match names {
         [name] => name.to_string(),
         _ => names.len().to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use SettlementStage::{Settled, Settling};
+    use serde_json::json;
+
+    #[test]
+    fn a_region_with_unsent_mails_has_received_its_stage() {
+        for (stage, is_unreceived) in [(Settling, true), (Settled, false)] {
+            let answer = json!({"concerts": [
+                {"concert": "may", "stage": stage, "cancelled": false, "waits_for": ["3 mails"]},
+            ]});
+            let known: SettlementAnswer = serde_json::from_value(answer).unwrap();
+            let names = [ConcertName::new("may").unwrap()];
+            let open = describe_work("east", &known, &known, &names, Settled);
+            assert_eq!(open[0].is_unreceived(), is_unreceived);
+        }
     }
 }

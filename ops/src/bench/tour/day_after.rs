@@ -22,6 +22,8 @@ use verify::account::ConcertAccount;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A step fails if that progress stands still for so long.
 const PATIENCE: Duration = Duration::from_secs(120);
+/// Time for the credit notes of a stadium, and for the final figures of all dates.
+const SETTLEMENT_WAIT: &str = "--wait=4m";
 
 /// The cluster after its sale.
 struct DayAfter<'a> {
@@ -58,8 +60,10 @@ pub(super) async fn run(cluster: &TestCluster, sale: &SoldTour, report: &mut Tou
     report.check("cancellation", result);
     let result = day.settle_date(report).await;
     report.check("settlement", result);
-    let result = day.settle_other_dates(report).await;
-    report.check("settlement of the other dates", result);
+    if sale.dates.len() > 1 {
+        let result = day.settle_other_dates(report).await;
+        report.check("settlement of the other dates", result);
+    }
 }
 
 impl<'a> DayAfter<'a> {
@@ -178,7 +182,7 @@ impl<'a> DayAfter<'a> {
 
     /// The command audits the books, and compares them with the provider's.
     async fn settle_date(&self, report: &mut TourReport) -> Result<()> {
-        let run = self.run_on("settle", self.last_date, &["--json"]).await?;
+        let run = self.run_on("settle", self.last_date, &["--json", SETTLEMENT_WAIT]).await?;
         let accounts = run.json::<SettledDates>()?.settled;
         let account = accounts.get(self.last_date).context("the date has no account")?;
         report.add_command("settlement of that date", &run, account.tickets_sold.unsigned_abs());
@@ -190,7 +194,7 @@ impl<'a> DayAfter<'a> {
     }
 
     async fn settle_other_dates(&self, report: &mut TourReport) -> Result<()> {
-        let mut args = vec!["concert", "settle", "--yes", "--json"];
+        let mut args = vec!["concert", "settle", "--yes", "--json", SETTLEMENT_WAIT];
         let mut revenue = RevenueSums::default();
         for date in self.sale.dates.iter().filter(|date| date.concert != self.last_date) {
             self.run_on("close", &date.concert, &[]).await?;
