@@ -105,7 +105,7 @@ pub async fn remove_old_contacts(db: Db, shutdown: CancellationToken) {
 
 /// Delivers notifications until `shutdown`.
 pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: CancellationToken) {
-    // A claim ends when all of its notifications had their time.
+    // A claim ends when all of its notifications had their time. A fair one has a further round.
     let lease = limits::DELIVERY_TIMEOUT * (ROUNDS_PER_CLAIM + 2) as u32;
     let claim_max = sender.at_once() * ROUNDS_PER_CLAIM;
     let mut failures = 0;
@@ -120,9 +120,12 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
 
         let is_resting =
             Instant::now() < rest_until && delivery::is_rush(&db).await.unwrap_or(false);
-        let rank_max = if is_resting { delivery::URGENT_RANK_MAX } else { i32::MAX };
-        let claim = delivery::claim_up_to_rank(&db, S::CHANNEL, claim_max as i64, lease, rank_max);
-        let pause = match claim.await {
+        let claim = if is_resting {
+            delivery::claim_urgent(&db, S::CHANNEL, claim_max as i64, lease).await
+        } else {
+            delivery::claim_fairly(&db, S::CHANNEL, claim_max as i64, lease).await
+        };
+        let pause = match claim {
             Ok(claimed) => {
                 failures = 0;
                 let (count, drawn_before) = (claimed.len(), sender.drawing_time());
@@ -131,7 +134,7 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
                 let mut pause = next_pause(INTERVAL, INTERVAL, count as u64, claim_max as u64);
                 if is_resting {
                     pause = pause.min(rest_until.saturating_duration_since(Instant::now()));
-                } else if count == claim_max {
+                } else if count >= claim_max {
                     let rest = (sender.drawing_time() - drawn_before) * limits::MAIL_REST_FACTOR;
                     rest_until = Instant::now() + rest.min(limits::MAIL_REST_MAX);
                 }
@@ -146,6 +149,7 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
         let pause = pause.max(sender.remaining_pause());
         let pause_max = pause.max(measure_at.saturating_duration_since(Instant::now()));
         tokio::select! {
+            biased;
             () = shutdown.cancelled() => return,
             () = db.idle().pause(pause) => {}
             () = tokio::time::sleep(pause_max), if S::CHANNEL == NotificationChannel::Mail => {}

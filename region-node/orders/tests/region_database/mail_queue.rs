@@ -61,8 +61,8 @@ async fn codes_and_holds_are_mailed_first_then_tickets_then_the_rest() {
     assert_eq!(next, ["card.refused", "order.paid", "draw.lost"]);
 }
 
-/// Takes a minute for the drawing of each mail. New mails come during the last one of its first
-/// claim, and it stops in the second claim.
+/// Takes a minute for the drawing of each mail. Its claims have four mails. New ones come during
+/// the fourth, and it stops after the fifth.
 struct SlowMailer {
     db: Db,
     new_events: Vec<&'static str>,
@@ -106,6 +106,22 @@ async fn tickets_give_way_to_a_rush_and_holds_do_not() {
         let count = "SELECT count(*) FROM notification WHERE attempts > 0";
         let claimed: i64 = db.query_one(count, &[]).await.unwrap().get(0);
         assert_eq!(claimed, 4 + second_claim, "{new_orders} new orders");
+    }
+}
+
+#[tokio::test]
+async fn a_confirmation_passes_a_long_queue_of_tickets_but_not_of_holds() {
+    for (queued, expected) in [("order.paid", 1), ("tickets.held", 0)] {
+        let (_database, db) = region_with_mails(&[[queued; 9], ["list.entered"; 9]].concat()).await;
+        let (sent, stop) = (AtomicU64::new(0), CancellationToken::new());
+        let mailer =
+            SlowMailer { db: db.clone(), new_events: Vec::new(), sent, stop: stop.clone() };
+        notifications::run(db.clone(), mailer, stop).await;
+
+        let count = "SELECT count(*) FROM notification
+                     WHERE event = 'list.entered' AND state = 'delivered'";
+        let delivered: i64 = db.query_one(count, &[]).await.unwrap().get(0);
+        assert_eq!(delivered, expected, "{queued}");
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::limits;
 use region_api::Timestamp;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 use store::db::statements::statements;
 use store::db::{Db, DbError};
@@ -14,8 +15,8 @@ use uuid::Uuid;
 /// Events whose mails ask for a payment before a hold ends.
 const HOLD_EVENTS: [&str; 2] =
     [NotificationEvent::TicketsHeld.as_str(), NotificationEvent::CardRefused.as_str()];
-/// Highest `delivery_rank` of the mails with a deadline: one-time codes and holds.
-pub(crate) const URGENT_RANK_MAX: i32 = 0;
+/// `delivery_rank` of the mails with tickets. One-time codes and holds have lower ones.
+const TICKETS_RANK: i32 = 1;
 /// Ends the text of a failure that was a throttling answer.
 const THROTTLED_SUFFIX: &str = " (throttled)";
 
@@ -24,7 +25,7 @@ statements! {
     CLAIM finds ["notification_rank(channel, CASE, try_after)"] = "
 WITH due AS MATERIALIZED (
     SELECT ctid FROM notification WHERE channel = $1 AND state = 'waiting' AND try_after <= now()
-        AND delivery_rank(channel, event) <= $4
+        AND delivery_rank(channel, event) BETWEEN $4 AND $5
     ORDER BY delivery_rank(channel, event), try_after LIMIT $2 FOR NO KEY UPDATE SKIP LOCKED
 )
 UPDATE notification
@@ -190,21 +191,54 @@ pub async fn claim(
     most: i64,
     lease: Duration,
 ) -> Result<Vec<ClaimedNotification>, DbError> {
-    claim_up_to_rank(db, channel, most, lease, i32::MAX).await
+    let rows = claim_ranks(db, channel, most, lease, i32::MIN..=i32::MAX).await?;
+    Ok(rows.iter().filter_map(ClaimedNotification::read).collect())
 }
 
-/// Like [`claim`], and leaves those with a higher `delivery_rank`.
-pub(crate) async fn claim_up_to_rank(
+/// Like [`claim`], only for the mails with a deadline: one-time codes and holds.
+pub(crate) async fn claim_urgent(
     db: &Db,
     channel: NotificationChannel,
     most: i64,
     lease: Duration,
-    rank_max: i32,
 ) -> Result<Vec<ClaimedNotification>, DbError> {
-    let (channel, lease_s) = (channel.as_str(), lease.as_secs_f64());
-    let mut rows = db.query(CLAIM.sql, &[&channel, &most, &lease_s, &rank_max]).await?;
-    rows.sort_by_key(|row| row.get::<_, i32>("delivery_rank"));
+    let rows = claim_ranks(db, channel, most, lease, i32::MIN..=TICKETS_RANK - 1).await?;
     Ok(rows.iter().filter_map(ClaimedNotification::read).collect())
+}
+
+/// Like [`claim`]. If tickets fill the claim, adds a quarter as many of the mails behind them, so
+/// that a long queue of tickets does not stop the confirmations of waiting lists.
+pub(crate) async fn claim_fairly(
+    db: &Db,
+    channel: NotificationChannel,
+    most: i64,
+    lease: Duration,
+) -> Result<Vec<ClaimedNotification>, DbError> {
+    let mut rows = claim_ranks(db, channel, most, lease, i32::MIN..=i32::MAX).await?;
+    if rows.len() as i64 == most && rows.last().map(read_rank) == Some(TICKETS_RANK) {
+        let others = claim_ranks(db, channel, most / 4, lease, TICKETS_RANK + 1..=i32::MAX).await;
+        // An error must not make the claimed mails wait for the end of their lease.
+        rows.extend(others.unwrap_or_default());
+    }
+    Ok(rows.iter().filter_map(ClaimedNotification::read).collect())
+}
+
+async fn claim_ranks(
+    db: &Db,
+    channel: NotificationChannel,
+    most: i64,
+    lease: Duration,
+    ranks: RangeInclusive<i32>,
+) -> Result<Vec<Row>, DbError> {
+    let values: [&(dyn ToSql + Sync); 5] =
+        [&channel.as_str(), &most, &lease.as_secs_f64(), ranks.start(), ranks.end()];
+    let mut rows = db.query(CLAIM.sql, &values).await?;
+    rows.sort_by_key(read_rank);
+    Ok(rows)
+}
+
+fn read_rank(row: &Row) -> i32 {
+    row.get("delivery_rank")
 }
 
 /// Whether buyers cause mails faster than the region sends them.
