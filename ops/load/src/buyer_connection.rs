@@ -2,7 +2,7 @@
 
 use crate::buyer_request::BuyerRequest;
 use crate::http_connection::HttpConnection;
-use crate::limits::BUYER_REQUEST_TIMEOUT;
+use crate::limits::{BUYER_REQUEST_TIMEOUT, HANDSHAKE_TIMEOUT};
 use crate::opening_client::{GuestStream, GuestTarget};
 use http::StatusCode;
 use std::io::{self, ErrorKind};
@@ -37,7 +37,7 @@ impl BuyerConnection {
         let stream = match kept.take() {
             Some(stream) => stream,
             None => {
-                let opened = timeout(BUYER_REQUEST_TIMEOUT, self.target.connect(self.source)).await;
+                let opened = timeout(HANDSHAKE_TIMEOUT, self.target.connect(self.source)).await;
                 opened.map_err(|_| timed_out("the TLS handshake"))??
             }
         };

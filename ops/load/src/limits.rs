@@ -42,3 +42,6 @@ pub(crate) const TOUR_CONFIRMATIONS_AT_ONCE: usize = 64;
 pub(crate) const TOUR_POLL_PAUSE_MIN: Duration = Duration::from_secs(1);
 /// The people of a tour repeat their requests until the bench ends, so this is longer than any run.
 pub(crate) const TOUR_TIME_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
+/// Time for a buyer's own connection to open, as in Chromium. An overloaded node lets a handshake
+/// wait for up to 25 s.
+pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(30);
