@@ -230,6 +230,13 @@ impl BuyerClient {
         parse_expected(status, &[StatusCode::CREATED], &body)
     }
 
+    pub(crate) async fn renew_session(&self, session: &str) -> Result<SessionResponse, CallError> {
+        let request = BuyerRequest::post(format!("{}/v1/session", self.region_url)).json(json!({}));
+        let (status, body) =
+            self.call(&self.places.arrivals, &request.bearer_auth(session)).await?;
+        parse_expected(status, &[StatusCode::CREATED], &body)
+    }
+
     /// Whether the region says that it accepts reservations.
     pub async fn is_ready(&self) -> bool {
         let url = format!("{}/readyz", self.region_url);

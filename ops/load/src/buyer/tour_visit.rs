@@ -1,4 +1,4 @@
-//! The visits of a person during a tour: to join, and to follow the mails of a waiting list.
+//! The visits of a person during a tour: to join, to follow a mail, and to return a ticket.
 //!
 //! A visit ends with the entry in a list, so that millions can wait without a task.
 
@@ -17,6 +17,10 @@ use tokio::time::sleep;
 
 /// Pause before the next join for a sale that has not opened in the buyer's region.
 const OPENING_PAUSE_MS: u64 = 5_000;
+/// One buyer in this many returns a ticket after the sale, when the waiting lists are confirmed.
+const LATE_RETURN_EVERY: u64 = 500;
+/// The first buyers do so too, so that the smallest tour has offers.
+const LATE_RETURNS_MIN: usize = 12;
 
 /// The reason for a visit.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,6 +28,11 @@ pub(crate) enum VisitPurpose {
     /// Joins in the presale, with or without a personal code.
     Presale(Option<String>),
     PublicSale,
+    LateReturn {
+        session: String,
+        reservation: String,
+        ticket: String,
+    },
     /// Confirms an entry. The path is the part of the link after `/concerts/`.
     Confirmation {
         path: String,
@@ -51,6 +60,8 @@ pub(crate) struct PlannedVisit {
 pub(crate) struct TourVisit<'a> {
     pub(crate) plan: &'a PlannedVisit,
     pub(crate) progress: &'a Mutex<TourProgress>,
+    /// Collects the visits for after the sale.
+    pub(crate) late_returns: &'a Mutex<Vec<PlannedVisit>>,
     /// Shortens the pauses that the server asks for.
     pub(crate) pause_max: Duration,
     /// Released when the person only waits, so that the next one arrives and the servers stay busy.
@@ -68,6 +79,9 @@ impl TourVisit<'_> {
                 self.buy(&mut buyer).await
             }
             VisitPurpose::PublicSale => self.buy(&mut buyer).await,
+            VisitPurpose::LateReturn { session, reservation, ticket } => {
+                self.return_late(&mut buyer, session, reservation, ticket).await
+            }
             VisitPurpose::Confirmation { path } => self.confirm(&mut buyer, path).await,
             VisitPurpose::Offer { reservation, .. } => {
                 self.progress.lock().offers += 1;
@@ -103,12 +117,47 @@ impl TourVisit<'_> {
             return self.enter_list(buyer).await;
         }
 
-        if self.plan.returns_ticket
-            && let Some(ticket) = ended.tickets.first()
-        {
-            retry!(buyer, buyer.client.return_ticket(&buyer.session, &ended.reservation, ticket))?;
-            self.progress.lock().returned += 1;
+        let Some(ticket) = ended.tickets.first().filter(|_| ended.status == "sold") else {
+            return Ok(());
+        };
+        if self.plan.returns_ticket {
+            return self.return_ticket(buyer, &ended.reservation, ticket).await;
         }
+        self.plan_late_return(&buyer.session, &ended.reservation, ticket);
+        Ok(())
+    }
+
+    fn plan_late_return(&self, session: &str, reservation: &str, ticket: &str) {
+        let mut visits = self.late_returns.lock();
+        if visits.len() < LATE_RETURNS_MIN || self.plan.user.seed.is_multiple_of(LATE_RETURN_EVERY)
+        {
+            let [session, reservation, ticket] = [session, reservation, ticket].map(str::to_owned);
+            let purpose = VisitPurpose::LateReturn { session, reservation, ticket };
+            visits.push(PlannedVisit { purpose, ..self.plan.clone() });
+        }
+    }
+
+    /// Renews the session first, because a sale may outlast it.
+    async fn return_late(
+        &self,
+        buyer: &mut Buyer<'_>,
+        session: &str,
+        reservation: &str,
+        ticket: &str,
+    ) -> Result<(), CallError> {
+        let renewed = retry!(buyer, buyer.client.renew_session(session))?;
+        buyer.session = renewed.session;
+        self.return_ticket(buyer, reservation, ticket).await
+    }
+
+    async fn return_ticket(
+        &self,
+        buyer: &mut Buyer<'_>,
+        reservation: &str,
+        ticket: &str,
+    ) -> Result<(), CallError> {
+        retry!(buyer, buyer.client.return_ticket(&buyer.session, reservation, ticket))?;
+        self.progress.lock().returned += 1;
         Ok(())
     }
 

@@ -48,6 +48,7 @@ struct TourCrowdState {
     crowds: Vec<CrowdState>,
     pause_max: Duration,
     progress: Mutex<TourProgress>,
+    late_returns: Mutex<Vec<PlannedVisit>>,
     requests: Arc<AtomicU64>,
     /// Every task has a receiver.
     is_stopped: watch::Sender<bool>,
@@ -79,6 +80,7 @@ impl TourCrowd {
             crowds,
             pause_max: (spec.hold / 4).max(TOUR_POLL_PAUSE_MIN),
             progress: Mutex::default(),
+            late_returns: Mutex::default(),
             requests: Arc::default(),
             is_stopped: watch::Sender::new(false),
         });
@@ -122,6 +124,17 @@ impl TourCrowd {
                         self.admit(visit).await?;
                     }
                 }
+            }
+            Ok(())
+        })
+    }
+
+    /// Sends a few buyers again, who each return a ticket. Returns when the last has arrived.
+    pub fn send_late_returns(&self) -> BoxFuture<'_, Result<()>> {
+        let visits = std::mem::take(&mut *self.state.late_returns.lock());
+        Box::pin(async move {
+            for visit in visits {
+                self.admit(visit).await?;
             }
             Ok(())
         })
@@ -235,7 +248,8 @@ impl TourCrowdState {
         let state = Arc::clone(self);
         self.spawn(Box::pin(async move {
             let (progress, pause_max) = (&state.progress, state.pause_max);
-            let visit = TourVisit { plan: &plan, progress, pause_max, active };
+            let late_returns = &state.late_returns;
+            let visit = TourVisit { plan: &plan, progress, late_returns, pause_max, active };
             visit.run(&state.crowds[plan.date], &client).await;
             progress.lock().present -= 1;
             drop(connection);

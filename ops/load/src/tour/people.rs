@@ -127,7 +127,7 @@ impl DateAudience {
             // Otherwise each lapse would cause another offer, and the sale would end much later.
             VisitPurpose::Offer { .. } => user.behaviour = BuyerBehaviour::Pays,
             VisitPurpose::PublicSale => user.request_id = !user.request_id,
-            VisitPurpose::Presale(_) | VisitPurpose::Confirmation { .. } => {}
+            _ => {}
         }
 
         PlannedVisit {

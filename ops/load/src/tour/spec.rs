@@ -53,7 +53,7 @@ pub struct TourBuyerOptions {
     /// Share of the buyers of `tour` who cancel their hold
     #[arg(long, value_name = "SHARE", default_value_t = 0.05, value_parser = parse_share)]
     pub cancel: f64,
-    /// Share of the buyers of `tour` who return a ticket
+    /// Share of the buyers of `tour` who return a ticket at once
     #[arg(long, value_name = "SHARE", default_value_t = 0.02, value_parser = parse_share)]
     pub returns: f64,
     /// Share of the buyers of `tour` without tickets who enter the waiting list

@@ -25,6 +25,8 @@ use tokio::time::sleep;
 const FAULT_AFTER_ONE_IN: u64 = 8;
 const CUT_REGION: usize = 2;
 const KILLED_REGION: usize = 0;
+/// Label of the event after which sales no longer count for the time to sell out.
+const LATE_RETURNS: &str = "late returns";
 /// A sale has failed if it stands still for this long beyond a hold and the cut.
 const STALL_MAX: Duration = Duration::from_secs(90);
 const CHECK_EVERY: Duration = Duration::from_millis(100);
@@ -84,7 +86,9 @@ pub(super) async fn run(
 
     let (last, progress) = (watch.take_sample().await?, crowd.progress());
     samples.push(last);
-    let last_sale = samples.windows(2).rfind(|pair| pair[1].sold > pair[0].sold);
+    let returns = sale.events.iter().find(|event| event.label == LATE_RETURNS);
+    let before = samples.partition_point(|it| returns.is_none_or(|event| it.at_s < event.at_s));
+    let last_sale = samples[..before].windows(2).rfind(|pair| pair[1].sold > pair[0].sold);
     let usage = watch.meter.lock().read()?;
     let figures = SaleFigures {
         dates: size.dates as u64,
@@ -175,7 +179,25 @@ impl RunningSale<'_> {
         calendar.open_public_sale(self.cluster).await?;
         self.add_event("public sale", None);
         with_buyer_threads(crowd.send_public(0..size.dates)).await?;
+        let at_rest_s = self.watch.wait_until_at_rest(size.seats()).await?;
+        if crowd.progress().confirmed == 0 {
+            return Ok(at_rest_s);
+        }
+
+        self.sell_late_returns().await?;
         self.watch.wait_until_at_rest(size.seats()).await
+    }
+
+    /// Only the waiting lists can sell these tickets. Without a paid offer, the sale stalls.
+    async fn sell_late_returns(&mut self) -> Result<()> {
+        let crowd = self.watch.crowd;
+        let orders = crowd.progress().orders;
+        self.add_event(LATE_RETURNS, None);
+        with_buyer_threads(crowd.send_late_returns()).await?;
+        while crowd.progress().orders == orders {
+            sleep(CHECK_EVERY).await;
+        }
+        Ok(())
     }
 
     fn add_event(&mut self, label: &str, length: Option<Duration>) {
