@@ -43,6 +43,14 @@ impl Queue {
         Ok(self.marks(None).await?.into_keys().collect())
     }
 
+    /// Whether any concert is active. Cheaper than [`Self::marks`], because it runs no function.
+    #[doc(hidden)]
+    pub async fn has_marks(&self) -> Result<bool, QueueError> {
+        let mut exists = redis::cmd("EXISTS");
+        exists.arg(ACTIVE_CONCERTS_KEY);
+        Ok(self.call(slot_of(ACTIVE_CONCERTS_KEY), exists).await? != Value::Int(0))
+    }
+
     /// Returns all marks, or those that are at most `age_max` old.
     pub async fn marks(&self, age_max: Option<Duration>) -> Result<MarkAges, QueueError> {
         let malformed = QueueError::Corrupt("malformed set of active concerts");

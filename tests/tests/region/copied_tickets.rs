@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, change_payment};
 use tests::raw_http::{RawAnswer, assert_refused, call};
+use tests::region::MARKS_KEY;
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -100,9 +101,25 @@ async fn assert_shown(buyer: &Buyer, sold: &Value) {
     assert_refused(&refused, 403, "forbidden", "a ticket of somebody else");
 }
 
+/// Waits until both regions are idle, so that east answers the copier with `304`.
+async fn wait_until_idle(east: &TestRegion, west: &TestRegion) {
+    let (node, token) = (east.nodes[0].admin, east.admin().unwrap().token);
+    wait_until("the copier's requests are conditional", async || {
+        // A new concert may count as active for a minute.
+        for region in [east, west] {
+            let mut redis = region.redis.connect().await.unwrap();
+            redis::cmd("DEL").arg(MARKS_KEY).exec_async(&mut redis).await.unwrap();
+        }
+        let metrics = call(node, &token, "GET", "/metrics", &Value::Null).await.text();
+        metrics.lines().any(|line| line.contains("status=\"3xx\"") && !line.ends_with(" 0"))
+    })
+    .await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tickets_of_a_lost_region_are_shown_and_admitted_once() {
     let (mut east, west) = east_and_west_with("", json!({})).await;
+    wait_until_idle(&east, &west).await;
     let at_east = Buyer::new(&east).await;
     let buyer = Buyer { address: west.public(), ..at_east.clone() };
     let sold = at_east.buy(&west, 3).await;

@@ -182,7 +182,10 @@ impl Allocator {
         }
         let has_woken = self.has_skipped_pass && !services.db.idle().is_idle();
         let is_pass = has_woken || self.pass_at <= Instant::now();
-        let mut marks = services.queue.marks((!is_pass).then_some(RECENT_MARKS)).await?;
+        let mut marks = MarkAges::default();
+        if !services.db.idle().is_idle() || services.queue.has_marks().await? {
+            marks = services.queue.marks((!is_pass).then_some(RECENT_MARKS)).await?;
+        }
         if !marks.is_empty() {
             services.db.idle().note_activity();
         }

@@ -82,8 +82,7 @@ async fn confirm_while_unused(catalog: &ConcertCatalog, builder: &ViewBuilder, u
         if is_used || until <= Instant::now() {
             return;
         }
-        let has_no_marks = builder.queue.marks(None).await.is_ok_and(|marks| marks.is_empty());
-        if !has_no_marks || !builder.db.idle().is_idle() {
+        if builder.queue.has_marks().await.unwrap_or(true) || !builder.db.idle().is_idle() {
             return;
         }
         catalog.refreshed_at_ms.store(catalog.uptime_ms(Instant::now()).max(1), Ordering::Relaxed);

@@ -28,6 +28,8 @@ pub struct IdleWatch {
     idle_ended: Notify,
     /// Tasks wake one after the other. Together they would each open a connection.
     wake_turn: tokio::sync::Mutex<()>,
+    /// The same for the samples that several tasks read at each full second.
+    sample_turn: tokio::sync::Mutex<()>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -48,7 +50,8 @@ struct IdlePeriod {
 impl Default for IdleWatch {
     fn default() -> Self {
         let activity = Mutex::new(RegionActivity::Active(Instant::now()));
-        Self { activity, idle_ended: Notify::new(), wake_turn: tokio::sync::Mutex::new(()) }
+        let (idle_ended, wake_turn, sample_turn) = Default::default();
+        Self { activity, idle_ended, wake_turn, sample_turn }
     }
 }
 

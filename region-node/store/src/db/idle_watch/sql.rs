@@ -81,6 +81,7 @@ pub(super) struct CommitSample {
 
 impl CommitSample {
     pub(super) async fn read(db: &Db) -> Result<Self, DbError> {
+        let _turn = db.idle().sample_turn.lock().await;
         let row = db.query_one(SAMPLE, &[]).await?;
         Ok(Self {
             transactions: row.number("transactions"),
