@@ -23,7 +23,13 @@ impl TourReport {
         Self { is_json, ..Self::default() }
     }
 
+    /// Prints JSON at once, so that an interrupted run keeps its results.
     pub(super) fn push(&mut self, result: BenchResult) {
+        if self.is_json
+            && let Ok(line) = serde_json::to_string(&result)
+        {
+            output::line(line);
+        }
         self.results.push(result);
     }
 
@@ -84,15 +90,12 @@ impl TourReport {
         result.ok()
     }
 
-    /// Prints the results that were added since the last call.
-    pub(super) fn print(&mut self) -> Result<()> {
-        let new = &self.results[self.printed..];
-        self.printed = self.results.len();
-        if self.is_json {
-            return crate::bench::print_json(new);
+    /// Prints a table of the results that were added since the last call.
+    pub(super) fn print(&mut self) {
+        if !self.is_json {
+            output::line(table(&self.results[self.printed..]));
         }
-        output::line(table(new));
-        Ok(())
+        self.printed = self.results.len();
     }
 
     /// Returns all results, unless a step has failed.

@@ -76,7 +76,7 @@ async fn run_steps(
     for result in report.check("plan", planned).unwrap_or_default() {
         report.push(result);
     }
-    report.print()?;
+    report.print();
     if let Some(file) = &options.tour.chart {
         let picture = chart::draw(&record.samples, &record.events, size.seats());
         let written = std::fs::write(file, picture);
@@ -88,12 +88,13 @@ async fn run_steps(
 
     let checked = checks::run(cluster, &calendar, &record, report).await;
     report.check("verify", checked);
-    report.print()?;
+    report.print();
 
     let sold = SoldTour { dates: calendar.dates, tickets: record.figures.tickets, mailbox };
     Box::pin(day_after::run(cluster, &sold, report)).await;
     if options.tour.statements {
         report.check("the statements", servers::save_statements(cluster, logs, "day-after").await);
     }
-    report.print()
+    report.print();
+    Ok(())
 }

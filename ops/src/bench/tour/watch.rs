@@ -18,7 +18,7 @@ const SAMPLE_EVERY: Duration = Duration::from_secs(1);
 const SAMPLES_PER_LINE: usize = 5;
 /// Reading the memory of all servers takes processor time from them.
 const SAMPLES_PER_USAGE: usize = 60;
-/// Rows of one backlog and region that a line counts. Counting a million mails would slow the sale.
+/// Rows of one backlog and region that are counted while the sale moves. More would slow it.
 const BACKLOG_COUNTED_MAX: i64 = 10_000;
 /// A waiting list offers a free seat within this time, if any entry fits.
 const OFFERED_WITHIN: Duration = Duration::from_secs(6);
@@ -126,17 +126,20 @@ impl<'a> SaleWatch<'a> {
 
             let SaleSample { at_s, arrived, joined, held, sold, listed, mails } = sample;
             let TourProgress { present, errors, .. } = self.crowd.progress();
-            let backlogs = self.count_backlogs(BACKLOG_COUNTED_MAX).await?;
             let counts = format!(
                 "{arrived} came, {present} present, {joined} joined, {held} held, {sold} sold, \
                  {listed} listed, {mails} mails"
             );
+            let most = if counts == position { i64::MAX } else { BACKLOG_COUNTED_MAX };
+            let backlogs = self.count_backlogs(most).await?;
             let state = format!("{counts}; pending {backlogs:?}; errors {errors:?}");
             output::note(format_args!("{at_s:6.0} s  {state}"));
 
             let backlog: i64 = backlogs.values().sum();
-            if counts != position || backlog < least_backlog {
-                (position, least_backlog, moved_at) = (counts, backlog, Instant::now());
+            if counts != position {
+                (position, least_backlog, moved_at) = (counts, i64::MAX, Instant::now());
+            } else if backlog < least_backlog {
+                (least_backlog, moved_at) = (backlog, Instant::now());
             }
             ensure!(moved_at.elapsed() < stall_max, "no progress for {stall_max:?}: {state}");
         }
