@@ -9,8 +9,8 @@ use super::sale::SoldTour;
 use anyhow::{Context as _, Result, ensure};
 use local::TestCluster;
 use region_api::revenue::{RevenueReport, RevenueSums};
-use region_api::wire::OrderList;
 use region_api::wire::messages::MessageList;
+use region_api::wire::{ListedOrder, OrderList};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
@@ -113,10 +113,23 @@ impl<'a> DayAfter<'a> {
         require_equal("money at the provider", total.at_provider, total.kept())
     }
 
-    /// Searches all dates for the newest order, which is on the first page even of a common name.
+    /// The last orders come from waiting lists, whose entries need no name.
+    async fn find_newest_named_order(&self) -> Result<ListedOrder> {
+        let mut after = None::<String>;
+        loop {
+            let mut args = vec!["order", "list", "--json", "--limit=500"];
+            args.extend(after.as_deref());
+            let page: OrderList = run_ops(self.home, &args).await?.json()?;
+            if let Some(order) = page.orders.into_iter().find(|order| order.name.is_some()) {
+                return Ok(order);
+            }
+            after = Some(format!("--after={}", page.next.context("no order has a name")?));
+        }
+    }
+
+    /// Searches all dates for that order, which is on the first page even of a common name.
     async fn search_order(&self, report: &mut TourReport) -> Result<()> {
-        let newest: OrderList = run_ops(self.home, &["order", "list", "--json"]).await?.json()?;
-        let wanted = newest.orders.first().context("no order is listed")?;
+        let wanted = self.find_newest_named_order().await?;
         for (key, text) in [
             ("number", Some(wanted.order.as_str())),
             ("address", wanted.email.as_deref()),
