@@ -50,6 +50,8 @@ pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
 /// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of
 /// a second, so that buyers' payments do not wait long for their rows.
 pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
+/// Entries of its waiting list in one: a full list would come close to the statement timeout.
+pub(crate) const CANCELLED_ENTRIES_MAX: i64 = 5_000;
 /// Buyers' returns in one transaction: as many orders as in one of a cancellation.
 pub(crate) const RETURN_BATCH_MAX: usize = 200;
 /// Contacts in one statement: about ten milliseconds of database time.

@@ -227,6 +227,25 @@ async fn a_cancellation_waits_for_a_locked_copy_only_after_it_has_committed_the_
 }
 
 #[tokio::test]
+async fn a_cancellation_ends_a_long_waiting_list_in_batches() {
+    let region = PaymentRegion::without_background(1, |_| {}).await;
+    region.cancel_concert().await;
+    let add_list = r#"
+        UPDATE concert SET settings = '{"waiting_list_hold_ms": 3600000}';
+        INSERT INTO list_entry (concert_id, user_hash, quantity, any_quantity, tiers, name, email,
+            language, place_ms, state)
+        SELECT concert_id, gen_random_uuid(), 1, false, '{0}', '', n::text, 'en', n, 'waiting'
+        FROM concert, generate_series(1, 5001) n"#;
+    region.sql.batch_execute(add_list).await.unwrap();
+
+    let waiting = "SELECT count(*) FROM list_entry WHERE state = 'waiting'";
+    for expected in [(false, 1), (false, 0), (true, 0)] {
+        let batch = void_batch(&region.db, region.concert_id, &NoFencing).await.unwrap();
+        assert_eq!((batch.is_done, region.query_number(waiting).await), expected);
+    }
+}
+
+#[tokio::test]
 async fn comparisons_with_the_provider_leave_connections_for_sales_and_doors() {
     let region = PaymentRegion::new(2).await;
     let order = region.buy(1).await;

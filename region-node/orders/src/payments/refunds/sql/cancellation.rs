@@ -6,7 +6,7 @@
 //! is paid meanwhile is either sold before its batch or refunded as a late payment after it.
 
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
-use crate::limits::{CANCELLATION_BATCH_MAX, REFUND_LOCK_WAIT_MAX};
+use crate::limits::{CANCELLATION_BATCH_MAX, CANCELLED_ENTRIES_MAX, REFUND_LOCK_WAIT_MAX};
 use crate::payments::sql::box_office::load_hand_refunds;
 use deadpool_postgres::Transaction;
 use inventory::holds::release::record_release;
@@ -49,15 +49,20 @@ WITH holds AS MATERIALIZED (
 SELECT count(*) FROM released");
 
     /// Ends the offers of the waiting list, and with `$2` its waiting entries: their many mails
-    /// must not delay those about refunds. `$3`: this region sends mails.
+    /// must not delay those about refunds. `$3`: this region sends mails. Returns how many it
+    /// found, at most `$4`.
     END_LIST_ENTRIES finds ["list_entry_pkey(concert_id)"] = "
-WITH ended AS (
+WITH batch AS MATERIALIZED (
+    SELECT ctid FROM list_entry
+    WHERE concert_id = $1 AND (state = 'offered' OR $2 AND state = 'waiting') LIMIT $4
+), ended AS (
     UPDATE list_entry SET state = 'ended', mail_id = gen_random_uuid()
-    WHERE concert_id = $1 AND (state = 'offered' OR $2 AND state = 'waiting')
-    RETURNING mail_id
+    WHERE ctid = ANY (ARRAY(SELECT ctid FROM batch)) RETURNING mail_id
+), mails AS (
+    INSERT INTO notification (notification_id, channel, event, concert_id, entry)
+    SELECT mail_id, 'mail', 'list.cancelled', $1, -1 FROM ended WHERE $3
 )
-INSERT INTO notification (notification_id, channel, event, concert_id, entry)
-SELECT mail_id, 'mail', 'list.cancelled', $1, -1 FROM ended WHERE $3";
+SELECT count(*) FROM batch";
 
     VOID_COPIES finds ["ticket_copy_not_cancelled(concert)", "ticket_copy_pkey(ticket_id)"] = "
 UPDATE ticket_copy SET status = 'void', refund_owed = true WHERE ticket_id = ANY (ARRAY(
@@ -168,11 +173,13 @@ pub async fn void_batch(
     let refunds = refund_tickets(&tx, commit_seq, &orders).await?;
     notify_refunds(&tx, db, concert_id, &refunds).await?;
     let copies = void_copies(&tx, concert.get("concert")).await?;
-    let is_done = next.is_empty() && copies == 0;
+    let mut is_done = next.is_empty() && copies == 0;
     // The statement reads the whole list. Each offer has a hold, so most batches can skip it.
     if concert.get::<_, bool>("has_list") && (is_done || !holds.is_empty()) {
         let sends_mail = db.enabled_channels().mail;
-        execute(&tx, END_LIST_ENTRIES.sql, &[&concert_id, &is_done, &sends_mail]).await?;
+        let (sql, most) = (END_LIST_ENTRIES.sql, CANCELLED_ENTRIES_MAX);
+        let found = query_one(&tx, sql, &[&concert_id, &is_done, &sends_mail, &most]).await?;
+        is_done &= found.number("count") == 0;
     }
     let last: i64 = next.last().map_or(after, |row| row.get("entry"));
     let advance = "
