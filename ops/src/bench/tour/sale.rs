@@ -272,6 +272,15 @@ impl RunningSale<'_> {
             repeat_check(Duration::MAX, CHECK_EVERY, || check_url(&http, &url), || node.ended());
         ready.await.context("restarting the node")?;
         self.faults.restart_ms = begun_ms..now().ms();
-        Ok(())
+        self.end_mail_claims().await
+    }
+
+    /// The mails that the killed node had claimed would wait for three minutes, which is longer
+    /// than a small tour. The new node claims only between its deliveries, so it repeats none.
+    async fn end_mail_claims(&self) -> Result<()> {
+        const END_CLAIMS: &str = "
+UPDATE notification SET try_after = now()
+WHERE channel = 'mail' AND state = 'waiting' AND try_after > now()";
+        Ok(self.cluster.sql(KILLED_REGION).await?.batch_execute(END_CLAIMS).await?)
     }
 }
