@@ -2,7 +2,8 @@
 
 use super::{files, is_test, no_breaches, root};
 use harness::local::python_program::{MYPY, RUFF};
-use std::path::Path;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Scripts that are older than these checks. Nothing is added here.
@@ -29,7 +30,7 @@ const UNCHECKED: [&str; 20] = [
     "tests/tests/region/otlp_schema.py",
 ];
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum ScriptTool {
     Shellcheck,
     Ruff,
@@ -41,7 +42,7 @@ enum ScriptTool {
 use ScriptTool::{Eslint, Mypy, Ruff, Shellcheck, Tsc};
 
 impl ScriptTool {
-    fn command(self, script: &Path) -> Command {
+    fn command(self, is_for_workers: bool) -> Command {
         let (program, options) = match self {
             Shellcheck => ("shellcheck".into(), ""),
             Ruff => (RUFF.path().expect("ruff is installed"), "check --no-cache"),
@@ -53,14 +54,15 @@ impl ScriptTool {
             ),
             Tsc => (
                 "/usr/bin/tsc".into(),
-                "--noEmit --allowJs --checkJs --strict --skipLibCheck --target es2020 -m es2020",
+                "--noEmit --allowJs --checkJs --strict --skipLibCheck --target es2020 -m es2020 \
+                 --moduleDetection force",
             ),
         };
         let mut command = Command::new(program);
         // Only Debian's own Node.js finds Debian's modules by itself.
         command.env("NODE_PATH", "/usr/share/nodejs");
-        command.args(options.split_whitespace()).arg(script).current_dir(root());
-        if self == Tsc && script.to_string_lossy().ends_with("-worker.js") {
+        command.args(options.split_whitespace()).current_dir(root());
+        if self == Tsc && is_for_workers {
             command.args(["--lib", "es2020,webworker"]);
         }
         command
@@ -82,17 +84,25 @@ fn tools_for(file: &Path, text: &str) -> Vec<ScriptTool> {
     [linter].into_iter().chain(type_checker.filter(|_| !is_test(file))).collect()
 }
 
-/// The output of the tools that refuse a file below `folder`.
-fn findings(folder: &Path, file: &Path) -> String {
-    let path = folder.join(file);
-    let text = std::fs::read(&path).expect("a readable file");
-    let mut findings = String::new();
-    for tool in tools_for(file, &String::from_utf8_lossy(&text)) {
-        let output = tool.command(&path).output();
+/// The output of the tools that refuse files below `folder`. A tool gets all its files at once,
+/// because its start takes much longer than a check.
+fn findings(folder: &Path, files: &[PathBuf]) -> Vec<String> {
+    let mut runs = BTreeMap::<(ScriptTool, bool), Vec<PathBuf>>::new();
+    for file in files {
+        let text = std::fs::read(folder.join(file)).expect("a readable file");
+        let is_worker = file.to_string_lossy().ends_with("-worker.js");
+        for tool in tools_for(file, &String::from_utf8_lossy(&text)) {
+            runs.entry((tool, is_worker)).or_default().push(folder.join(file));
+        }
+    }
+
+    let mut findings = Vec::new();
+    for ((tool, is_for_workers), scripts) in runs {
+        let output = tool.command(is_for_workers).args(scripts).output();
         let output = output.unwrap_or_else(|error| panic!("{tool:?} cannot be started: {error}"));
         if !output.status.success() {
-            findings += &format!("{tool:?} on {}:\n", file.display());
-            findings += &String::from_utf8_lossy(&[output.stdout, output.stderr].concat());
+            let printed = [output.stdout, output.stderr].concat();
+            findings.push(format!("{tool:?}:\n{}", String::from_utf8_lossy(&printed)));
         }
     }
     findings
@@ -102,9 +112,7 @@ fn findings(folder: &Path, file: &Path) -> String {
 fn new_scripts_pass_their_linters_and_type_checkers() {
     let mut new = files();
     new.retain(|file| !UNCHECKED.iter().any(|old| file == Path::new(old)));
-    let mut breaches: Vec<String> = new.iter().map(|file| findings(&root(), file)).collect();
-    breaches.retain(|findings| !findings.is_empty());
-    no_breaches("mend these scripts:", &breaches);
+    no_breaches("mend these scripts:", &findings(&root(), &new));
 }
 
 #[test]
@@ -126,7 +134,7 @@ fn each_tool_accepts_a_sound_script_and_refuses_a_faulty_one() {
     let folder = tempfile::tempdir().unwrap();
     let check = |name: &str, text: &str| {
         std::fs::write(folder.path().join(name), text).unwrap();
-        findings(folder.path(), Path::new(name))
+        findings(folder.path(), &[name.into()]).concat()
     };
     for (name, sound, faulty, rules) in [
         ("a.sh", "#!/bin/sh\nls \"$1\"\n", "#!/bin/sh\nls $1\n", &["SC2086"][..]),
