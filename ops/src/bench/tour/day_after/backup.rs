@@ -17,11 +17,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-/// The numbers of rows that a sale has left, and a checksum of its tickets.
+/// The numbers of rows that a sale has left, and a checksum of its tickets. Unsold seats may still
+/// move after the backup, so their ledger rows do not count.
 const BOOKS: &str = "
     SELECT format('%s tickets with checksum %s, %s payments, %s ledger rows', count(*),
         sum(hashtext(concat_ws(' ', ticket_id, seat, status))),
-        (SELECT count(*) FROM payment), (SELECT count(*) FROM ledger))
+        (SELECT count(*) FROM payment),
+        (SELECT count(*) FROM ledger WHERE kind IN ('sell', 'refund')))
     FROM ticket";
 
 /// A backup of the cluster.
