@@ -412,7 +412,8 @@ impl<'a> Buyer<'a> {
         // an earlier place, and the second a new one because that place has ended meanwhile.
         let joined = if self.user.doubles && self.earlier_request_ids.is_empty() {
             let join = || Box::pin(self.client.join_timed(&self.session, parameters, code, timer));
-            require_same_place(tokio::join!(join(), join()))?
+            let poll = |id: String| async move { self.client.poll(&self.session, &id).await };
+            Box::pin(require_same_place(tokio::join!(join(), join()), poll)).await?
         } else {
             self.client.join_timed(&self.session, parameters, code, timer).await?.0
         };
