@@ -23,7 +23,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A step fails if that progress stands still for so long.
 const PATIENCE: Duration = Duration::from_secs(120);
 /// Time for the credit notes of a stadium, and for the final figures of all dates.
-const SETTLEMENT_WAIT: &str = "--wait=4m";
+const SETTLEMENT_WAIT: &str = "--wait=30m";
 
 /// The cluster after its sale.
 struct DayAfter<'a> {
