@@ -77,6 +77,23 @@ async fn a_correction_replaces_the_rest_of_an_invoice_once_and_later_refunds_fol
 }
 
 #[tokio::test]
+async fn a_correction_before_the_first_invoice_changes_that_one_instead_of_replacing_it() {
+    let region = PaymentRegion::new(10).await;
+    region.set_vat_rate().await;
+    let order = region.buy(3).await;
+    order.return_ticket(1).await;
+    region.wait_until_quiet().await;
+
+    let changes = json!({"name": "Ebb", "address": "Quay 2", "vat_rate": 7});
+    assert_eq!(region.correct_invoice(order.entry, changes).await.unwrap(), 2);
+    region.issue_invoices().await;
+    assert_eq!(region.documented(order.entry).await, [3 * PRICE, -PRICE]);
+    assert_eq!(region.invoice_field("buyer,name").await, json!(["Ebb", "Ebb"]));
+    assert_eq!(region.invoice_field("vat_rate").await, json!([7, 7]));
+    assert_eq!(audit_invoices(&read_books(&region).await), [""; 0]);
+}
+
+#[tokio::test]
 async fn a_late_rate_gives_a_first_invoice_with_the_concert_s_number_and_exemption() {
     let region = PaymentRegion::new(10).await;
     let order = region.buy(2).await;

@@ -26,6 +26,7 @@ pub(super) async fn correct(walk: &mut Walk) -> Checked {
 
     let of = walk.tickets[at].order;
     let order = &walk.orders[of];
+    let before = order.buyer.get(&order.path("/invoices")).await?;
     let path = staff_path(walk, of, "correct-invoice");
     let body = json!({"name": name, "address": "Quay 2", "vat_rate": rate, "reason": "walk"});
     walk.clients.operator(order.wish.region).ask("POST", &path, body).await?;
@@ -39,8 +40,22 @@ pub(super) async fn correct(walk: &mut Walk) -> Checked {
             && note["buyer"]["name"] != name
             && invoice["buyer"]["name"] == name
     };
-    let last = listed["invoices"].as_array().and_then(|all| all.last_chunk::<2>());
-    Rule::CORRECTION.require(last.is_some_and(is_pair), format_args!("{kept} are kept: {listed}"))
+    let all = listed["invoices"].as_array().map_or(&[][..], Vec::as_slice);
+    let is_right = if all.iter().any(|it| it["is_correction"] == true) {
+        all.last_chunk().is_some_and(is_pair)
+    } else {
+        // The correction came before the first invoice, which then has the changes at once.
+        before["invoices"] == json!([])
+            && all.iter().all(|it| it["buyer"]["name"] == name && it["vat_rate"] == rate)
+            && sum_amounts(all, "invoice") == kept + sum_amounts(all, "credit_note")
+    };
+    Rule::CORRECTION.require(is_right, format_args!("{kept} are kept: {listed}"))
+}
+
+/// The sum of the documents of one kind, without corrections.
+fn sum_amounts(documents: &[Value], kind: &str) -> u64 {
+    let summed = documents.iter().filter(|it| it["is_correction"] != true && it["kind"] == kind);
+    summed.filter_map(|it| it["amount"].as_u64()).sum()
 }
 
 /// The texts that the mails about these tickets of one order must contain. A refund may overtake
@@ -85,15 +100,11 @@ pub(crate) async fn check_after_archiving(walk: &Walk) -> Checked {
 
         let buyer = order.buyer.with_new_session().await?;
         let listed = buyer.send("GET", &order.path("/invoices"), Value::Null).await?;
-        let sum = |kind: &str| -> u64 {
-            let documents = listed.body["invoices"].as_array().into_iter().flatten();
-            let documents = documents.filter(|it| it["is_correction"] != true);
-            documents.filter(|it| it["kind"] == kind).filter_map(|it| it["amount"].as_u64()).sum()
-        };
+        let documents = listed.body["invoices"].as_array().map_or(&[][..], Vec::as_slice);
         let paid: u64 = tickets.iter().map(|it| it.price).sum();
         let refunded: u64 = tickets.iter().filter(|it| is_void(it)).map(|it| it.price).sum();
         Rule::INVOICES.require(
-            [sum("invoice"), sum("credit_note")] == [paid, refunded],
+            ["invoice", "credit_note"].map(|kind| sum_amounts(documents, kind)) == [paid, refunded],
             format_args!("p{} paid {paid}, and got back {refunded}: {listed}", order.person),
         )?;
     }
