@@ -313,14 +313,7 @@ async fn run_buyers(
 /// flight and every idle connection needs a file; without enough files, buyers would wait for each
 /// other and not for the servers.
 pub(crate) fn raise_open_files_limit() -> usize {
-    use nix::sys::resource::{Resource, getrlimit, setrlimit};
-    let Ok((soft, hard)) = getrlimit(Resource::RLIMIT_NOFILE) else { return OPEN_FILES_MIN };
-    let wanted = hard.min(OPEN_FILES_MAX);
-    let files = if soft < wanted && setrlimit(Resource::RLIMIT_NOFILE, wanted, hard).is_ok() {
-        wanted
-    } else {
-        soft
-    };
+    let files = common::open_files::raise_open_files_limit().unwrap_or(0);
     usize::try_from(files.min(OPEN_FILES_MAX)).unwrap_or(OPEN_FILES_MIN).max(OPEN_FILES_MIN)
 }
 
