@@ -277,6 +277,10 @@ pub(crate) const MAIL_PAUSE_MAX: Duration = Duration::from_secs(5 * 60);
 /// Time for one attempt to deliver a notification: slow mail servers check a mail while the sender
 /// waits.
 pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long the notifications of a dead node stay claimed: a small part of a hold.
+pub(crate) const DELIVERY_LEASE: Duration = Duration::from_secs(20);
+/// Pause between two renewals of a claim. Two may fail before another node sends a duplicate.
+pub(crate) const DELIVERY_LEASE_RENEWAL: Duration = Duration::from_secs(4);
 /// Pause of all webhooks to a seller's system that is overloaded and names no time itself.
 pub(crate) const WEBHOOK_OVERLOAD_PAUSE: Duration = Duration::from_secs(5);
 /// The same after `410`. Short enough that a replay after the repair is not delayed for long.

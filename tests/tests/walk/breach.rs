@@ -3,8 +3,7 @@
 use std::fmt;
 use std::time::{Duration, Instant};
 
-/// A state that takes longer counts as never reached. The slowest is a mail that a killed node
-/// had claimed.
+/// A state that takes longer counts as never reached.
 pub(crate) const WAIT_MAX: Duration = Duration::from_secs(300);
 /// Pause between two requests for the same state. Faster polls would void a reservation.
 pub(crate) const POLL_PAUSE: Duration = Duration::from_millis(600);

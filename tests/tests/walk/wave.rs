@@ -91,7 +91,7 @@ impl WalkCluster {
         for wave in walks.chunks_mut(WAVE_SIZE) {
             self.run_wave(wave).await;
         }
-        // After all waves, because a mail that a killed node had claimed waits for minutes.
+        // After all waves, because a mail that a killed node had claimed waits for the claim's end.
         advance(&mut walks, async |walk| documents::check_mails(walk).await).await;
         advance(&mut walks, async |walk| crate::revenue::check(walk).await).await;
         self.run_archiving(&mut walks).await;

@@ -27,8 +27,7 @@ const CUT_REGION: usize = 2;
 const KILLED_REGION: usize = 0;
 /// Label of the event after which sales no longer count for the time to sell out.
 const LATE_RETURNS: &str = "late returns";
-/// A sale has failed if it stands still for this long beyond a hold and the cut. A mail
-/// whose delivery was interrupted waits for 180 s.
+/// A sale has failed if it stands still for this long beyond a hold and the cut.
 const STALL_MAX: Duration = Duration::from_secs(200);
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 
@@ -262,7 +261,6 @@ impl RunningSale<'_> {
         self.add_event("node killed", None);
         let (begun_ms, killed) = (now().ms(), pid(self.cluster)?);
         self.cluster.regions[KILLED_REGION].node.kill();
-        self.end_mail_claims().await?;
 
         self.cluster.restart_node(KILLED_REGION)?;
         self.watch.meter.lock().replace(killed, pid(self.cluster)?)?;
@@ -275,14 +273,5 @@ impl RunningSale<'_> {
         ready.await.context("restarting the node")?;
         self.faults.restart_ms = begun_ms..now().ms();
         Ok(())
-    }
-
-    /// The mails that the killed node had claimed would wait for three minutes, which is longer
-    /// than a small tour. Call it while the region has no node, so that no claim is in use.
-    async fn end_mail_claims(&self) -> Result<()> {
-        const END_CLAIMS: &str = "
-UPDATE notification SET try_after = now()
-WHERE channel = 'mail' AND state = 'waiting' AND try_after > now()";
-        Ok(self.cluster.sql(KILLED_REGION).await?.batch_execute(END_CLAIMS).await?)
     }
 }

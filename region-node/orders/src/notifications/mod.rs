@@ -1,8 +1,8 @@
 //! Delivers notifications: mails to buyers, and webhooks to the seller's own system.
 //!
 //! One task per channel and node claims notifications in the database, so several nodes can share
-//! the work. A node that dies between sending and recording sends the notification again, with the
-//! same id.
+//! the work. A claim is short, and renewed until its attempt has ended. If a node dies between
+//! sending and recording, the notification is sent again, with the same id.
 //!
 //! Drawing a mail costs more than the purchase. So during a rush the task rests after each full
 //! claim, and meanwhile sends only mails with a deadline.
@@ -35,11 +35,13 @@ use futures::StreamExt as _;
 use inventory::fencing::batch_loop::next_pause;
 use inventory::fencing::services::backoff;
 use metrics::{counter, gauge};
+use parking_lot::Mutex;
 use std::future::Future;
 use std::time::{Duration, Instant};
 use store::db::{Db, DbError};
 use store::notifications::event::NotificationChannel;
 use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
 
 use crate::limits;
 use sql::delivery::{self, ClaimedNotification, DeliveryResult};
@@ -105,8 +107,7 @@ pub async fn remove_old_contacts(db: Db, shutdown: CancellationToken) {
 
 /// Delivers notifications until `shutdown`.
 pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: CancellationToken) {
-    // A claim ends when all of its notifications had their time. A fair one has a further round.
-    let lease = limits::DELIVERY_TIMEOUT * (ROUNDS_PER_CLAIM + 2) as u32;
+    let lease = limits::DELIVERY_LEASE;
     let claim_max = sender.at_once() * ROUNDS_PER_CLAIM;
     let mut failures = 0;
     let (mut measure_at, mut rest_until) = (Instant::now(), Instant::now());
@@ -164,13 +165,28 @@ async fn deliver_all<S: NotificationSender>(
     claimed: Vec<ClaimedNotification>,
     shutdown: &CancellationToken,
 ) {
-    futures::stream::iter(claimed)
-        .for_each_concurrent(sender.at_once(), |notification| async move {
-            if !shutdown.is_cancelled() {
-                deliver(db, sender, &notification).await;
-            }
-        })
-        .await;
+    let unfinished = &Mutex::new(Vec::from_iter(claimed.iter().map(|it| it.notification_id)));
+    let deliver_one = |notification: ClaimedNotification| async move {
+        if !shutdown.is_cancelled() {
+            deliver(db, sender, &notification).await;
+        }
+        unfinished.lock().retain(|id| *id != notification.notification_id);
+    };
+    tokio::select! {
+        () = futures::stream::iter(claimed).for_each_concurrent(sender.at_once(), deliver_one) => {}
+        () = renew_claims(db, S::CHANNEL, unfinished) => {}
+    }
+}
+
+/// Keeps other nodes from claiming these notifications. Never ends.
+async fn renew_claims(db: &Db, channel: NotificationChannel, unfinished: &Mutex<Vec<Uuid>>) {
+    loop {
+        tokio::time::sleep(limits::DELIVERY_LEASE_RENEWAL).await;
+        let ids = unfinished.lock().clone();
+        if let Err(error) = delivery::renew(&db.urgent(), &ids, limits::DELIVERY_LEASE).await {
+            tracing::warn!(channel = channel.as_str(), %error, "notifications.claim_not_renewed");
+        }
+    }
 }
 
 async fn measure_waiting_mails(db: &Db) {

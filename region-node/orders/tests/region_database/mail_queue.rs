@@ -11,6 +11,7 @@ use std::time::Duration;
 use store::db::{Db, DbError};
 use store::notifications::event::NotificationChannel;
 use tests::region::east;
+use tests::wait_until;
 use tokio_util::sync::CancellationToken;
 
 const THROTTLED: &str = "the mail server answered 454 (throttled)";
@@ -123,6 +124,43 @@ async fn a_confirmation_passes_a_long_queue_of_tickets_but_not_of_holds() {
         let delivered: i64 = db.query_one(count, &[]).await.unwrap().get(0);
         assert_eq!(delivered, expected, "{queued}");
     }
+}
+
+/// Fails at the first mail, and never ends the second.
+struct HangingMailer(AtomicU64);
+
+impl NotificationSender for HangingMailer {
+    const CHANNEL: NotificationChannel = NotificationChannel::Mail;
+
+    async fn deliver(&self, _: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
+        if self.0.fetch_add(1, Ordering::Relaxed) > 0 {
+            std::future::pending::<()>().await;
+        }
+        Ok(DeliveryResult::Failed(MAILBOX_FULL.to_owned()))
+    }
+
+    fn at_once(&self) -> usize {
+        1
+    }
+}
+
+#[tokio::test]
+async fn a_claim_is_short_and_renewed_until_its_attempt_has_ended() {
+    let (_database, db) = region_with_mails(&["order.paid"; 3]).await;
+    let mailer = HangingMailer(AtomicU64::new(0));
+    let node = tokio::spawn(notifications::run(db.clone(), mailer, CancellationToken::new()));
+    let count = async |condition: &str| -> i64 {
+        let select = format!("SELECT count(*) FROM notification WHERE {condition}");
+        db.query_one(&select, &[]).await.unwrap().get(0)
+    };
+    wait_until("a mail has failed", async || count("last_result <> ''").await == 1).await;
+
+    db.execute("UPDATE notification SET try_after = '2000-01-01'", &[]).await.unwrap();
+    let renewed = "try_after > now() AND last_result IS NULL AND attempts = 1";
+    wait_until("the claims are renewed", async || count(renewed).await == 2).await;
+    assert_eq!(count("try_after > now() + interval '20 s'").await, 0);
+    assert_eq!(count("try_after = '2000-01-01' AND last_result <> ''").await, 1);
+    node.abort();
 }
 
 #[tokio::test]

@@ -34,6 +34,18 @@ WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
 RETURNING notification_id, event, concert_id, entry, refund_id, ticket_id, created_at, attempts,
     delivery_rank(channel, event)";
 
+    /// An attempt may end meanwhile, so this shortens no pause and waits for no row.
+    RENEW finds ["notification_pkey(notification_id)"] = "
+WITH claimed AS MATERIALIZED (
+    SELECT n.ctid, n.state FROM unnest($1::uuid[]) id, LATERAL (
+        SELECT ctid, state FROM notification WHERE notification_id = id
+        FOR NO KEY UPDATE SKIP LOCKED
+    ) n
+)
+UPDATE notification
+SET try_after = greatest(try_after, now() + make_interval(secs => $2::double precision))
+WHERE ctid = ANY (ARRAY(SELECT ctid FROM claimed WHERE state = 'waiting'))";
+
     /// Whether `$2` mails about purchases and entries of the last `$1` seconds are unclaimed.
     IS_RUSH finds ["notification_due(channel, try_after)"] = "
 SELECT count(*) = $2 FROM (
@@ -239,6 +251,11 @@ async fn claim_ranks(
 
 fn read_rank(row: &Row) -> i32 {
     row.get("delivery_rank")
+}
+
+/// Lets the claims of these notifications last for another `lease`.
+pub(crate) async fn renew(db: &Db, notifications: &[Uuid], lease: Duration) -> Result<(), DbError> {
+    db.execute(RENEW.sql, &[&notifications, &lease.as_secs_f64()]).await.map(drop)
 }
 
 /// Whether buyers cause mails faster than the region sends them.
