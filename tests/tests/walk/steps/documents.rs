@@ -35,7 +35,10 @@ pub(super) async fn correct(walk: &mut Walk) -> Checked {
     let kept: u64 = billed.map(|it| it.price).sum();
     let listed = order.buyer.get(&order.path("/invoices")).await?;
     let is_pair = |[note, invoice]: &[Value; 2]| {
-        note["amount"] == kept
+        note["kind"] == "credit_note"
+            && invoice["kind"] == "invoice"
+            && invoice["vat_rate"] == rate
+            && note["amount"] == kept
             && invoice["amount"] == kept
             && note["buyer"]["name"] != name
             && invoice["buyer"]["name"] == name
