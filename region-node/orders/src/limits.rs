@@ -244,7 +244,7 @@ pub const DELETION_INTERVAL: Duration = Duration::from_secs(60);
 pub const DELIVERIES_AT_ONCE: usize = 16;
 /// Highest `mail.connections`: each mail also reads from the database, which buyers need more.
 pub const MAIL_CONNECTIONS_MAX: usize = 64;
-/// `mails_per_s` of a node. At a slower pace, a claim could end before its mails are sent.
+/// `mails_per_s` of a node. At a slower pace, urgent mails would wait for minutes behind a claim.
 pub(crate) const MAILS_PER_S: RangeInclusive<f64> = 0.1..=10_000.0;
 /// With a pace, only the mails of so many seconds are in progress: urgent ones wait behind them.
 pub(crate) const MAILS_IN_PROGRESS_S: f64 = 2.0;
@@ -279,7 +279,7 @@ pub(crate) const MAIL_PAUSE_MAX: Duration = Duration::from_secs(5 * 60);
 pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the notifications of a dead node stay claimed: a small part of a hold.
 pub(crate) const DELIVERY_LEASE: Duration = Duration::from_secs(20);
-/// Pause between two renewals of a claim. Two may fail before another node sends a duplicate.
+/// Interval of a claim's renewals, and the time for each. The claim outlasts two that fail.
 pub(crate) const DELIVERY_LEASE_RENEWAL: Duration = Duration::from_secs(4);
 /// Pause of all webhooks to a seller's system that is overloaded and names no time itself.
 pub(crate) const WEBHOOK_OVERLOAD_PAUSE: Duration = Duration::from_secs(5);

@@ -173,7 +173,7 @@ async fn a_mail_that_a_crash_interrupts_is_sent_again_with_the_same_id() {
     test_region.nodes[0].start_again(&[]).unwrap();
     test_region.wait_until_ready().await.unwrap();
 
-    // The claim of the killed node would last for minutes.
+    // The claim of the killed node would last for 20 s.
     let sql = test_region.sql().await.unwrap();
     sql.execute("UPDATE notification SET try_after = now()", &[]).await.unwrap();
     let mails = server.wait_for(2).await.unwrap();

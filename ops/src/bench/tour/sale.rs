@@ -28,7 +28,7 @@ const KILLED_REGION: usize = 0;
 /// Label of the event after which sales no longer count for the time to sell out.
 const LATE_RETURNS: &str = "late returns";
 /// A sale has failed if it stands still for this long beyond a hold and the cut.
-const STALL_MAX: Duration = Duration::from_secs(200);
+const STALL_MAX: Duration = Duration::from_secs(90);
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 
 /// Thousands of buyers are ready to run at any time. On the same threads, the payment provider and

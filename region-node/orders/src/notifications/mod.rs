@@ -10,6 +10,7 @@
 pub(crate) mod access_mail;
 mod buyer_mail;
 mod buyer_mailer;
+mod claim_lease;
 mod draw_mail;
 mod drawing_slots;
 mod invoice_files;
@@ -35,15 +36,14 @@ use futures::StreamExt as _;
 use inventory::fencing::batch_loop::next_pause;
 use inventory::fencing::services::backoff;
 use metrics::{counter, gauge};
-use parking_lot::Mutex;
 use std::future::Future;
 use std::time::{Duration, Instant};
 use store::db::{Db, DbError};
 use store::notifications::event::NotificationChannel;
 use tokio_util::sync::CancellationToken;
-use uuid::Uuid;
 
 use crate::limits;
+use claim_lease::ClaimLease;
 use sql::delivery::{self, ClaimedNotification, DeliveryResult};
 use sql::{contact, moved_concerts};
 
@@ -121,6 +121,7 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
 
         let is_resting =
             Instant::now() < rest_until && delivery::is_rush(&db).await.unwrap_or(false);
+        let requested_at = Instant::now();
         let claim = if is_resting {
             delivery::claim_urgent(&db, S::CHANNEL, claim_max as i64, lease).await
         } else {
@@ -130,7 +131,7 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
             Ok(claimed) => {
                 failures = 0;
                 let (count, drawn_before) = (claimed.len(), sender.drawing_time());
-                deliver_all(&db, &sender, claimed, &shutdown).await;
+                deliver_all(&db, &sender, claimed, requested_at, &shutdown).await;
 
                 let mut pause = next_pause(INTERVAL, INTERVAL, count as u64, claim_max as u64);
                 if is_resting {
@@ -158,34 +159,25 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
     }
 }
 
-/// At shutdown, deliveries in progress end. The others are claimed again later.
+/// At shutdown, and when the claim is lost, deliveries in progress end. The others are claimed
+/// again later.
 async fn deliver_all<S: NotificationSender>(
     db: &Db,
     sender: &S,
     claimed: Vec<ClaimedNotification>,
+    requested_at: Instant,
     shutdown: &CancellationToken,
 ) {
-    let unfinished = &Mutex::new(Vec::from_iter(claimed.iter().map(|it| it.notification_id)));
+    let lease = &ClaimLease::new(&claimed, requested_at);
     let deliver_one = |notification: ClaimedNotification| async move {
-        if !shutdown.is_cancelled() {
+        if lease.is_valid() && !shutdown.is_cancelled() {
             deliver(db, sender, &notification).await;
         }
-        unfinished.lock().retain(|id| *id != notification.notification_id);
+        lease.finish(notification.notification_id);
     };
     tokio::select! {
         () = futures::stream::iter(claimed).for_each_concurrent(sender.at_once(), deliver_one) => {}
-        () = renew_claims(db, S::CHANNEL, unfinished) => {}
-    }
-}
-
-/// Keeps other nodes from claiming these notifications. Never ends.
-async fn renew_claims(db: &Db, channel: NotificationChannel, unfinished: &Mutex<Vec<Uuid>>) {
-    loop {
-        tokio::time::sleep(limits::DELIVERY_LEASE_RENEWAL).await;
-        let ids = unfinished.lock().clone();
-        if let Err(error) = delivery::renew(&db.urgent(), &ids, limits::DELIVERY_LEASE).await {
-            tracing::warn!(channel = channel.as_str(), %error, "notifications.claim_not_renewed");
-        }
+        () = lease.keep(db) => {}
     }
 }
 
@@ -238,9 +230,10 @@ async fn deliver<S: NotificationSender>(db: &Db, sender: &S, notification: &Clai
             state
         }
         Ok(Some((state, _))) => state,
-        // The notification is claimed again when the lease ends.
         Err(error) => {
             tracing::warn!(channel, event, %id, attempts, %error, "notification.interrupted");
+            // Not the receiver's failure, so it does not count. If this fails too, the lease ends.
+            let _ = delivery::put_back(&db.urgent(), *id, limits::DELIVERY_LEASE).await;
             "interrupted"
         }
     };

@@ -163,6 +163,29 @@ async fn a_claim_is_short_and_renewed_until_its_attempt_has_ended() {
     node.abort();
 }
 
+/// Cannot read its mail from the database.
+struct InterruptedMailer(CancellationToken);
+
+impl NotificationSender for InterruptedMailer {
+    const CHANNEL: NotificationChannel = NotificationChannel::Mail;
+
+    async fn deliver(&self, _: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
+        self.0.cancel();
+        Err(DbError::ConcurrentWrite)
+    }
+}
+
+#[tokio::test]
+async fn an_error_of_the_database_is_no_attempt() {
+    let (_database, db) = region_with_mails(&["order.paid"]).await;
+    let stop = CancellationToken::new();
+    notifications::run(db.clone(), InterruptedMailer(stop.clone()), stop).await;
+
+    let select = "SELECT attempts, try_after > created_at + interval '19 s' FROM notification";
+    let mail = db.query_one(select, &[]).await.unwrap();
+    assert_eq!((mail.get::<_, i32>(0), mail.get::<_, bool>(1)), (0, true));
+}
+
 #[tokio::test]
 async fn throttling_is_no_attempt_until_the_mail_is_three_days_old() {
     let (_database, db) = region_with_mails(&["order.paid"]).await;

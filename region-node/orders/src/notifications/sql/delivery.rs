@@ -34,7 +34,7 @@ WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
 RETURNING notification_id, event, concert_id, entry, refund_id, ticket_id, created_at, attempts,
     delivery_rank(channel, event)";
 
-    /// An attempt may end meanwhile, so this shortens no pause and waits for no row.
+    /// An attempt may end meanwhile. Its pause then lasts at least as long as the lease.
     RENEW finds ["notification_pkey(notification_id)"] = "
 WITH claimed AS MATERIALIZED (
     SELECT n.ctid, n.state FROM unnest($1::uuid[]) id, LATERAL (
