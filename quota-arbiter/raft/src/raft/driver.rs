@@ -51,7 +51,8 @@ impl RaftSettings {
         Self {
             id,
             election_ticks: 10,
-            heartbeat_ticks: 2,
+            // Heartbeats are most of an idle arbiter's work. Three fit into an election timeout.
+            heartbeat_ticks: 3,
             election_ticks_exact: None,
             log_size_max_bytes: LOG_SIZE_MAX_BYTES,
             log_trail_entries: LOG_TRAIL_ENTRIES,
