@@ -88,7 +88,8 @@ impl IdleWatch {
     /// `HAS_WORK` finds.
     pub async fn pause(&self, pause: Duration) {
         sleep(pause).await;
-        if self.is_idle() && timeout(IDLE_PAUSE_MAX, self.wait_for_activity()).await.is_ok() {
+        if self.is_idle() {
+            let _ = timeout(IDLE_PAUSE_MAX, self.wait_for_activity()).await;
             let _turn = self.wake_turn.lock().await;
             sleep(IDLE_WAKE_GAP).await;
         }
