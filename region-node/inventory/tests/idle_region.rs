@@ -32,6 +32,32 @@ async fn a_commit_wakes_resting_tasks_and_a_heartbeat_does_not() {
     wait_until("the read is outdated", async || !db.idle().is_idle_since(Some(read_at))).await;
 }
 
+/// An `ANALYZE` commits, so it would end the idle time.
+#[tokio::test]
+async fn heartbeats_cause_no_automatic_analyze() {
+    let postgres = testing::private_postgres().await.unwrap();
+    let db = connect(&postgres.ensure_database("idle", "idle", "idle").await.unwrap()).await;
+    db.migrate(&east()).await.unwrap();
+    let sql = postgres.superuser("idle").connect().await.unwrap();
+    let heartbeats = "UPDATE region SET last_contact_at = now(); UPDATE usual SET at = now();";
+    for statements in [
+        "CREATE TABLE usual AS SELECT now() AS at",
+        &heartbeats.repeat(100),
+        "SELECT pg_stat_force_next_flush()",
+        "ALTER SYSTEM SET autovacuum_naptime = 1",
+        "SELECT pg_reload_conf()",
+    ] {
+        sql.batch_execute(statements).await.unwrap();
+    }
+
+    let analyzed = "SELECT autoanalyze_count > 0 FROM pg_stat_user_tables WHERE relname = $1";
+    let is_analyzed =
+        async |table: &str| sql.query_one(analyzed, &[&table]).await.unwrap().get::<_, bool>(0);
+    wait_until("a table with the usual settings is analyzed", async || is_analyzed("usual").await)
+        .await;
+    assert!(!is_analyzed("region").await);
+}
+
 #[tokio::test]
 async fn a_sale_that_opens_or_closes_soon_is_work() {
     let database = migrated_database().await;

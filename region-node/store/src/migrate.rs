@@ -48,6 +48,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ("V25__seat_choice", include_str!("../../../migrations/V25__seat_choice.sql")),
     ("V26__passes", include_str!("../../../migrations/V26__passes.sql")),
     ("V27__tour_compatible", include_str!("../../../migrations/V27__tour_compatible.sql")),
+    (
+        "V28__statistics_compatible",
+        include_str!("../../../migrations/V28__statistics_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.
