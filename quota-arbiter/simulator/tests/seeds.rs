@@ -27,14 +27,6 @@ fn different_seeds_give_different_runs() {
     assert_ne!(hash(1), hash(2));
 }
 
-/// The arbiters are restored twice, the second time while only a new arbiter without any state
-/// answers. The operator must not count the next incarnation from that arbiter's.
-#[test]
-fn seed_4990_restores_the_arbiters_twice() {
-    // Only without people does this seed have these faults.
-    expect_no_problems(SimulationSettings { people: 0, ..Default::default() }, 4_990..4_991);
-}
-
 /// The runs can fail: without the checks, people exceed their limits.
 #[test]
 fn a_defect_in_the_limit_checks_is_found() {

@@ -279,3 +279,38 @@ impl Simulation {
         self.request(QuotaCommand::FinishRecovery, OperatorGoal::FinishRecovery);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::SimulationSettings;
+    use crate::simulation::SimulationStart;
+
+    /// Random faults seldom do this.
+    #[test]
+    fn arbiters_that_are_restored_twice_sell_no_ticket_twice() {
+        for seed in 0..4 {
+            let settings = SimulationSettings { people: 0, ..Default::default() };
+            let mut simulation = Simulation::start(settings, SimulationStart::new(5), seed, false);
+            simulation.operator.restores_arbiters = true;
+            for _ in 0..2 {
+                while simulation.operator.arbiter_backup.is_none() {
+                    simulation.run_until(simulation.now_ms + 2_000);
+                    simulation.take_backups();
+                }
+                let backup = simulation.operator.arbiter_backup.clone();
+                simulation.run_until(simulation.now_ms + 4_000);
+
+                let new_arbiter = simulation.add_arbiter(StoredRaftState::default());
+                simulation.operator.arbiter_backup = backup;
+                simulation.restore_arbiters();
+                assert!(!simulation.arbiters.contains_key(&new_arbiter), "seed {seed}");
+            }
+
+            simulation.run_until(settings.chaos_ms);
+            simulation.come_to_rest();
+            assert_eq!(simulation.auditor.problems, [""; 0], "seed {seed}");
+            assert!(simulation.auditor.sold_order_count > 0, "seed {seed}");
+        }
+    }
+}
