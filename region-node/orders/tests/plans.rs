@@ -94,6 +94,18 @@ async fn statements_use_their_index_after_many_small_sales() {
     check_plans(&format!("{SMALL_SALES}; ANALYZE")).await;
 }
 
+/// The usual state of a new region, because heartbeats seldom cause an `ANALYZE`.
+#[tokio::test]
+async fn statements_use_their_index_if_only_the_region_was_never_analysed() {
+    let analyze = "
+DO $$ DECLARE name regclass; BEGIN
+    FOR name IN SELECT relid FROM pg_stat_user_tables WHERE relname <> 'region' LOOP
+        EXECUTE format('ANALYZE %s', name);
+    END LOOP;
+END $$";
+    check_plans(&format!("{FORMER_SALE}; {analyze}")).await;
+}
+
 #[tokio::test]
 async fn row_types_match_the_columns_of_their_statements() {
     let (_database, db) = region().await;
