@@ -279,7 +279,7 @@ pub(crate) const MAIL_PAUSE_MAX: Duration = Duration::from_secs(5 * 60);
 pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the notifications of a dead node stay claimed: a small part of a hold.
 pub(crate) const DELIVERY_LEASE: Duration = Duration::from_secs(20);
-/// Interval of a claim's renewals, and the time for each. The claim outlasts two that fail.
+/// Interval of a claim's renewals. The claim outlasts two that fail.
 pub(crate) const DELIVERY_LEASE_RENEWAL: Duration = Duration::from_secs(4);
 /// Pause of all webhooks to a seller's system that is overloaded and names no time itself.
 pub(crate) const WEBHOOK_OVERLOAD_PAUSE: Duration = Duration::from_secs(5);

@@ -1,14 +1,14 @@
 //! Renews a node's claim on notifications until their attempts have ended.
 //!
-//! Invariant: a claim that may have ended is not renewed again, because it may be another node's by
-//! now. Its time counts from before each statement, whose commit may wait for a standby.
+//! Invariant: a claim that may have ended never becomes valid again, because another node may have
+//! it by now. Its time counts from before each statement, whose commit may wait for a standby.
 
 use super::sql::delivery::{self, ClaimedNotification};
 use crate::limits::{DELIVERY_LEASE, DELIVERY_LEASE_RENEWAL};
 use parking_lot::Mutex;
 use std::time::Instant;
 use store::db::Db;
-use tokio::time::{sleep_until, timeout};
+use tokio::time::sleep_until;
 use uuid::Uuid;
 
 /// The lease of the notifications that a node has claimed together.
@@ -24,7 +24,7 @@ impl ClaimLease {
         Self { unfinished: Mutex::new(ids), renewed_at: Mutex::new(requested_at) }
     }
 
-    /// Whether the claim lasts for at least the time of a renewal.
+    /// Whether further attempts may begin: the claim lasts at least until its next renewal.
     pub(super) fn is_valid(&self) -> bool {
         self.renewed_at.lock().elapsed() < DELIVERY_LEASE - DELIVERY_LEASE_RENEWAL
     }
@@ -33,22 +33,17 @@ impl ClaimLease {
         self.unfinished.lock().retain(|id| *id != notification);
     }
 
-    /// Renews the claim while it is valid. Never ends.
+    /// Renews the claim, also an invalid one for its attempts in progress. Never ends.
     pub(super) async fn keep(&self, db: &Db) {
         let (db, mut tried_at) = (db.urgent(), *self.renewed_at.lock());
         loop {
             sleep_until((tried_at + DELIVERY_LEASE_RENEWAL).into()).await;
-            if !self.is_valid() {
-                tracing::warn!("notifications.claim_lost");
-                return std::future::pending().await;
-            }
-
             tried_at = Instant::now();
             let ids = self.unfinished.lock().clone();
-            let renewal = delivery::renew(&db, &ids, DELIVERY_LEASE);
-            match timeout(DELIVERY_LEASE_RENEWAL, renewal).await {
-                Ok(Ok(())) => *self.renewed_at.lock() = tried_at,
-                Ok(Err(error)) => tracing::warn!(%error, "notifications.claim_not_renewed"),
+            // No timeout: the next renewal would skip the rows that this one still locks.
+            match delivery::renew(&db, &ids, DELIVERY_LEASE).await {
+                Ok(()) if self.is_valid() => *self.renewed_at.lock() = tried_at,
+                Ok(()) => tracing::warn!("notifications.claim_lost"),
                 Err(error) => tracing::warn!(%error, "notifications.claim_not_renewed"),
             }
         }

@@ -176,7 +176,7 @@ impl NotificationSender for InterruptedMailer {
 }
 
 #[tokio::test]
-async fn an_error_of_the_database_is_no_attempt() {
+async fn an_interrupted_delivery_is_no_attempt() {
     let (_database, db) = region_with_mails(&["order.paid"]).await;
     let stop = CancellationToken::new();
     notifications::run(db.clone(), InterruptedMailer(stop.clone()), stop).await;
