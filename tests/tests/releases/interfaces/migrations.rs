@@ -37,7 +37,11 @@ fn an_edited_migration_is_noticed() {
     let copy = tempfile::tempdir().unwrap();
     let file = "migrations/V1__region.sql";
     let edited = std::fs::read_to_string(root().join(file)).unwrap() + "-- A comment.\n";
-    std::fs::create_dir(copy.path().join("migrations")).unwrap();
+    let folder = copy.path().join("migrations");
+    std::fs::create_dir(&folder).unwrap();
+    for entry in std::fs::read_dir(root().join("migrations")).unwrap().map(Result::unwrap) {
+        std::fs::copy(entry.path(), folder.join(entry.file_name())).unwrap();
+    }
     std::fs::write(copy.path().join(file), edited).unwrap();
     assert_unchanged(copy.path());
 }
