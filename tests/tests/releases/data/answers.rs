@@ -12,9 +12,10 @@ const REQUESTS: &str = "requests.txt";
 const ANSWERS: &str = "answers.txt";
 
 /// Names in the data set that look like fields where they are keys of a map.
-const NAMES: [&str; 12] = [
+const NAMES: [&str; 21] = [
     "east", "west", "north", "spring", "summer", "past", "play", "lobby", "jubilee", "gala",
-    "ballot", "agency",
+    "ballot", "agency", "reunion", "club", "opera", "meadow", "express", "premiere", "fri", "sat",
+    "weekend",
 ];
 
 pub(super) async fn record(release: &Release) {

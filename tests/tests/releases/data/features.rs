@@ -74,7 +74,7 @@ pub(super) fn assert_contains(today: &Value, saved: &Value, path: &str) {
     }
 }
 
-async fn get(buyer: &Buyer, path: &str) -> Value {
+pub(super) async fn get(buyer: &Buyer, path: &str) -> Value {
     let answer = buyer.call("GET", path, &Value::Null).await;
     assert_eq!(answer.status, 200, "{path}: {}", answer.text());
     answer.json()
@@ -186,12 +186,12 @@ impl SavedPlay {
     }
 }
 
-async fn ticket(owner: &Buyer, order: &SavedOrder, at: usize) -> Value {
+pub(super) async fn ticket(owner: &Buyer, order: &SavedOrder, at: usize) -> Value {
     get(owner, &format!("/v1/tickets/{}", order.tickets[at])).await
 }
 
 /// Waits until an order has this number of invoices and credit notes, and returns them.
-async fn invoices(cluster: &StoredCluster, order: &SavedOrder, count: usize) -> Value {
+pub(super) async fn invoices(cluster: &StoredCluster, order: &SavedOrder, count: usize) -> Value {
     let path = format!("/v1/reservations/{}/invoices", order.reservation);
     let mut documents = Value::Null;
     wait_until("the order has its documents", async || {

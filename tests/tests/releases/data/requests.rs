@@ -1,6 +1,7 @@
 //! Sends the requests of `requests.txt` to a cluster on a release's data set.
 
 use super::features::SavedFeatures;
+use super::programme::SavedProgramme;
 use super::sale::{EAST, SavedOrders, text};
 use super::stored_cluster::{StoredCluster, redis_timeout_ms, run_shell};
 use crate::release::Release;
@@ -42,7 +43,8 @@ impl RequestTargets {
         addresses.regions[EAST].postgres.superuser_password_file = Some(password_file);
         addresses.write(&home).unwrap();
 
-        let SavedOrders { paid, archived, refunded, features, .. } = SavedOrders::read(&cluster);
+        let SavedOrders { paid, archived, refunded, features, programme, .. } =
+            SavedOrders::read(&cluster);
         let mut placeholders = vec![
             ("{user}", paid.user_id),
             ("{reservation}", paid.reservation),
@@ -61,6 +63,13 @@ impl RequestTargets {
                 ("{seat_map}", play.seat_map),
                 ("{seated_order}", text(&play.invoices[0][0]["order"])),
                 ("{seated_user}", play.giver.user_id),
+            ]);
+        }
+        if let Some(SavedProgramme { opera, .. }) = programme {
+            placeholders.extend([
+                ("{opera_order}", text(&opera.invoice["order"])),
+                ("{opera_invoice}", text(&opera.invoice["number"])),
+                ("{opera_ticket}", opera.order.tickets[0].clone()),
             ]);
         }
         let http = cluster.servers.operator_files().client().unwrap();

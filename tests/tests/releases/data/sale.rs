@@ -1,10 +1,11 @@
 //! The sale that a data set holds, and what its buyers keep: sessions, ids and ticket codes.
 //!
 //! `spring` is paused and has an order in each state. Simulated buyers have bought tickets of
-//! `summer`. `past` is archived. [`super::features`] adds further concerts.
+//! `summer`. `past` is archived. [`super::features`] and [`super::programme`] add further concerts.
 
 use super::clock::OPENED_AT_S;
 use super::features::SavedFeatures;
+use super::programme::SavedProgramme;
 use super::stored_cluster::{StoredCluster, run_shell};
 use crate::release::Release;
 use harness::cluster::read_secret;
@@ -31,6 +32,8 @@ pub(super) struct SavedOrders {
     pub(super) archived: SavedOrder,
     /// Absent in 76d8c98.
     pub(super) features: Option<SavedFeatures>,
+    /// Absent before 0d58abe.
+    pub(super) programme: Option<SavedProgramme>,
 }
 
 impl SavedOrders {
@@ -72,6 +75,13 @@ impl SavedOrder {
         concert: &str,
         quantity: u32,
     ) -> Self {
+        let order = Self::begin_session(cluster, region).await;
+        let answer = order.buyer(cluster).ask_for(concert, "A", order.request_id, quantity).await;
+        Self { reservation: reservation(&answer), ..order }
+    }
+
+    /// A new guest who has not joined yet.
+    pub(super) async fn begin_session(cluster: &StoredCluster, region: usize) -> Self {
         let address = cluster.servers.regions[region].node.public;
         let answer = raw_http::ask(address, "POST", "/v1/session", &[], b"{}").await;
         let [session, user_id] = ["session", "user_id"].map(|key| text(&answer.json()[key]));
@@ -81,25 +91,20 @@ impl SavedOrder {
         let recovery_cookie = cookie.unwrap().1.split(';').next().unwrap().to_owned();
 
         let request_id = Uuid::new_v4();
-        let buyer = Buyer { address, token: session.clone() };
-        let reservation = reservation(&buyer.ask_for(concert, "A", request_id, quantity).await);
-        Self {
-            region,
-            user_id,
-            session,
-            recovery_cookie,
-            request_id,
-            reservation,
-            ..Self::default()
-        }
+        Self { region, user_id, session, recovery_cookie, request_id, ..Self::default() }
     }
 
     /// A new guest buys two tickets.
     pub(super) async fn buy(cluster: &StoredCluster, region: usize, concert: &str) -> Self {
         let mut order = Self::join(cluster, region, concert).await;
-        order.open_payment(cluster).await;
-        order.pay(cluster).await;
+        order.complete(cluster).await;
         order
+    }
+
+    /// Waits for the hold and pays it.
+    pub(super) async fn complete(&mut self, cluster: &StoredCluster) {
+        self.open_payment(cluster).await;
+        self.pay(cluster).await;
     }
 
     /// Waits for the hold, gives an address and opens the payment.
@@ -187,20 +192,30 @@ pub(super) async fn record(release: &Release) {
     assert_eq!(used.show_at_door(&cluster).await["first_use"], true);
     let refunded = SavedOrder::buy(&cluster, EAST, "spring").await;
     refunded.refund(&cluster).await;
-    let features = Some(SavedFeatures::record(&cluster).await);
+    let features = SavedFeatures::record(&cluster).await;
+    let programme = SavedProgramme::record(&cluster, &features.play.seat_map).await;
 
     let mut held = SavedOrder::join(&cluster, EAST, "spring").await;
     held.open_payment(&cluster).await;
     cluster.ops("concert pause spring").await;
     let queued = SavedOrder::join(&cluster, EAST, "spring").await;
 
-    let orders =
-        SavedOrders { queued, held, paid, paid_in_west, refunded, used, archived, features };
+    let orders = SavedOrders {
+        queued,
+        held,
+        paid,
+        paid_in_west,
+        refunded,
+        used,
+        archived,
+        features: Some(features),
+        programme: Some(programme),
+    };
     let orders = serde_json::to_string_pretty(&orders).unwrap() + "\n";
     std::fs::write(cluster.home.join("orders.json"), orders).unwrap();
     cluster.ops("verify").await;
     cluster.ops("arbiter backup --out arbiter-backup.json").await;
-    let files = "orders.json arbiter-backup.json archives archive-key.pem records draw";
+    let files = "orders.json arbiter-backup.json archives archive-key.pem records draw poster.jpg";
     cluster.save(release, files).await;
     let now_s = time::OffsetDateTime::now_utc().unix_timestamp();
     assert!(now_s < OPENED_AT_S, "the recording took too long: repeat it on an idle machine");

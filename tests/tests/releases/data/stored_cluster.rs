@@ -7,6 +7,7 @@ use harness::local::process::{self, LaunchSpec, StartedProcess};
 use harness::local::{
     LocalRedis, ProcessLifetime, TemporaryFolder, free_port, own_address, postgres, testing,
 };
+use harness::mail_server::MailServer;
 use harness::webhook_receiver::WebhookReceiver;
 use harness::{TestCluster, TestClusterSpec, operator_shell, program};
 use nix::sys::signal::Signal;
@@ -28,6 +29,7 @@ pub(super) struct StoredCluster {
     /// `ops sandbox`. The harness's own provider keeps no record, and is never that of a release.
     sandbox: StartedProcess,
     seller: WebhookReceiver,
+    pub(super) mail: MailServer,
 }
 
 impl StoredCluster {
@@ -86,14 +88,15 @@ impl StoredCluster {
         }
         servers.sandbox_url = url;
         servers.write_cluster_file().unwrap();
-        Self { home, servers, sandbox, seller: WebhookReceiver::start().await.unwrap() }
+        let seller = WebhookReceiver::start().await.unwrap();
+        Self { home, servers, sandbox, seller, mail: MailServer::start().await.unwrap() }
     }
 
     async fn start_nodes(&mut self) {
         let secret_file = self.home.join("seller-secret");
         harness::cluster::secrets::write_once(&secret_file, &self.seller.secret()).unwrap();
         let url = self.seller.url();
-        let (smtp_url, _) = tests::start_mail_viewer().await;
+        let smtp_url = self.mail.url();
         let sections = format!(
             "[seller_webhook]\nurl = {url:?}\nsecret_file = {secret_file:?}\n\
              [mail]\nsmtp_url = {smtp_url:?}\nfrom = 'tickets@tickets.example'\n\

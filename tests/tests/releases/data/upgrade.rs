@@ -1,6 +1,5 @@
 //! The current programs take over the sale in a release's data set.
 
-use super::features::SavedFeatures;
 use super::sale::{EAST, SavedOrder, SavedOrders, WEST};
 use super::stored_cluster::StoredCluster;
 use crate::release::Release;
@@ -20,9 +19,12 @@ pub(super) async fn check(release: &Release) {
     if let Some(features) = &orders.features {
         features.check(&cluster).await;
     }
+    if let Some(programme) = &mut orders.programme {
+        programme.check(&cluster).await;
+    }
     the_books_verify(&cluster).await;
 
-    the_backup_restores(&mut cluster, orders.features.as_ref()).await;
+    the_backup_restores(&mut cluster, &orders).await;
     the_books_verify(&cluster).await;
 }
 
@@ -63,7 +65,7 @@ async fn the_door_knows_the_tickets(cluster: &StoredCluster, orders: &SavedOrder
     cluster.ops(&format!("ticket check '{code}' --key test-keys/ticket-public-keys.pem")).await;
 }
 
-async fn assert_admitted(cluster: &StoredCluster, order: &SavedOrder) {
+pub(super) async fn assert_admitted(cluster: &StoredCluster, order: &SavedOrder) {
     let verdict = order.show_at_door(cluster).await;
     assert!(verdict["valid"] == true && verdict["first_use"] == true, "{verdict}");
 }
@@ -79,8 +81,7 @@ async fn the_archive_verifies(cluster: &StoredCluster, order: &SavedOrder) {
 async fn the_sale_goes_on(cluster: &StoredCluster, orders: &mut SavedOrders) {
     cluster.ops("concert resume spring").await;
     orders.held.pay(cluster).await;
-    orders.queued.open_payment(cluster).await;
-    orders.queued.pay(cluster).await;
+    orders.queued.complete(cluster).await;
     orders.paid_in_west.refund(cluster).await;
     let (in_east, in_west) = tokio::join!(
         SavedOrder::buy(cluster, EAST, "spring"),
@@ -107,12 +108,15 @@ async fn the_books_verify(cluster: &StoredCluster) {
     .await;
 }
 
-async fn the_backup_restores(cluster: &mut StoredCluster, features: Option<&SavedFeatures>) {
+async fn the_backup_restores(cluster: &mut StoredCluster, orders: &SavedOrders) {
     cluster.servers.arbiters[0].stop();
     cluster.servers.restore_arbiters(&cluster.home.join("arbiter-backup.json"), 0).unwrap();
     cluster.servers.wait_until_arbiters_ready().await.unwrap();
-    if let Some(features) = features {
+    if let Some(features) = &orders.features {
         features.check_restored(cluster).await;
+    }
+    if let Some(programme) = &orders.programme {
+        programme.check_definitions(cluster).await;
     }
     let arbiter = cluster.servers.operator().unwrap();
     wait_until("both regions have registered again", async || {
