@@ -1,10 +1,10 @@
 //! The invented hall of the demo's theatre: stalls with two aisles, and a balcony with one.
 
-use super::typed_tiers::{parse_tier, resolve_tiers};
 use anyhow::Result;
 use region_api::seat_map::{MapPoint, SeatBlock, SeatCategory, SeatPlan, WheelchairSpace};
 use region_api::wire::TierDefinition;
-use region_api::{SeatMap, SeatRun};
+use region_api::{Currency, Money, SeatMap, SeatRun, TierName};
+use table_files::seats::seat_names::spaces_of;
 
 const STALLS: [i32; 3] = [5, 12, 5];
 /// Section, category, one letter per row, and the seats in each block of a row.
@@ -15,12 +15,8 @@ const AREAS: [(&str, &str, &str, &[i32]); 3] = [
 ];
 /// Each end of the middle block of these rows is a wheelchair space with one companion seat.
 const ACCESSIBLE_ROWS: [&str; 2] = ["F", "M"];
-const TIERS: [&str; 4] = [
-    "A=Front stalls@68.00EUR",
-    "B=Rear stalls@49.00EUR",
-    "C=Balcony@32.00EUR",
-    "W=wheelchair@32.00EUR",
-];
+/// Name and price in cents: of each area, and last of the wheelchair spaces.
+const TIERS: [(&str, i64); 4] = [("A", 6_800), ("B", 4_900), ("C", 3_200), ("W", 3_200)];
 /// Distance between two seats, which is also the width of an aisle.
 const SEAT_WIDTH: i32 = 8;
 const ROW_DEPTH: i32 = 11;
@@ -76,6 +72,17 @@ fn blocks_of_row(
 }
 
 pub(super) fn tiers(map: &SeatMap) -> Result<Vec<TierDefinition>> {
-    let typed = TIERS.into_iter().map(parse_tier).collect::<Result<Vec<_>>>()?;
-    Ok(resolve_tiers(&typed, &[], Some(map))?)
+    let spaces = spaces_of(map);
+    let reserved = spaces.union(&map.companions_of(&spaces));
+    let areas = map.plan().categories.iter();
+    let areas = areas.map(|area| (area.name.as_str(), area.seats.difference(&reserved), false));
+    let stocks = areas.chain([("Wheelchair space", spaces, true)]);
+
+    let mut tiers = Vec::new();
+    for ((name, amount), (title, seats, wheelchair)) in TIERS.into_iter().zip(stocks) {
+        let price = Money { amount, currency: Currency::new("EUR")? };
+        let tier = TierDefinition::new(TierName::new(name)?, price, 0).with_seats(seats);
+        tiers.push(TierDefinition { title: title.to_owned(), wheelchair, ..tier });
+    }
+    Ok(tiers)
 }
