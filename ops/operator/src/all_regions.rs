@@ -1,6 +1,6 @@
 //! Sends one request to all living regions at once, for lists and sums that show what they can get.
 
-use crate::failure::CommandFailure;
+use crate::CommandFailure;
 use crate::{living_regions, output};
 use anyhow::Result;
 use cluster::client::{AdminClient, ErrorAnswer};

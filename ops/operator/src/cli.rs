@@ -3,11 +3,11 @@
 //! Exit codes: 0 done, 1 a check or anything else failed, 2 wrong usage, 3 the cluster cannot be
 //! reached, 4 the machine was too slow for a drill.
 
-use crate::{CommandContext, CommandFailure, output};
+pub use starter::cli::{block_on, finish};
+
+use crate::CommandContext;
 use clap::Subcommand;
-use common::server::install_crypto_provider;
 use futures::future::LocalBoxFuture;
-use std::process::ExitCode;
 
 /// The commands of this crate. A program flattens them into its own.
 #[derive(Debug, Subcommand)]
@@ -125,23 +125,6 @@ impl OperatorCommand {
             Self::Trace(args) => crate::trace::run(context, args).await,
             Self::Mail(args) => crate::webhook::run_for_mails(context, args).await,
             Self::Webhook(args) => crate::webhook::run(context, args).await,
-        }
-    }
-}
-
-/// Runs a command to its end.
-pub fn block_on(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {
-    install_crypto_provider();
-    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(command)
-}
-
-/// Prints the error of a command, if any, and returns the exit code.
-pub fn finish(result: anyhow::Result<()>) -> ExitCode {
-    match result {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            output::note(format_args!("error: {error:#}"));
-            ExitCode::from(CommandFailure::exit_code(&error))
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The operators' commands, and `up`, `load` and `down` for a cluster on this machine.
+//! The operators' commands and `load`, together with the commands of [`starter`].
 //!
 //! Each command is a module with its arguments and a function `run`, which takes a
 //! [`CommandContext`] and prints through [`output`]. A program above this crate selects the
@@ -11,42 +11,30 @@ mod all_regions;
 pub mod arbiter;
 pub mod backup;
 mod box_office;
-pub mod build_profile;
-pub mod cargo;
 pub mod certificate;
 pub mod channel;
 pub mod cli;
-pub mod clock;
 #[doc(hidden)]
 pub mod codes;
 pub mod concert;
 pub mod confirmation;
-mod context;
 mod continuation;
 mod counted_sales;
 pub mod dashboard;
 #[doc(hidden)]
 pub mod door;
-pub mod down;
 pub mod draw;
 pub mod edge;
 pub mod excess_orders;
 pub mod failover;
-mod failure;
 #[doc(hidden)]
 pub mod invoice;
 pub mod keys;
 pub mod legacy;
-#[doc(hidden)]
-pub mod living_regions;
 pub mod load_command;
-mod local_schema;
 mod lost_database;
-pub mod mail_viewer;
 #[doc(hidden)]
 pub mod order;
-pub mod output;
-pub mod packages;
 pub mod people;
 pub mod plan;
 mod provider_secrets;
@@ -54,10 +42,7 @@ pub mod quota;
 mod readiness;
 pub mod refund;
 pub mod region;
-pub mod sandbox;
-mod seat_maps;
 pub mod seats;
-mod server_programs;
 pub mod settlement;
 pub mod status;
 pub mod ticket;
@@ -69,9 +54,13 @@ mod ticket_seats;
 pub mod token;
 pub mod trace;
 mod typed_price;
-pub mod up;
 pub mod verify_command;
 pub mod webhook;
 
-pub use context::CommandContext;
-pub use failure::CommandFailure;
+#[doc(hidden)]
+pub use starter::living_regions;
+pub use starter::{
+    CommandContext, CommandFailure, build_profile, cargo, clock, down, mail_viewer, output,
+    packages, sandbox, up,
+};
+use starter::{local_schema, seat_maps, server_programs};

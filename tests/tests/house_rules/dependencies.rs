@@ -139,8 +139,22 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("load", &["common", "region-api", "cluster", "sandbox", "table-files"]),
     ("verify", &["region-api", "quota-protocol", "arbiter-api", "cluster", "load"]),
     (
+        "starter",
+        &[
+            "common",
+            "region-api",
+            "quota-protocol",
+            "arbiter-api",
+            "cluster",
+            "sandbox",
+            "local",
+            "table-files",
+        ],
+    ),
+    (
         "operator",
         &[
+            "starter",
             "common",
             "region-api",
             "quota-protocol",

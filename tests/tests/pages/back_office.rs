@@ -81,7 +81,7 @@ async fn draft_and_publish(browser: &mut WebPhone) {
     ];
     fill_all(browser, &fields).await;
     let poster = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../ops/operator/src/concert/demo_posters/demo-seoul.png");
+        .join("../ops/starter/src/concert/demo_posters/demo-seoul.png");
     browser.choose_file("#picture", &poster).await;
     browser.tap("label", "Door staff may search").await;
     browser.tap("button", "Save").await;

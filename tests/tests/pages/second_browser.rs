@@ -14,7 +14,7 @@ use super::web_phone::WebPhone;
 
 const ADDRESS: &str = "familie@example.org";
 const POSTER: &[u8] =
-    include_bytes!("../../../ops/operator/src/concert/demo_posters/demo-los-angeles.png");
+    include_bytes!("../../../ops/starter/src/concert/demo_posters/demo-los-angeles.png");
 
 /// Starts a shop whose concert has a poster, a price for children, and German texts.
 async fn start_shop(mails: &MailServer) -> TestRegion {

@@ -10,7 +10,7 @@ use tests::wait_until;
 
 use super::fixtures::{assert_healthy, operate, region};
 
-const POSTER: &[u8] = include_bytes!("../../../ops/operator/src/concert/demo_posters/demo.png");
+const POSTER: &[u8] = include_bytes!("../../../ops/starter/src/concert/demo_posters/demo.png");
 
 /// Asks until the cache answers by itself.
 async fn cached(cache: SocketAddr, path: &str, headers: &[(&str, &str)]) -> RawAnswer {

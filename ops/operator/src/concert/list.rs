@@ -1,12 +1,13 @@
 //! `ops concert list`: one line for each concert, with search, a filter and pages.
 
+pub use starter::concert::fetch_orders;
+
 use super::gate_flags::gate_text;
 use crate::output::state_text;
 use crate::seat_maps::seats_in;
 use crate::{CommandContext, living_regions, output};
 use anyhow::Result;
-use arbiter_api::limits::CONCERTS_LISTED_MAX;
-use arbiter_api::{ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts};
+use arbiter_api::{ConcertOrder, ConcertPhase, ConcertQuery};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess, client};
@@ -134,25 +135,6 @@ fn table_of(concerts: Vec<ListedConcert>) -> output::TextTable {
         table.add_row(&cells);
     }
     table
-}
-
-/// Reads pages of the arbiters' list until there are `count` concerts or no more.
-pub async fn fetch_orders(
-    arbiters: &ArbiterClient,
-    mut query: ConcertQuery,
-    count: usize,
-) -> Result<Vec<ConcertOrder>> {
-    let mut orders = Vec::new();
-    loop {
-        query.limit = Some(CONCERTS_LISTED_MAX.min(count - orders.len()));
-        let path = format!("/v1/concerts?{}", serde_urlencoded::to_string(&query)?);
-        let page: ReplicatedConcerts = arbiters.get(&path).await?;
-        orders.extend(page.concerts);
-        query.after = page.next;
-        if query.after.is_none() || orders.len() >= count {
-            return Ok(orders);
-        }
-    }
 }
 
 async fn list_at_arbiters(

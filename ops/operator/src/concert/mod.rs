@@ -14,8 +14,6 @@ mod catalogue_tests;
 pub mod change;
 mod command;
 mod dates;
-mod demo;
-mod demo_hall;
 mod differences;
 mod drafts;
 mod draw_flags;
@@ -32,7 +30,6 @@ mod pass_flags;
 mod pass_tests;
 mod picture_upload;
 mod revenue;
-pub(crate) mod save;
 mod seat_fields;
 #[cfg(test)]
 mod seat_tests;
@@ -47,5 +44,5 @@ mod waiting_list;
 mod warnings;
 
 pub use command::{ConcertArgs, run};
-pub use demo::ensure_demo;
-pub(crate) use demo::fetch_open_demo_draw;
+pub use starter::concert::ensure_demo;
+pub(crate) use starter::concert::save;

@@ -2,14 +2,13 @@
 
 use super::catalogue_flags::CatalogueFlags;
 use super::catalogue_parsers::Setting;
-use super::limits::UPLOAD_TIMEOUT;
 use crate::{CommandFailure, living_regions};
 use anyhow::{Result, anyhow};
 use cluster::client::{AdminAccess, ErrorAnswer};
 use cluster::{ClusterFile, RegionAccess};
 use region_api::limits::PICTURE_UPLOAD_MAX_BYTES;
-use region_api::picture::StoredPicture;
 use region_api::{PictureId, PictureSize, RegionName};
+use starter::concert::send_picture;
 use std::io::Read as _;
 
 /// Replaces the name of a file by the id of its picture. `region` counts only without arbiters.
@@ -32,7 +31,7 @@ pub(super) async fn upload_picture(
 
     let mut failure = anyhow!("no region can store it");
     for region in regions {
-        failure = match send(cluster, region, file.clone()).await {
+        failure = match send_picture(cluster, region, file.clone()).await {
             Ok(stored) => {
                 *typed = stored.picture.to_string();
                 return Ok(());
@@ -78,15 +77,4 @@ fn read_file(path: &str) -> Result<Vec<u8>> {
         PICTURE_UPLOAD_MAX_BYTES >> 20
     );
     Ok(bytes)
-}
-
-/// Uploads a file to this region.
-pub(super) async fn send(
-    cluster: &ClusterFile,
-    region: &RegionAccess,
-    file: Vec<u8>,
-) -> Result<StoredPicture> {
-    let access = AdminAccess::of(region)?;
-    let request = cluster.http()?.post(format!("{}/v1/pictures", access.url));
-    access.fetch_json(request.bearer_auth(&access.token).timeout(UPLOAD_TIMEOUT).body(file)).await
 }

@@ -3,12 +3,13 @@
 use super::catalogue_tests::run_in_hall;
 use super::differences::differences;
 use super::import_file::{self, StoredDefinitions};
-use super::{demo_hall, seat_fields};
+use super::seat_fields;
 use crate::seat_maps::seats_out_of_sale;
 use region_api::SeatMap;
 use region_api::body::Checked as _;
 use region_api::wire::{ConcertDefinition, SeatChoice, SeatMove};
 use serde_json::json;
+use starter::concert::demo_hall;
 
 const CREATE: &str = "create|may|--opens=2031-03-01 10:00Z";
 const TIERS: &str = "--tier=rest=all@9.00EUR|--tier=balcony@5.00EUR|--tier=W=Wheelchair@1.00EUR|\

@@ -34,7 +34,8 @@ pub fn note(text: impl std::fmt::Display) {
 }
 
 /// Returns the name of a state in the HTTP interface.
-pub(crate) fn state_text(state: impl Serialize) -> String {
+#[doc(hidden)]
+pub fn state_text(state: impl Serialize) -> String {
     serde_json::to_value(state)
         .ok()
         .and_then(|value| value.as_str().map(str::to_owned))

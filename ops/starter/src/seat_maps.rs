@@ -8,26 +8,26 @@ use cluster::client::{AdminClient, ErrorAnswer};
 use region_api::seat_map::{SeatMapList, SeatMapSummary, SeatPlan};
 use region_api::wire::TierDefinition;
 use region_api::{RegionName, SeatMap, SeatMapId, SeatSet};
-pub(crate) use table_files::seats::seat_names::{short_names, short_numbers, spaces_of};
+pub use table_files::seats::seat_names::{short_names, short_numbers, spaces_of};
 
 /// The maps of the arbiters, or of a standalone region.
 #[derive(Clone, Copy)]
-pub(crate) struct SeatMapStore<'a> {
-    pub(crate) cluster: &'a ClusterFile,
+pub struct SeatMapStore<'a> {
+    pub cluster: &'a ClusterFile,
     /// Without arbiters; by default the first.
-    pub(crate) region: Option<&'a RegionName>,
+    pub region: Option<&'a RegionName>,
 }
 
 impl SeatMapStore<'_> {
     /// Stores a map from [`SeatMap::new`], whose JSON is that of its plan.
-    pub(crate) async fn put(self, map: &SeatMap) -> Result<SeatMapSummary> {
+    pub async fn put(self, map: &SeatMap) -> Result<SeatMapSummary> {
         if !self.cluster.arbiters.is_empty() {
             return ArbiterClient::of(self.cluster)?.put_seat_map(map).await;
         }
         self.node()?.put(&format!("/v1/seat-maps/{}", map.id()), map.plan()).await
     }
 
-    pub(crate) async fn list(self) -> Result<SeatMapList> {
+    pub async fn list(self) -> Result<SeatMapList> {
         if !self.cluster.arbiters.is_empty() {
             return ArbiterClient::of(self.cluster)?.get("/v1/seat-maps").await;
         }
@@ -35,7 +35,7 @@ impl SeatMapStore<'_> {
     }
 
     /// The content of a map. Its JSON may be written anew, so use `id` and not [`SeatMap::id`].
-    pub(crate) async fn fetch(self, id: SeatMapId) -> Result<SeatMap> {
+    pub async fn fetch(self, id: SeatMapId) -> Result<SeatMap> {
         self.find(id).await?.ok_or_else(|| {
             let why = format!(
                 "no seat map {id} is stored: run `cargo ops seats import FILE`, with --rules 1 if \
@@ -46,7 +46,7 @@ impl SeatMapStore<'_> {
     }
 
     /// Like [`Self::fetch`]; `None` if the map is not stored.
-    pub(crate) async fn find(self, id: SeatMapId) -> Result<Option<SeatMap>> {
+    pub async fn find(self, id: SeatMapId) -> Result<Option<SeatMap>> {
         let answer = if self.cluster.arbiters.is_empty() {
             let plan = self.node()?.get::<SeatPlan>(&format!("/v1/seat-maps/{id}")).await;
             plan.and_then(|plan| Ok(SeatMap::new(&plan)?))
@@ -59,7 +59,7 @@ impl SeatMapStore<'_> {
         })
     }
 
-    pub(crate) async fn fetch_if_named(self, id: Option<SeatMapId>) -> Result<Option<SeatMap>> {
+    pub async fn fetch_if_named(self, id: Option<SeatMapId>) -> Result<Option<SeatMap>> {
         let Some(id) = id else { return Ok(None) };
         self.fetch(id).await.map(Some)
     }
@@ -70,18 +70,18 @@ impl SeatMapStore<'_> {
 }
 
 /// The seats of these tiers.
-pub(crate) fn seats_in<'a>(tiers: impl IntoIterator<Item = &'a TierDefinition>) -> SeatSet {
+pub fn seats_in<'a>(tiers: impl IntoIterator<Item = &'a TierDefinition>) -> SeatSet {
     let sets = tiers.into_iter().filter_map(|tier| tier.seats.as_ref());
     sets.flat_map(|seats| seats.runs().iter().copied()).collect()
 }
 
 /// The seats that no ticket of these tiers includes, not even for a companion.
-pub(crate) fn seats_out_of_sale(tiers: &[TierDefinition], map: &SeatMap) -> SeatSet {
+pub fn seats_out_of_sale(tiers: &[TierDefinition], map: &SeatMap) -> SeatSet {
     let companions = map.companions_of(&seats_in(tiers.iter().filter(|tier| tier.wheelchair)));
     map.seats().difference(&seats_in(tiers)).difference(&companions)
 }
 
 /// `1 seat` or `12 seats`.
-pub(crate) fn count_text(count: u64, noun: &str) -> String {
+pub fn count_text(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

@@ -97,7 +97,8 @@ fn report(context: &CommandContext, result: StopResult) -> Result<()> {
 }
 
 /// The recorded processes of the cluster. Some may have ended.
-pub(crate) fn process_records(home: &ClusterHome) -> Vec<ProcessRecord> {
+#[doc(hidden)]
+pub fn process_records(home: &ClusterHome) -> Vec<ProcessRecord> {
     let parts = cluster_processes(home);
     parts.iter().filter_map(|part| ProcessRecord::read(&part.record_file)).collect()
 }
@@ -154,7 +155,8 @@ fn wipe(home: &ClusterHome) -> Result<()> {
     Ok(())
 }
 
-pub(crate) fn remove_file(path: &Path) -> Result<()> {
+#[doc(hidden)]
+pub fn remove_file(path: &Path) -> Result<()> {
     match std::fs::remove_file(path) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
             Err(error).with_context(|| format!("removing {}", path.display()))

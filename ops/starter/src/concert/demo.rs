@@ -2,7 +2,7 @@
 //! theatre with numbered seats, a festival and a train.
 
 use super::save::{fetch_concert, save_concert};
-use super::{demo_hall, list, picture_upload};
+use super::{demo_hall, fetch_orders, send_picture};
 use crate::clock::now;
 use crate::output;
 use crate::seat_maps::SeatMapStore;
@@ -272,7 +272,7 @@ async fn save_when_accepted(
     mut definition: ConcertDefinition,
 ) -> Result<()> {
     let name = ConcertName::new(concert.name)?;
-    match picture_upload::send(cluster, cluster.region(None)?, concert.poster.to_vec()).await {
+    match send_picture(cluster, cluster.region(None)?, concert.poster.to_vec()).await {
         Ok(stored) => definition.picture = Some(stored.picture.to_string()),
         Err(error) => output::note(format_args!("{name} gets no poster: {error:#}")),
     }
@@ -301,7 +301,7 @@ async fn exists(cluster: &ClusterFile, name: &str) -> Result<bool> {
         return Ok(!status.concerts.is_empty());
     }
     let query = ConcertQuery { search: name.to_owned(), ..ConcertQuery::default() };
-    let found = list::fetch_orders(&ArbiterClient::of(cluster)?, query, usize::MAX).await?;
+    let found = fetch_orders(&ArbiterClient::of(cluster)?, query, usize::MAX).await?;
     Ok(found.iter().any(|order| order.concert.as_str() == name))
 }
 

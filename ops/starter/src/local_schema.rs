@@ -17,12 +17,12 @@ fn copy_path(home: &ClusterHome, region: &RegionLayout) -> PathBuf {
 }
 
 /// Whether the region has a copy of the current first migration.
-pub(crate) fn is_recorded(home: &ClusterHome, region: &RegionLayout) -> bool {
+pub fn is_recorded(home: &ClusterHome, region: &RegionLayout) -> bool {
     std::fs::read_to_string(copy_path(home, region)).is_ok_and(|copy| copy == FIRST_MIGRATION)
 }
 
 /// Refuses a cluster in which any region was created with another first migration.
-pub(crate) fn check(home: &ClusterHome) -> Result<()> {
+pub fn check(home: &ClusterHome) -> Result<()> {
     for region in RegionLayout::first(REGIONS.len()) {
         let has_database = home.subfolder(region.region.as_str()).join("postgres").exists();
         if !has_database || is_recorded(home, &region) {
@@ -42,7 +42,7 @@ pub(crate) fn check(home: &ClusterHome) -> Result<()> {
 }
 
 /// Stores the copy, before the region's database is created or after it was converted.
-pub(crate) fn record(home: &ClusterHome, region: &RegionLayout) -> Result<()> {
+pub fn record(home: &ClusterHome, region: &RegionLayout) -> Result<()> {
     let path = copy_path(home, region);
     std::fs::create_dir_all(home.subfolder(region.region.as_str()))
         .and_then(|()| replace_durably(&path, FIRST_MIGRATION.as_bytes()))

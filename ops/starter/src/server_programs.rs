@@ -9,7 +9,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 /// The two names of a server.
-pub(crate) struct ServerProgram {
+pub struct ServerProgram {
     file_name: &'static str,
     /// The word after `boxoffice serve`.
     subcommand: &'static str,
@@ -17,13 +17,13 @@ pub(crate) struct ServerProgram {
 
 pub(crate) const NODE: ServerProgram =
     ServerProgram { file_name: "region-node", subcommand: "node" };
-pub(crate) const ARBITER: ServerProgram =
+pub const ARBITER: ServerProgram =
     ServerProgram { file_name: "quota-arbiter", subcommand: "arbiter" };
 pub(crate) const EDGE: ServerProgram = ServerProgram { file_name: "edge", subcommand: "edge" };
 
 impl ServerProgram {
     /// Returns the program and the arguments that run this server with a configuration file.
-    pub(crate) fn command(&self, config: PathBuf) -> Result<(PathBuf, Vec<OsString>)> {
+    pub fn command(&self, config: PathBuf) -> Result<(PathBuf, Vec<OsString>)> {
         let mut program = std::env::current_exe().context("finding the running program")?;
         let mut args = Vec::new();
         if is_installed() {
@@ -37,7 +37,7 @@ impl ServerProgram {
 }
 
 /// Builds the arbiter unless this program contains it.
-pub(crate) fn build_arbiter() -> Result<()> {
+pub fn build_arbiter() -> Result<()> {
     if !is_installed() {
         packages::ensure(&[packages::PROTOC])?;
         BuildProfile::own().build(&[ARBITER.file_name])?;

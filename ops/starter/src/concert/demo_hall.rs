@@ -22,7 +22,7 @@ const SEAT_WIDTH: i32 = 8;
 const ROW_DEPTH: i32 = 11;
 const STAGE: MapPoint = MapPoint { x: 0, y: 0 };
 
-pub(super) fn map() -> Result<SeatMap> {
+pub fn map() -> Result<SeatMap> {
     let (mut blocks, mut y) = (Vec::<(SeatBlock, &str)>::new(), 2 * ROW_DEPTH);
     for (section, category, rows, lengths) in AREAS {
         for row in rows.chars() {
@@ -71,7 +71,7 @@ fn blocks_of_row(
     })
 }
 
-pub(super) fn tiers(map: &SeatMap) -> Result<Vec<TierDefinition>> {
+pub fn tiers(map: &SeatMap) -> Result<Vec<TierDefinition>> {
     let spaces = spaces_of(map);
     let reserved = spaces.union(&map.companions_of(&spaces));
     let areas = map.plan().categories.iter();

@@ -12,7 +12,7 @@ use std::time::Duration;
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The profile's regions without those that are known to be written off.
-pub(crate) fn select<'a>(cluster: &'a ClusterFile, known: &RegionsView) -> Vec<&'a RegionAccess> {
+pub fn select<'a>(cluster: &'a ClusterFile, known: &RegionsView) -> Vec<&'a RegionAccess> {
     let is_written_off = |region: &RegionAccess| {
         known.regions.iter().any(|known| {
             known.region.as_str() == region.region.as_str()
@@ -37,7 +37,7 @@ pub async fn fetch(cluster: &ClusterFile) -> Vec<&RegionAccess> {
 }
 
 /// The region of `--region`, or else the first that is not written off.
-pub(crate) async fn choose<'a>(
+pub async fn choose<'a>(
     cluster: &'a ClusterFile,
     name: Option<&RegionName>,
 ) -> Result<&'a RegionAccess> {

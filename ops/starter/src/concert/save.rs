@@ -22,7 +22,7 @@ const EVERYWHERE_WITHIN: Duration = Duration::from_secs(15);
 const STOCKED_WITHIN: Duration = Duration::from_secs(2);
 
 /// Creates or changes a concert and returns it as buyers see it.
-pub(crate) async fn save_concert(
+pub async fn save_concert(
     cluster: &ClusterFile,
     region: Option<&RegionName>,
     name: &ConcertName,
@@ -38,7 +38,7 @@ pub(crate) async fn save_concert(
 }
 
 /// Like [`save_concert`], but arbiters refuse the change unless they still have `from`.
-pub(crate) async fn save_change(
+pub async fn save_change(
     cluster: &ClusterFile,
     region: Option<&RegionName>,
     name: &ConcertName,
@@ -55,7 +55,7 @@ pub(crate) async fn save_change(
 }
 
 /// The definition that [`save_concert`] would replace; `None` for a new concert.
-pub(crate) async fn fetch_stored_definition(
+pub async fn fetch_stored_definition(
     cluster: &ClusterFile,
     region: Option<&RegionName>,
     name: &ConcertName,
@@ -68,7 +68,7 @@ pub(crate) async fn fetch_stored_definition(
 }
 
 /// A region's definition. Also `None` at older nodes, which know no hidden tiers and codes.
-pub(super) async fn fetch_region_definition(
+pub async fn fetch_region_definition(
     region: &RegionAccess,
     name: &ConcertName,
 ) -> Result<Option<ConcertDefinition>> {
@@ -87,7 +87,7 @@ fn unless_missing<T>(answer: Result<T>) -> Result<Option<T>> {
 }
 
 /// Waits until the regions have a definition from the arbiters, and returns the concert.
-pub(crate) async fn wait_until_saved(
+pub async fn wait_until_saved(
     cluster: &ClusterFile,
     region: &RegionAccess,
     name: &ConcertName,
@@ -119,7 +119,7 @@ async fn wait_until_stocked(region: &RegionAccess, name: &ConcertName) -> Result
 }
 
 /// Returns whether a region already shows this definition.
-pub(super) fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
+pub fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
     let tier = |(shown, defined): (&region_api::wire::ConcertTier, TierDefinition)| {
         (&shown.tier, shown.price, shown.fee) == (&defined.tier, defined.price, defined.fee)
             && public_amounts(&shown.prices) == public_amounts(&defined.prices)
@@ -199,7 +199,7 @@ fn has_series(stored: &[CodeSeries], wanted: &[CodeSeries]) -> bool {
 /// Waits until every region shows the change. Prints a message for regions that do not show it in
 /// time: they will apply it when they reach the arbiters again.
 /// Returns a region that shows it, if possible the `preferred` one.
-pub(super) async fn wait_until_applied<'a>(
+pub async fn wait_until_applied<'a>(
     cluster: &'a ClusterFile,
     preferred: &'a RegionAccess,
     name: &ConcertName,
@@ -250,7 +250,7 @@ async fn wait_in_all_regions<'a>(
 }
 
 /// Waits until no region that answers shows a deleted concert.
-pub(super) async fn wait_until_gone(cluster: &ClusterFile, name: &ConcertName) {
+pub async fn wait_until_gone(cluster: &ClusterFile, name: &ConcertName) {
     let deadline = Instant::now() + EVERYWHERE_WITHIN;
     for region in living_regions::fetch(cluster).await {
         while fetch_concert(region, name).await.is_ok() && Instant::now() < deadline {
@@ -261,7 +261,7 @@ pub(super) async fn wait_until_gone(cluster: &ClusterFile, name: &ConcertName) {
 
 /// Asks the shop, or else a node: a new shop may still lack its DNS name or its certificate, and no
 /// shop shows a concert before its announcement.
-pub(super) async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<Concert> {
+pub async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<Concert> {
     let path = format!("/v1/concerts/{name}");
     let http = client::http_trusting(&region.admin_ca_file)?;
     match client::fetch_json(http.get(format!("{}{path}", region.public))).await {

@@ -1,0 +1,29 @@
+//! `up` and `down` for a cluster on this machine, with its demo, sandbox and mail viewer.
+//!
+//! A first `cargo ops up` builds this crate and the servers, so it holds only what `up` needs. The
+//! crate `operator` has the other commands, and exports these under their released paths.
+
+pub mod build_profile;
+pub mod cargo;
+pub mod cli;
+pub mod clock;
+pub mod concert;
+mod context;
+pub mod down;
+mod failure;
+#[doc(hidden)]
+pub mod living_regions;
+#[doc(hidden)]
+pub mod local_schema;
+pub mod mail_viewer;
+pub mod output;
+pub mod packages;
+pub mod sandbox;
+#[doc(hidden)]
+pub mod seat_maps;
+#[doc(hidden)]
+pub mod server_programs;
+pub mod up;
+
+pub use context::CommandContext;
+pub use failure::CommandFailure;
