@@ -1,7 +1,7 @@
 //! The lints of `ops test`. Any warning fails them.
 //!
-//! With `CI=true`, `.cargo/rustc-wrapper.sh` compiles our crates with clippy. Cargo keeps their
-//! warnings and repeats them, so the lints cost no second pass over all crates and dependencies.
+//! `.cargo/rustc-wrapper.sh` compiles our crates with clippy. Cargo keeps their warnings and
+//! repeats them, so the lints cost no second pass over all crates and dependencies.
 
 use anyhow::{Context as _, Result};
 use operator::cargo::cargo;
@@ -17,8 +17,8 @@ const BUILD: [&str; 7] =
 
 /// Returns whether all crates compile without a warning.
 pub(super) fn check() -> Result<bool> {
-    let is_compiled_by_clippy = cfg!(clippy) && std::env::var("CI").is_ok_and(|it| it == "true");
-    if !is_compiled_by_clippy {
+    // Another wrapper, or `CARGO_INCREMENTAL=0`, leaves clippy out.
+    if !cfg!(clippy) {
         return Ok(cargo(CLIPPY).status().context("running clippy")?.success());
     }
 
@@ -47,21 +47,26 @@ mod tests {
     use std::fs;
 
     #[test]
-    fn a_build_in_ci_reports_a_lint_also_when_nothing_is_compiled() {
+    fn every_build_reports_a_lint_and_only_an_edit_makes_it_incremental() {
         let package = tempfile::tempdir().unwrap();
         let manifest = package.path().join("Cargo.toml");
         let text = "package = { name = 'a', edition = '2024' }\nlib.path = 'a.rs'\n[workspace]";
         fs::write(&manifest, text).unwrap();
-        fs::write(package.path().join("a.rs"), "pub fn one() -> u8 { return 1; }").unwrap();
 
-        for _ in 0..2 {
+        for (number, has_cache) in [(Some(1), false), (None, false), (Some(2), true)] {
+            if let Some(number) = number {
+                let source = format!("pub fn number() -> u8 {{ return {number}; }}");
+                fs::write(package.path().join("a.rs"), source).unwrap();
+            }
             let mut build = cargo(BUILD);
             build.arg("--manifest-path").arg(&manifest).env("CARGO_TARGET_DIR", package.path());
-            build.env("CI", "true").env("CARGO_INCREMENTAL", "1").env_remove("RUSTC_WRAPPER");
+            build.env("CARGO_INCREMENTAL", "1").env_remove("RUSTC_WRAPPER");
             let built = build.stdout(Stdio::piped()).output().unwrap();
             assert!(built.status.success(), "{built:?}");
             let found = Vec::from_iter(read_diagnostics(&built.stdout).unwrap());
             assert!(matches!(&found[..], [lint] if lint.contains("needless_return")), "{found:?}");
+            let caches = fs::read_dir(package.path().join("debug/incremental")).unwrap();
+            assert_eq!(caches.count() > 0, has_cache);
         }
     }
 }
