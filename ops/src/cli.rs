@@ -3,9 +3,8 @@
 pub use operator::{CommandContext, CommandFailure};
 
 use clap::{Parser, Subcommand};
-use cluster::home::ClusterHome;
 use operator::cli::{OperatorCommand, block_on, finish};
-use std::path::PathBuf;
+use starter::cli::GlobalOptions;
 use std::process::ExitCode;
 
 /// Start, load, measure and verify Boxoffice clusters.
@@ -13,12 +12,8 @@ use std::process::ExitCode;
 #[command(name = "cargo ops", bin_name = "cargo ops", about, max_term_width = 100)]
 #[command(version = common::program_version::text())]
 struct CommandLine {
-    /// Print the result as JSON; messages go to standard error
-    #[arg(long, global = true)]
-    json: bool,
-    /// State folder of the local cluster [default: .boxoffice in the source tree]
-    #[arg(long, global = true, env = "BOXOFFICE_HOME", value_name = "FOLDER")]
-    home: Option<PathBuf>,
+    #[command(flatten)]
+    options: GlobalOptions,
     #[command(subcommand)]
     command: OpsCommand,
 }
@@ -59,8 +54,7 @@ pub fn main() -> ExitCode {
 }
 
 fn run(cli: CommandLine) -> anyhow::Result<()> {
-    let context = CommandContext { json: cli.json, home: ClusterHome::new(cli.home)? };
-    block_on(dispatch(&context, cli.command))
+    block_on(dispatch(&cli.options.into_context()?, cli.command))
 }
 
 async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Result<()> {

@@ -1,4 +1,4 @@
-//! The program behind `cargo ops`.
+//! All commands of `cargo ops`. The program `starter` builds and runs this one when it is needed.
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -81,6 +81,13 @@ impl BuildProfile {
         }
         Ok(programs)
     }
+
+    /// Builds `ops` and `servers`, and replaces this process with `ops`. Returns only an error.
+    pub(crate) fn continue_in_ops(self, servers: &[&str]) -> Result<()> {
+        let ops = self.build(&[&["ops"], servers].concat())?.remove(0);
+        let error = Command::new(&ops).args(std::env::args_os().skip(1)).exec();
+        Err(error).with_context(|| format!("running {}", ops.display()))
+    }
 }
 
 impl std::fmt::Display for BuildProfile {
@@ -99,9 +106,7 @@ pub fn continue_in_release_build(servers: &[&str]) -> Result<()> {
         return Ok(());
     }
     output::note("changing to the release build; compiling it for the first time takes minutes");
-    let ops = BuildProfile::Release.build(&[&["ops"], servers].concat())?.remove(0);
-    let error = Command::new(&ops).args(std::env::args_os().skip(1)).exec();
-    Err(error).with_context(|| format!("running {}", ops.display()))
+    BuildProfile::Release.continue_in_ops(servers)
 }
 
 #[cfg(test)]

@@ -183,6 +183,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "local",
             "load",
             "verify",
+            "starter",
             "operator",
             "install",
             "doctor",
