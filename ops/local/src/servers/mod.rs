@@ -13,6 +13,8 @@ mod address;
 pub mod postgres;
 pub(crate) mod postgres_copies;
 mod postgres_password;
+#[doc(hidden)]
+pub mod postgres_programs;
 pub mod process;
 pub mod python_program;
 pub mod redis;

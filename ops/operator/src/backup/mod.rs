@@ -8,7 +8,6 @@ mod daily;
 mod key;
 mod new_machine;
 mod plan;
-mod postgres_programs;
 mod wal_archive;
 mod writer;
 
@@ -22,6 +21,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::checks::OperatorCheck;
 use cluster::ClusterFile;
 use common::files::sync_folder_of;
+use local::servers::postgres_programs;
 use region_api::RegionName;
 use serde_json::json;
 use std::fs::{DirBuilder, File};

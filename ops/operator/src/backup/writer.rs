@@ -1,7 +1,7 @@
 //! Writes the files of a backup. A part that fails does not cost the others.
 
 use super::{ARBITERS_FILE, HOME_FILE, POSTGRES_FILE, REDIS_FILE};
-use super::{PartialFolder, finish, key, plan, postgres_programs, run_pipeline, spawn};
+use super::{PartialFolder, finish, key, plan, run_pipeline, spawn};
 use crate::failover::ServerPair;
 use crate::failover::postgres_server::PostgresServer;
 use crate::failover::redis_server::RedisServer;
@@ -10,6 +10,7 @@ use anyhow::{Context as _, Result};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::home::ClusterHome;
 use cluster::{ClusterFile, RegionAccess};
+use local::servers::postgres_programs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

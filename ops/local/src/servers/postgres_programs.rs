@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The oldest program of these major versions, in the folders of Debian and Red Hat or in `PATH`.
-pub(super) fn find(name: &str, versions: RangeInclusive<u32>) -> Result<PathBuf> {
+pub fn find(name: &str, versions: RangeInclusive<u32>) -> Result<PathBuf> {
     let debian = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let mut folders: Vec<PathBuf> = debian.map(|entry| entry.path().join("bin")).collect();
     folders.push(format!("/usr/pgsql-{}/bin", versions.start()).into());
