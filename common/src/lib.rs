@@ -21,6 +21,8 @@ pub mod program_name;
 #[doc(hidden)]
 pub mod program_version;
 pub mod reloaded;
+#[doc(hidden)]
+pub mod routing;
 pub mod secret_versions;
 pub mod secrets;
 pub mod server;

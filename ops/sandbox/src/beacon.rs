@@ -7,13 +7,13 @@
 use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
-use axum::routing::get;
 use axum::{Json, Router};
 use bls12_381::hash_to_curve::{ExpandMsgXmd, HashToCurve};
 use bls12_381::{G1Affine, G1Projective, G2Affine, Scalar};
 use cluster::node_config::BeaconSection;
 use cluster::read_secret;
 use cluster::secrets::SecretFiles;
+use common::routing::get;
 use region_api::Timestamp;
 use region_api::draw::{BeaconKey, BeaconSignature, round_at, time_of_round};
 use serde_json::json;

@@ -7,9 +7,9 @@ use axum::{
     extract::State,
     middleware,
     response::{IntoResponse, Response},
-    routing::{delete, get, post, put},
 };
 use common::reloaded::Reloaded;
+use common::routing::{delete, get, post, put};
 use http::{StatusCode, header::CONTENT_TYPE};
 use region_api::{
     Code,
@@ -84,7 +84,10 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
         .route("/metrics", get(metrics).fallback(unknown_method).layer(for_metrics))
         .route(
             "/v1/quota/{concert}/{tier}/channels/{channel}",
-            get(channels::show).put(channels::set).fallback(unknown_method).layer(for_channels),
+            get(channels::show)
+                .merge(put(channels::set))
+                .fallback(unknown_method)
+                .layer(for_channels),
         )
         .route("/healthz", get(healthz))
         .route("/readyz", get(readyz))
@@ -97,7 +100,7 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/concerts", post(concerts::import))
         .route(
             "/v1/concerts/{concert}",
-            put(operator_commands::put_concert).delete(deletion::handle_delete),
+            put(operator_commands::put_concert).merge(delete(deletion::handle_delete)),
         )
         .route("/v1/concerts/{concert}/change", post(operator_commands::change_concert))
         .route("/v1/concerts/{concert}/close", post(operator_commands::close_concert))
@@ -123,7 +126,7 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/regions/{region}/accept-loss", post(operator_commands::accept_loss))
         .route(
             "/v1/regions/{region}/continuation",
-            get(views::rooms).post(operator_commands::continue_region),
+            get(views::rooms).merge(post(operator_commands::continue_region)),
         )
         .route("/v1/hash-keys/{key}/activate", post(operator_commands::activate_hash_key))
         .route("/v1/revoked-keys/{fingerprint}", put(revoked_keys::revoke))

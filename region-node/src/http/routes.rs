@@ -20,8 +20,8 @@ use crate::transfers;
 use crate::{cards, concerts, contact, door, health, join, more_time, overview, sessions, tickets};
 use crate::{draws, gates, queue_progress};
 use axum::Router;
-use axum::routing::{get, post, put};
 use common::http::{Refusal, identify_requests};
+use common::routing::{delete, get, post, put};
 use region_api::Code;
 use std::sync::Arc;
 
@@ -30,7 +30,7 @@ pub fn router(app: Arc<AppState>) -> Router {
     Router::new()
         .route(
             "/v1/session",
-            post(sessions::api::create_session).delete(sessions::api::delete_session),
+            post(sessions::api::create_session).merge(delete(sessions::api::delete_session)),
         )
         .route("/v1/challenge", get(sessions::api::issue_challenge))
         .route("/v1/concerts", get(concerts::api::list_concerts))
@@ -39,11 +39,12 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/reservations", post(join::api::handle_join_routed))
         .route(
             "/v1/concerts/{concert}/waiting-list",
-            put(put_list_entry).get(get_list_entry).delete(delete_list_entry),
+            put(put_list_entry).merge(get(get_list_entry)).merge(delete(delete_list_entry)),
         )
         .route(
             "/v1/reservations/{id}",
-            get(reservation::api::handle_poll_routed).delete(reservation::api::cancel_reservation),
+            get(reservation::api::handle_poll_routed)
+                .merge(delete(reservation::api::cancel_reservation)),
         )
         .route("/v1/queues/{region}/{concert}", get(queue_progress::api::handle_progress_routed))
         .route("/v1/reservations/{id}/events", get(event_streams::stream_events))
@@ -53,7 +54,8 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/contact", put(contact::api::put_contact))
         .route(
             "/v1/reservations/{id}/billing-address",
-            put(invoices::api::put_billing_address).delete(invoices::api::delete_billing_address),
+            put(invoices::api::put_billing_address)
+                .merge(delete(invoices::api::delete_billing_address)),
         )
         .route("/v1/reservations/{id}/invoices", get(invoices::api::list_invoices))
         .route("/v1/reservations/{id}/prices", put(prices::api::put_prices))
@@ -70,8 +72,8 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route(
             "/v1/tickets/{ticket}/transfer",
             get(transfers::api::get_offer)
-                .post(transfers::api::open_offer)
-                .delete(transfers::api::withdraw_offer),
+                .merge(post(transfers::api::open_offer))
+                .merge(delete(transfers::api::withdraw_offer)),
         )
         .route("/v1/tickets/{ticket}/accept", post(transfers::api::accept_ticket))
         .route("/v1/tickets/check", post(door::api::check_ticket))
@@ -116,7 +118,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts", get(concerts::api::list_concerts))
         .route(
             "/v1/concerts/{concert}",
-            put(sale_changes::put_concert).delete(deletion::delete_concert),
+            put(sale_changes::put_concert).merge(delete(deletion::delete_concert)),
         )
         .route("/v1/concerts/{concert}/preview", get(concerts::preview::get_links))
         .route("/v1/concerts/{concert}/definition", get(sale_changes::get_definition))
@@ -127,7 +129,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/mail-preview", post(messages::preview_mails))
         .route(
             "/v1/concerts/{concert}/messages",
-            get(messages::list_messages).post(messages::send_message),
+            get(messages::list_messages).merge(post(messages::send_message)),
         )
         .route("/v1/concerts/{concert}/notice", put(sale_changes::set_notice))
         .route("/v1/concerts/{concert}/pause", post(sale_changes::pause_sale))
@@ -162,12 +164,18 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/copied-regions/{region}", get(ticket_copies::count_copies))
         .route("/v1/copied-regions/{region}/tickets", get(ticket_copies::list_copies))
         .route("/v1/copied-regions/{region}/invoices", post(ticket_copies::list_invoice_copies))
-        .route("/v1/continuation", get(continuation::get_database).put(continuation::take_step))
+        .route(
+            "/v1/continuation",
+            get(continuation::get_database).merge(put(continuation::take_step)),
+        )
         .route("/v1/ticket-copies", put(ticket_copies::import_copies))
         .route("/v1/ticket-copies/{ticket}/refund", post(refunds::api::refund_copy))
         .route("/v1/mails", get(webhook_messages::list_mails))
         .route("/v1/mails/replay", post(webhook_messages::replay_mails))
-        .route("/v1/diagnosis", get(diagnosis::get_diagnosis).post(diagnosis::pay_test_order))
+        .route(
+            "/v1/diagnosis",
+            get(diagnosis::get_diagnosis).merge(post(diagnosis::pay_test_order)),
+        )
         .route("/v1/drain", post(admin::start_draining))
         .route("/v1/resume", post(admin::stop_draining))
         .route("/metrics", get(admin::get_metrics))
@@ -194,7 +202,7 @@ fn choice_of_seats() -> Router<Arc<AppState>> {
     use seat_choice::api::{get_free_seats, get_public_seat_map, get_seats_of_hold, put_seats};
     Router::new()
         .route("/v1/concerts/{concert}/seats", get(get_free_seats))
-        .route("/v1/reservations/{id}/seats", get(get_seats_of_hold).put(put_seats))
+        .route("/v1/reservations/{id}/seats", get(get_seats_of_hold).merge(put(put_seats)))
         .route("/v1/seat-maps/{sha256}", get(get_public_seat_map))
 }
 

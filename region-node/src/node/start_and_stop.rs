@@ -1,9 +1,9 @@
 //! What probes and balancers see of a node before it serves, and after the signal to stop.
 
 use axum::Router;
-use axum::routing::get;
 use common::http::Refusal;
 use common::http_server::{admin_connections, serve};
+use common::routing::get;
 use common::tls::TlsAcceptor;
 use region_api::Code;
 use std::io;

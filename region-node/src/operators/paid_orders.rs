@@ -3,9 +3,9 @@
 use axum::Router;
 use axum::extract::{FromRequestParts, Path, State};
 use axum::response::{IntoResponse as _, Response};
-use axum::routing::{get, post, put};
 use bytes::Bytes;
 use common::http::Refusal;
+use common::routing::{get, post, put};
 use documents::ticket_pdf::TicketPdf;
 use http::StatusCode;
 use http::request::Parts;

@@ -2,10 +2,10 @@
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
 use axum::{Extension, Router};
 use bytes::Bytes;
 use common::http::Refusal;
+use common::routing::{get, post, put};
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use region_api::wire::SeatMove;
@@ -24,7 +24,7 @@ use crate::requests::handler_helpers::{PathParam, json_response};
 pub(crate) fn routes() -> Router<Arc<AppState>> {
     Router::new()
         .route("/v1/seat-maps", get(list_seat_maps))
-        .route("/v1/seat-maps/{sha256}", get(get_seat_map).put(put_seat_map))
+        .route("/v1/seat-maps/{sha256}", get(get_seat_map).merge(put(put_seat_map)))
         .route("/v1/concerts/{concert}/seat-moves", post(move_seats))
 }
 

@@ -2,10 +2,10 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use axum::routing::{get, post, put};
 use axum::{Extension, Router};
 use bytes::Bytes;
 use common::http::Refusal;
+use common::routing::{get, post, put};
 use http::StatusCode;
 use orders::settlement::{archive, people};
 use region_api::wire::settlement::{

@@ -14,7 +14,7 @@ use axum::http::header::{
     X_CONTENT_TYPE_OPTIONS,
 };
 use axum::response::{IntoResponse, Response};
-use axum::routing::get;
+use common::routing::get;
 use parking_lot::Mutex;
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -18,8 +18,8 @@ use axum::extract::{FromRequest, Path, RawQuery, Request, State};
 use axum::http::header::ACCESS_CONTROL_ALLOW_ORIGIN;
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
 use common::http::bearer_token;
+use common::routing::{get, post};
 use region_api::payment_provider::STRIPE_API_VERSION;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -31,11 +31,11 @@ pub(super) type ApiResult = Result<Response, ApiError>;
 /// Routes of the API.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
     Router::new()
-        .route("/v1/payment_intents", get(list_intents).post(create))
+        .route("/v1/payment_intents", get(list_intents).merge(post(create)))
         .route("/v1/payment_intents/{intent}", get(retrieve))
         .route("/v1/payment_intents/{intent}/confirm", post(confirm))
         .route("/v1/payment_intents/{intent}/cancel", post(cancel))
-        .route("/v1/refunds", get(list_refunds).post(refund))
+        .route("/v1/refunds", get(list_refunds).merge(post(refund)))
         .route("/v1/refunds/{refund}", get(retrieve_refund))
         .route("/v1/disputes", get(list_disputes))
         .route("/v1/disputes/{dispute}", get(retrieve_dispute))

@@ -12,12 +12,12 @@ use axum::body::Bytes;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use axum::routing::get;
+use common::routing::{get, post};
 use std::sync::Arc;
 
 /// Routes of the page.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
-    Router::new().route("/bank/{intent}", get(show).post(answer))
+    Router::new().route("/bank/{intent}", get(show).merge(post(answer)))
 }
 
 /// URL of the page for a payment.

@@ -14,15 +14,15 @@ use super::stripe_form::{Expansion, ListPosition, StripeForm};
 use super::{limits, stripe_format};
 use axum::extract::Path;
 use axum::response::IntoResponse;
-use axum::routing::{get, post};
 use axum::{Json, Router};
+use common::routing::{get, post};
 use serde_json::Value;
 use std::sync::Arc;
 
 /// Routes of checkout sessions.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
     Router::new()
-        .route("/v1/checkout/sessions", get(list).post(create))
+        .route("/v1/checkout/sessions", get(list).merge(post(create)))
         .route("/v1/checkout/sessions/{session}", get(retrieve))
         .route("/v1/checkout/sessions/{session}/expire", post(expire))
 }

@@ -16,7 +16,7 @@ use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use axum::routing::get;
+use common::routing::{get, post};
 use std::sync::Arc;
 
 /// Pause before a page that waits for the bank is loaded again.
@@ -33,7 +33,7 @@ const CARD_FORM: &str = "<p>Nothing is charged now.</p><form method=post>\
 
 /// Routes of the page.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
-    Router::new().route("/pay/{session}", get(show).post(pay))
+    Router::new().route("/pay/{session}", get(show).merge(post(pay)))
 }
 
 async fn show(State(sandbox): State<Arc<SandboxState>>, Path(id): Path<String>) -> Response {

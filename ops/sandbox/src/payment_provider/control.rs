@@ -15,8 +15,8 @@ use axum::body::Bytes;
 use axum::extract::{Path, Query, RawQuery, State};
 use axum::http::HeaderMap;
 use axum::response::Response;
-use axum::routing::{get, post};
 use axum::{Json, Router};
+use common::routing::{get, post, put};
 use region_api::payment_provider::ProviderPayment;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -32,7 +32,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/control/sessions/{session}/save-card", post(save_card))
         .route("/control/refunds", get(refunds))
         .route("/control/idempotency-keys/expire", post(expire_keys))
-        .route("/control/faults", get(faults).put(set_faults))
+        .route("/control/faults", get(faults).merge(put(set_faults)))
         .route("/control/beacon/{round}", get(beacon_round))
         .route("/control/rate-limits", get(rate_limits))
         .route("/control/webhooks", get(webhooks))

@@ -15,7 +15,7 @@ use axum::body::Bytes;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use axum::routing::get;
+use common::routing::{get, post};
 use region_api::payment_provider::ProviderPayment;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -63,7 +63,7 @@ pub(super) fn intent_json(
 
 /// Routes of the page.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
-    Router::new().route("/checkout/{intent}", get(show_intent).post(pay_intent))
+    Router::new().route("/checkout/{intent}", get(show_intent).merge(post(pay_intent)))
 }
 
 async fn show_intent(

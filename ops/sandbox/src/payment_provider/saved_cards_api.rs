@@ -9,15 +9,15 @@ use super::stripe_form::ListPosition;
 use super::stripe_format;
 use axum::extract::Path;
 use axum::response::IntoResponse;
-use axum::routing::get;
 use axum::{Json, Router};
+use common::routing::{delete, get, post};
 use std::sync::Arc;
 
 /// Routes of these objects.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
     Router::new()
-        .route("/v1/customers", get(list_customers).post(create_customer))
-        .route("/v1/customers/{customer}", get(retrieve_customer).delete(delete_customer))
+        .route("/v1/customers", get(list_customers).merge(post(create_customer)))
+        .route("/v1/customers/{customer}", get(retrieve_customer).merge(delete(delete_customer)))
         .route("/v1/setup_intents/{setup}", get(retrieve_setup))
         .route("/v1/payment_methods/{method}", get(retrieve_method))
 }

@@ -28,7 +28,7 @@ impl<'a> RouteCollector<'a, '_> {
         self.tree.function(self.file, &segments(&name.path))
     }
 
-    /// Adds the methods of a chain like `get(show).post(change)`.
+    /// Adds the methods of a chain like `get(show).post(change)`, also through `merge`.
     fn add_methods(&mut self, path: &str, chain: &Expr) {
         let (method, arguments) = match chain {
             Expr::MethodCall(call) => {
@@ -41,7 +41,9 @@ impl<'a> RouteCollector<'a, '_> {
             }
             _ => return,
         };
-        if METHODS.contains(&method.as_str()) {
+        if method == "merge" {
+            self.add_methods(path, &arguments[0]);
+        } else if METHODS.contains(&method.as_str()) {
             let handler = self.function(&arguments[0]);
             let is_named = matches!(arguments[0], Expr::Path(_));
             assert!(handler.is_some() || !is_named, "the handler of {path} was not found");
