@@ -3,6 +3,7 @@
 //! Nextest runs each test in its own process. Tests rely on that, because fail points and simulated
 //! crashes affect the whole process.
 
+mod costs;
 mod lanes;
 mod lints;
 mod nextest;
@@ -14,6 +15,7 @@ pub(crate) use phases::ProcessorTicks;
 pub use selection::TestArgs;
 
 use anyhow::{Context as _, Result};
+use costs::TestRunCosts;
 use lanes::LaneTally;
 use local::servers::python_program::{CARGO_DENY, CARGO_NEXTEST};
 use local::servers::test_logs::TestRunLogs;
@@ -48,6 +50,7 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
 
     report.phases.push(installing.finish("installing"));
     if args.has_source_checks() {
+        check_namespaces()?;
         check_sources(&mut report)?;
     }
 
@@ -95,16 +98,32 @@ fn run_tests(
         report.failed_steps.push("the number of long tests");
     }
 
+    let records = costs::records_file()?;
+    std::fs::write(&records, "").with_context(|| format!("writing {}", records.display()))?;
     let (logs, selection) = (TestRunLogs::create()?, args.nextest_arguments());
     let outcome = report.measure("tests", || nextest::run(nextest, &selection, &logs, &mut lanes));
     stop_shared_if_unused();
 
+    report.costs = TestRunCosts::parse(&std::fs::read_to_string(records)?, args.has_all_tests());
     report.lanes.extend(lanes.lanes.into_iter().filter(|lane| lane.tests > 0));
     match outcome? {
         NextestOutcome::Finished(counts, tests) => report.add_tests(counts, tests, &logs),
         NextestOutcome::NotBuilt => report.failed_steps.push(NOT_BUILT),
         NextestOutcome::NoMatch => return Err(CommandFailure::Usage(args.no_match_error()).into()),
     }
+    Ok(())
+}
+
+/// Fails before the long build if the tests that need a network of their own cannot get one.
+fn check_namespaces() -> Result<()> {
+    let mut unshare = std::process::Command::new("unshare");
+    let status = unshare.args(["--map-root-user", "--net", "true"]).status();
+    anyhow::ensure!(
+        status.context("running unshare")?.success(),
+        "some tests need user namespaces, which this system refuses. On Ubuntu, `sudo sysctl \
+         kernel.apparmor_restrict_unprivileged_userns=0` allows them for all programs until the \
+         next boot"
+    );
     Ok(())
 }
 

@@ -1,5 +1,6 @@
 //! Runs the tests with cargo-nextest, shows its progress and parses its results.
 
+use super::costs;
 use super::lanes::LaneTally;
 use anyhow::{Context as _, Result};
 use local::servers::test_logs::TestRunLogs;
@@ -77,6 +78,9 @@ pub(super) fn run(
     output::note(format_args!("== cargo nextest run {}", selection.join(" ")));
     let mut command = cargo_plugin(program, ["nextest", "run"]);
     logs.collect_from(command.args(OPTIONS).args(selection));
+    // Debian has the folder of servers such as HAProxy only in the `PATH` of root.
+    command.env("PATH", std::env::var("PATH").unwrap_or_default() + ":/usr/sbin");
+    command.env(costs::VARIABLE, costs::records_file()?);
     if std::env::var_os(THREADS).is_none() {
         // Two for each core, because most tests wait for servers.
         let cores = std::thread::available_parallelism().context("counting the cores")?;

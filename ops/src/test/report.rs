@@ -1,6 +1,7 @@
-//! The end of `ops test`: the slowest tests, lanes and phases, the failed tests with their logs,
-//! and the counts.
+//! The end of `ops test`: the slowest and costliest tests, lanes and phases, the failed tests with
+//! their logs, and the counts.
 
+use super::costs::TestRunCosts;
 use super::lanes::TestLane;
 use super::nextest::{FinishedTest, TestCounts};
 use super::phases::{PhaseTimer, TestRunPhase};
@@ -23,6 +24,8 @@ pub(super) struct TestRunReport {
     pub(super) phases: Vec<TestRunPhase>,
     pub(super) lanes: Vec<TestLane>,
     slowest: Vec<FinishedTest>,
+    #[serde(flatten)]
+    pub(super) costs: TestRunCosts,
     failed_tests: Vec<FailedTest>,
 }
 
@@ -68,6 +71,7 @@ impl TestRunReport {
         (self.elapsed_ms, self.idle_percent) =
             (whole_run.elapsed_ms.into(), whole_run.idle_percent);
         self.print_slowest();
+        output::note(self.costs.text());
         if !self.lanes.is_empty() {
             output::note(self.budget_text(&whole_run));
         }

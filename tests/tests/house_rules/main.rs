@@ -10,7 +10,6 @@ mod released_paths;
 mod scripts;
 mod sources;
 mod structure;
-mod test_budget;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

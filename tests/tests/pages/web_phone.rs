@@ -7,6 +7,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use harness::local::free_port;
 use nix::sys::signal::{Signal, killpg};
+use nix::sys::wait::waitpid;
 use nix::unistd::Pid;
 use rcgen::{KeyPair, PublicKeyData as _};
 use serde_json::{Value, json};
@@ -47,6 +48,8 @@ impl Drop for BrowserDriver {
         // The browser belongs to the driver's process group.
         let _ = killpg(Pid::from_raw(self.0.id() as i32), Signal::SIGKILL);
         let _ = self.0.wait();
+        // Only processes that are waited for count in the test's processor time.
+        while waitpid(Pid::from_raw(-(self.0.id() as i32)), None).is_ok() {}
     }
 }
 
@@ -72,6 +75,11 @@ pub(crate) struct WebPhone {
 }
 
 impl WebPhone {
+    /// A folder for files that the browser reads or writes. Ubuntu's snap has a `/tmp` of its own.
+    pub(crate) fn shared_folder() -> tempfile::TempDir {
+        tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap()
+    }
+
     /// Starts a browser that prefers this language.
     pub(crate) async fn start(name: &'static str, language: &str, has_scripts: bool) -> Self {
         Self::start_with(name, language, has_scripts, &[]).await
@@ -113,6 +121,8 @@ impl WebPhone {
     ) -> Self {
         // The driver listens on this address only.
         let port = free_port(Ipv4Addr::LOCALHOST).unwrap();
+        // The processes of a killed browser become children of the test.
+        nix::sys::prctl::set_child_subreaper(true).unwrap();
         let driver = Command::new("chromedriver")
             .arg(format!("--port={port}"))
             .stdout(Stdio::null())
@@ -261,7 +271,7 @@ impl WebPhone {
 
     /// Taps a button that downloads a text file with this name, and returns its content.
     pub(crate) async fn download(&self, button: &str, name: &str) -> String {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = Self::shared_folder();
         let behavior = json!({ "behavior": "allow", "downloadPath": folder.path() });
         self.command("Browser.setDownloadBehavior", behavior).await;
         self.tap("button", button).await;
