@@ -1,6 +1,7 @@
 //! The servers that a region needs beside its nodes: PostgreSQL, Redis, payment provider.
 
 use crate::cluster_plan::RegionPlan;
+use crate::servers::testing::ROLE;
 use crate::servers::{
     LocalPostgres, LocalRedis, LocalServerError, free_port, own_address, testing,
 };
@@ -14,9 +15,6 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
-
-/// Name of the region's database and of the role that owns it.
-const ROLE: &str = "boxoffice";
 
 /// Counts the holds, refunds, sales to roll up, webhooks and outbox rows that wait in a region.
 #[doc(hidden)]

@@ -13,6 +13,7 @@ use crate::partition_proxy::PartitionProxy;
 use crate::region_servers::{
     RegionServers, connect, free_address, start_sandbox, wait_until_settled, webhook_url,
 };
+use crate::servers::testing::ROLE;
 use crate::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, postgres_copies, testing,
 };
@@ -115,7 +116,8 @@ impl TestCluster {
     /// Starts all servers and waits until they are ready.
     pub async fn start(spec: TestClusterSpec) -> Result<TestCluster> {
         let folder = testing::temporary_folder("cluster")?;
-        Self::start_without_nodes(spec, folder).await?.with_started_nodes().await
+        let cluster = Self::start_servers(spec, folder, PostgresPurpose::Tests, None).await?;
+        cluster.with_started_nodes().await
     }
 
     /// Like [`Self::start`], with databases configured as by `ops up`. `programs` is the absolute
@@ -130,7 +132,7 @@ impl TestCluster {
     #[doc(hidden)]
     pub async fn start_with_tls(spec: TestClusterSpec, keys: &str) -> Result<Self> {
         let folder = testing::temporary_folder("cluster")?;
-        let mut cluster = Self::start_without_nodes(spec, folder).await?;
+        let mut cluster = Self::start_servers(spec, folder, PostgresPurpose::Tests, None).await?;
         for region in &mut cluster.regions {
             region.node.add_tls(&cluster.plan.authority()?, keys)?;
         }
@@ -170,12 +172,19 @@ impl TestCluster {
     }
 
     /// Starts all servers but the region nodes, which [`Self::restart_node`] starts. `folder`
-    /// becomes the state folder, and may already hold secrets and the arbiters' logs.
+    /// becomes the state folder, and may already hold secrets and the arbiters' logs. The databases
+    /// are empty, so that a dump can be loaded.
     pub async fn start_without_nodes(
         spec: TestClusterSpec,
         folder: TemporaryFolder,
     ) -> Result<TestCluster> {
-        Self::start_servers(spec, folder, PostgresPurpose::Tests, None).await
+        let cluster = Self::start_servers(spec, folder, PostgresPurpose::Tests, None).await?;
+        for region in &cluster.regions {
+            let sql = region.postgres.superuser("postgres").connect().await?;
+            sql.batch_execute(&format!("DROP DATABASE {ROLE}")).await?;
+            sql.batch_execute(&format!("CREATE DATABASE {ROLE} OWNER {ROLE}")).await?;
+        }
+        Ok(cluster)
     }
 
     async fn start_servers(

@@ -34,8 +34,9 @@ use std::time::Duration;
 const IDLE_S: u32 = 60;
 /// Least size of `/dev/shm`. A full cluster has six PostgreSQL servers.
 const MEMORY_SIZE_MIN_BYTES: u64 = 6 << 30;
-/// Role that owns the tests' databases. It has no other rights, like the role of a region.
-const ROLE: &str = "boxoffice";
+/// Name of a region's database, and of the role that owns it and the tests' databases. The role has
+/// no other rights.
+pub(crate) const ROLE: &str = "boxoffice";
 
 /// Address and passwords of the shared server, as stored in `server.json`.
 #[derive(Debug, Clone, Serialize, Deserialize)]

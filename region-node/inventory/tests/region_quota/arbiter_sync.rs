@@ -2,11 +2,11 @@
 //! over an unreliable network.
 
 use super::certificates::renew_region;
-use harness::local::testing;
 use quota_protocol::Tickets;
 use region_api::wire::TierAvailability;
 use std::time::Duration;
 use tests::certificates::CertificateAuthority;
+use tests::region::migrated_database;
 use tests::wait_until;
 
 use super::arbiter::{TestArbiter, east, pool};
@@ -17,7 +17,7 @@ use super::sql::definition;
 async fn a_region_without_stock_is_granted_tickets_and_returns_those_without_demand() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[100, 50]));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -86,7 +86,7 @@ async fn a_region_without_stock_is_granted_tickets_and_returns_those_without_dem
 async fn a_party_that_is_too_large_for_its_first_tier_asks_for_tickets_of_its_second() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[1, 50]));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -108,7 +108,7 @@ async fn an_unreliable_network_neither_repeats_nor_loses_a_ticket_move() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[200]));
     arbiter.state.lock().faults = [15, 15, 30, 30];
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -154,7 +154,7 @@ async fn an_unreliable_network_neither_repeats_nor_loses_a_ticket_move() {
 async fn a_tier_is_shown_as_sold_out_only_while_the_arbiters_confirm_it() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[3]));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -208,7 +208,7 @@ async fn a_tier_is_shown_as_sold_out_only_while_the_arbiters_confirm_it() {
 async fn a_concert_that_the_arbiters_closed_stays_closed_in_the_region() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[10]));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -244,7 +244,7 @@ async fn a_concert_that_the_arbiters_closed_stays_closed_in_the_region() {
 async fn a_region_that_missed_an_extension_reopens_the_sale() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[10]));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -266,7 +266,7 @@ async fn a_region_that_missed_an_extension_reopens_the_sale() {
 async fn changed_certificates_are_loaded_and_invalid_ones_ignored() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[10]));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;

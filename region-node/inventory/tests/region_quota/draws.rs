@@ -1,9 +1,9 @@
 //! A concert under arbiters whose draw is not done. No coordinator of draws runs here.
 
-use harness::local::testing;
 use region_api::wire::{ConcertDefinition, DrawDefinition};
 use region_api::{Entry, Timestamp};
 use std::time::Duration;
+use tests::region::migrated_database;
 use tests::wait_until;
 
 use super::arbiter::TestArbiter;
@@ -15,7 +15,7 @@ async fn the_queue_waits_for_a_draw_and_the_entries_of_a_removed_draw_are_served
     let arbiter = TestArbiter::start().await;
     let draw = Some(DrawDefinition::opening_at(Timestamp::from_ms(1)));
     arbiter.define(&ConcertDefinition { draw, ..definition(&[100, 50]) });
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;

@@ -4,6 +4,7 @@ use harness::local::testing;
 use std::time::Duration;
 use store::concerts::concert_lock::{self, FencingToken};
 use store::db::DbError;
+use tests::region::migrated_database;
 use tests::wait_until;
 
 use super::arbiter::{TestArbiter, east, pool};
@@ -37,7 +38,7 @@ async fn wait_until_known(region: &Region, arbiter: &TestArbiter) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_older_copy_of_the_database_halts_and_says_what_to_do() {
     let arbiter = TestArbiter::start().await;
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = region_with_five(database.address(), &arbiter).await;
     region.stop().await;
     let mut admin = database.superuser().clone();
@@ -152,7 +153,7 @@ async fn a_promoted_standby_sells_nothing_until_it_is_registered_even_over_an_ol
 async fn a_database_is_registered_while_buyers_occupy_all_pooled_connections() {
     let arbiter = TestArbiter::start().await;
     arbiter.away(true);
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, None).await;
     let mut occupied = Vec::new();
     for _ in 0..tests::region::db_config(database.address()).pool_size {
@@ -168,7 +169,7 @@ async fn a_database_is_registered_while_buyers_occupy_all_pooled_connections() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_draining_region_keeps_its_tickets_while_it_cannot_read_its_queue() {
     let arbiter = TestArbiter::start().await;
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = region_with_five(database.address(), &arbiter).await;
     arbiter.state.lock().draining = true;
     wait_until("the region drains", || async { region.services().arbiter_lease.is_draining() })
@@ -192,7 +193,7 @@ async fn a_draining_region_keeps_its_tickets_while_it_cannot_read_its_queue() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_restarts_and_sells_with_no_arbiter_reachable() {
     let arbiter = TestArbiter::start().await;
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = region_with_five(database.address(), &arbiter).await;
     arbiter.away(true);
     region.stop().await;
@@ -224,7 +225,7 @@ async fn a_region_restarts_and_sells_with_no_arbiter_reachable() {
 async fn after_its_autonomy_a_region_accepts_joins_and_makes_no_holds_until_an_arbiter_answers() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[100]));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, Some(6_000)).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -262,7 +263,7 @@ async fn after_its_autonomy_a_region_accepts_joins_and_makes_no_holds_until_an_a
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_returns_the_tickets_of_a_tier_that_it_missed_before_the_sale_closed() {
     let arbiter = TestArbiter::start().await;
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = region_with_five(database.address(), &arbiter).await;
     arbiter.away(true);
     // A reply that is still under way could contain the new tier.

@@ -4,7 +4,7 @@ use region_api::{ConcertName, RegionName};
 use store::concerts::concert_lock::NoFencing;
 use store::db::DbError;
 use store::{concerts, holder};
-use tests::region::connect;
+use tests::region::{connect, migrated_database};
 
 use super::sql::{RegionDatabase, definition};
 
@@ -17,7 +17,7 @@ async fn a_database_stays_standalone_or_under_arbiters() {
         Err(DbError::OtherMode(_))
     ));
     holder::check_region_mode(&under.db, true).await.unwrap();
-    let alone = harness::local::testing::database().await.unwrap();
+    let alone = migrated_database().await;
     let db = connect(alone.address()).await;
     db.migrate(&RegionName::new("east").unwrap()).await.unwrap();
     holder::check_region_mode(&db, false).await.unwrap();

@@ -2,7 +2,6 @@
 
 use crate::allocator_steps::join;
 use arbiter_api::ConcertOrder;
-use harness::local::testing;
 use quota_protocol::command::CommandOutcome;
 use quota_protocol::holder::SliceSeats;
 use quota_protocol::message::PoolReport;
@@ -11,6 +10,7 @@ use region_api::wire::{ConcertDefinition, SeatChoice};
 use region_api::{SeatMap, Timestamp};
 use std::collections::BTreeMap;
 use store::concerts;
+use tests::region::migrated_database;
 use tests::seats::{STALLS_SEATS, definition_with_seats, hall, hall_with_rows, seats};
 use tests::wait_until;
 
@@ -80,7 +80,7 @@ async fn short_runs_go_back_unasked_and_the_worst_seats_on_request() {
     let arbiter = TestArbiter::start().await;
     arbiter.store_map(&hall());
     arbiter.define(&definition_with_seats(&hall(), &[STALLS_SEATS], 2));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -105,7 +105,7 @@ async fn a_map_that_does_not_arrive_delays_only_its_own_concert() {
     let former_hall = hall_with_rows(&[6]);
     arbiter.store_map(&former_hall);
     arbiter.announce(order("demo", definition_with_seats(&former_hall, &["0-5"], 2)));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -143,7 +143,7 @@ async fn the_first_seats_wait_for_a_changed_map_in_a_later_page() {
     arbiter.store_map(&former_hall);
     arbiter.store_map(&hall());
     arbiter.announce(order("demo", definition_with_seats(&former_hall, &["0-5"], 2)));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -167,7 +167,7 @@ async fn a_region_keeps_its_seating_and_holds_up_a_recovery_until_the_arbiters_h
     arbiter.store_map(&former_hall);
     arbiter.store_map(&hall());
     arbiter.define(&seated);
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     arbiter.grant_seats(pool("A"), "0-3");
@@ -199,7 +199,7 @@ async fn a_region_keeps_its_seating_and_holds_up_a_recovery_until_the_arbiters_h
 async fn a_region_that_missed_the_seats_of_a_closed_concert_takes_and_returns_them() {
     let arbiter = TestArbiter::start().await;
     arbiter.announce(order("demo", definition(&[5])));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let mut region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -228,7 +228,7 @@ async fn a_pair_also_counts_for_its_second_tier_if_the_first_has_only_single_sea
     let arbiter = TestArbiter::start().await;
     arbiter.store_map(&hall());
     arbiter.define(&definition_with_seats(&hall(), &["0,2,4", "7-12"], 2));
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
@@ -252,7 +252,7 @@ async fn only_with_seat_choice_a_region_reports_its_taken_seats_and_wishes() {
     let mut seated = definition_with_seats(&hall(), &[STALLS_SEATS], 2);
     arbiter.store_map(&hall());
     arbiter.define(&seated);
-    let database = testing::database().await.unwrap();
+    let database = migrated_database().await;
     let region = Region::new(database.address().clone(), &arbiter, None).await;
     region.registered().await;
     region.wait_until_on_sale().await;
