@@ -73,7 +73,7 @@ struct MoveArgs {
     concert: ConcertName,
     /// The tier
     tier: TierName,
-    /// Number of tickets. A region returns only tickets that are not on hold
+    /// Number of tickets. A region returns only those not on hold, and seats in whole runs
     #[arg(value_parser = parse_tickets)]
     tickets: Tickets,
     /// Source: a region, or `pool`

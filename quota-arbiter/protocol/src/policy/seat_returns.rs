@@ -7,6 +7,9 @@ use crate::{SeatSet, message::QueueDemand, tickets::Tickets};
 /// Runs that are too short for every waiting buyer go back unasked: another region may have a buyer
 /// for them, and the pool joins them with their neighbours. Beyond those, the region returns the
 /// worst of the seats that its queue does not need. It keeps those that its own buyers wish for.
+///
+/// It returns whole runs, and so may exceed `requested`. That number is from its last report, and
+/// would cut a run if seats have become free since.
 pub fn seats_to_return(free: &SeatSet, requested: Tickets, demand: &QueueDemand) -> SeatSet {
     if let Some(won) = &demand.won_seats {
         return free.difference(won);
@@ -17,7 +20,14 @@ pub fn seats_to_return(free: &SeatSet, requested: Tickets, demand: &QueueDemand)
     }
     let short: SeatSet = free.runs().iter().copied().filter(|run| run.length < least).collect();
     let spare = spare_seats(free.difference(&short), demand, least);
-    let seats = short.union(&spare.highest(requested.get().saturating_sub(short.count())));
+
+    let mut missing = requested.get().saturating_sub(short.count());
+    let worst = spare.runs().iter().rev().copied().take_while(|run| {
+        let is_needed = missing > 0;
+        missing = missing.saturating_sub(run.length.into());
+        is_needed
+    });
+    let seats = short.union(&worst.collect());
     demand.wishes.iter().fold(seats, |seats, wish| seats.difference(wish))
 }
 
@@ -54,11 +64,11 @@ mod tests {
         let free: SeatSet = "0,2-3,5-9,11-14".parse().unwrap();
         for (head, behind, requested, returned) in [
             (&[][..], 0, 0, ""),
-            (&[], 0, 5, "9,11-14"),
+            (&[], 0, 5, "5-9,11-14"),
             (&[], 0, 99, "0,2-3,5-9,11-14"),
             (&[6, 1], 0, 0, ""),
             (&[3], 0, 0, "0,2-3"),
-            (&[3], 0, 4, "0,2-3,14"),
+            (&[3], 0, 4, "0,2-3,11-14"),
             (&[6], 0, 0, "0,2-3,5-9,11-14"),
             (&[5, 2], 0, 99, "0,11-14"),
             (&[2], 6, 99, "0,12-14"),
@@ -71,6 +81,23 @@ mod tests {
             };
             let seats = seats_to_return(&free, Tickets::from_u32(requested), &demand);
             assert_eq!(seats.to_string(), returned, "{head:?}, {behind} behind, {requested} asked");
+        }
+    }
+
+    #[test]
+    fn without_a_queue_a_region_returns_the_fewest_whole_runs_that_meet_the_request() {
+        for pattern in 0..1u32 << 8 {
+            let free: SeatSet = (0..8u32).filter(|seat| pattern & (1 << seat) != 0).collect();
+            for requested in 0..10 {
+                let (asked, demand) = (Tickets::from_u32(requested), QueueDemand::default());
+                let seats = seats_to_return(&free, asked, &demand);
+                let case = format!("{requested} of {free}: {seats}");
+                assert!(free.runs().ends_with(seats.runs()), "{case}");
+                assert!(seats.count() >= free.count().min(asked.get()), "{case}");
+                let without_best =
+                    seats.runs().first().map(|run| seats.count() - u64::from(run.length));
+                assert!(without_best.is_none_or(|count| count < asked.get()), "{case}");
+            }
         }
     }
 }

@@ -174,8 +174,9 @@ impl<'a> RegionShare<'a> {
         }
     }
 
-    /// Asks for all free seats, because any other number may cut a run. The region keeps those that
-    /// its queue needs. It takes a grant before it returns seats, so the request waits for that.
+    /// Asks for all free seats, because any other number may cut a run at a node of 0.1.3. The
+    /// region keeps those that its queue needs. It takes a grant before it returns seats, so the
+    /// request waits for that.
     fn ask_for_spare_seats(&mut self) {
         let (returned, available) = (self.stock.counters.returned, self.stock.counters.available());
         let has_all = self.free == available.get();

@@ -272,7 +272,7 @@ fn an_operator_moves_seats_from_one_region_to_another() {
     let (places, five) = ((cluster.id(EAST), Some(cluster.id(WEST))), Tickets::from_u32(5));
     cluster.leader.begin_manual_transfer(&cluster.state, cluster.now_ms, pool(), places, five);
     cluster.settle();
-    assert_eq!((cluster.free(EAST), cluster.free(WEST)), (seats("0-14"), seats("15-19,21-40")));
+    assert_eq!((cluster.free(EAST), cluster.free(WEST)), (seats("5-19"), seats("0-4,21-40")));
 }
 
 #[test]

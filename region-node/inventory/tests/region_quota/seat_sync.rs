@@ -93,9 +93,11 @@ async fn short_runs_go_back_unasked_and_the_worst_seats_on_request() {
 
     arbiter.grant_seats(pool("A"), "0-5");
     region.held(&pair).await;
+    arbiter.grant_seats(pool("A"), "7-12");
+    wait_for_seats(&region, "A", "0-5,7-12", "2-5,7-12").await;
     arbiter.request_return("A", 3);
-    wait_for_seats(&region, "A", "0-2", "2").await;
-    assert_eq!(arbiter.unallocated_seats("A"), seats("3-5,7-12,14-21"));
+    wait_for_seats(&region, "A", "0-5", "2-5").await;
+    assert_eq!(arbiter.unallocated_seats("A"), seats("7-12,14-21"));
     arbiter.audit(&region.services().db).await;
 }
 
