@@ -23,6 +23,10 @@ pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 #[doc(hidden)]
 pub const USER_AGENT: &str = concat!("boxoffice/", env!("CARGO_PKG_VERSION"));
 
+/// `Cache-Control` of a personal answer. Some CDNs ignore `no-store`, and obey only `private`.
+#[doc(hidden)]
+pub const NO_STORE: &str = "private, no-store";
+
 /// Security headers for an API: responses are data, never a page, a frame or a script of another
 /// site.
 pub static SECURITY_HEADERS: [(HeaderName, HeaderValue); 5] = [
@@ -145,7 +149,7 @@ impl IntoResponse for Refusal {
         let mut response = (status, axum::Json(&self.problem)).into_response();
         let headers = response.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static(Problem::CONTENT_TYPE));
-        headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+        headers.insert(CACHE_CONTROL, HeaderValue::from_static(NO_STORE));
         if let Some(seconds) = self.problem.retry_after_seconds() {
             headers.insert(RETRY_AFTER, HeaderValue::from(seconds));
         }
@@ -176,11 +180,13 @@ pub fn client_request_id(headers: &HeaderMap) -> Option<&HeaderValue> {
     })
 }
 
-/// Adds those [`SECURITY_HEADERS`] that a handler has not set itself.
+/// Adds those [`SECURITY_HEADERS`] that a handler has not set itself. An answer counts as personal
+/// unless its handler has set `Cache-Control`.
 pub fn add_security_headers(headers: &mut HeaderMap) {
     for (name, value) in &SECURITY_HEADERS {
         headers.entry(name).or_insert_with(|| value.clone());
     }
+    headers.entry(CACHE_CONTROL).or_insert(const { HeaderValue::from_static(NO_STORE) });
 }
 
 /// Middleware: [`add_security_headers`] for every response.
@@ -236,7 +242,7 @@ mod tests {
         assert_eq!(response.status(), 503);
         assert_eq!(response.headers()[RETRY_AFTER], "2");
         assert_eq!(response.headers()[CONTENT_TYPE], "application/problem+json");
-        assert_eq!(response.headers()[CACHE_CONTROL], "no-store");
+        assert_eq!(response.headers()[CACHE_CONTROL], "private, no-store");
         let body: serde_json::Value = serde_json::from_str(&body_of(response).await).unwrap();
         assert_eq!((&body["code"], &body["side_effects"]), (&"overloaded".into(), &"none".into()));
         assert_eq!(body["retry_after_ms"], 2_000);

@@ -11,7 +11,7 @@
 
 use crate::certificates::CertificateHolder;
 use crate::connections::{ConnectionLimits, ConnectionPermit, ConnectionRefused, ConnectionTable};
-use crate::http::SECURITY_HEADERS;
+use crate::http::{NO_STORE, SECURITY_HEADERS};
 use axum::body::{Body, Bytes, HttpBody};
 use axum::response::Response;
 use common_api::{Code, Problem};
@@ -226,7 +226,7 @@ fn refuse(stream: &TcpStream, reason: ConnectionRefused) {
         .concat();
     let answer = format!(
         "HTTP/1.1 {} {}\r\ncontent-type: {}\r\nretry-after: {}\r\nconnection: close\r\n\
-         {security_headers}content-length: {}\r\n\r\n{body}",
+         cache-control: {NO_STORE}\r\n{security_headers}content-length: {}\r\n\r\n{body}",
         problem.status,
         problem.title,
         Problem::CONTENT_TYPE,

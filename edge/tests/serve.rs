@@ -39,6 +39,7 @@ async fn get(admin: SocketAddr, path: &str) -> (u16, Value) {
     let answer = client().get(format!("http://{admin}{path}")).send().await.unwrap();
     assert!(answer.headers().contains_key("x-request-id"));
     assert_eq!(answer.headers()["x-content-type-options"], "nosniff");
+    assert_eq!(answer.headers()["cache-control"], "private, no-store");
     (
         answer.status().as_u16(),
         serde_json::from_slice(&answer.bytes().await.unwrap()).unwrap_or_default(),

@@ -5,7 +5,7 @@
 
 use askama::Template;
 use axum::response::{IntoResponse, Redirect, Response};
-use common::http::Refusal;
+use common::http::{NO_STORE, Refusal};
 use documents::texts::HtmlText;
 use http::header::{ACCEPT, ACCEPT_LANGUAGE, ALLOW, CONTENT_TYPE, RETRY_AFTER, SET_COOKIE};
 use http::request::Parts;
@@ -102,7 +102,7 @@ impl ProblemReader {
             && let Some(meant) = correct_link(&self.uri)
         {
             // HAProxy would count a 307 as a new session.
-            return (page_headers(app, "no-store"), Redirect::to(&meant)).into_response();
+            return (page_headers(app, NO_STORE), Redirect::to(&meant)).into_response();
         }
         let (head, body) = answer.into_parts();
         let body = axum::body::to_bytes(body, PROBLEM_MAX_BYTES).await.unwrap_or_default();
@@ -123,7 +123,7 @@ impl ProblemReader {
         };
         match html {
             Ok(html) => {
-                let mut headers = page_headers(app, "no-store");
+                let mut headers = page_headers(app, NO_STORE);
                 for name in [ALLOW, RETRY_AFTER, SET_COOKIE] {
                     for value in head.headers.get_all(&name) {
                         headers.append(name.clone(), value.clone());
@@ -230,7 +230,7 @@ pub(crate) fn overloaded_join(
     };
     let html = render_notice(app, request, "overloaded-join", "overloaded-why", Some(form))?;
     let headers = HeaderMap::from_iter([(RETRY_AFTER, HeaderValue::from_static("2"))]);
-    Ok((StatusCode::SERVICE_UNAVAILABLE, page_headers(app, "no-store"), headers, html)
+    Ok((StatusCode::SERVICE_UNAVAILABLE, page_headers(app, NO_STORE), headers, html)
         .into_response())
 }
 
@@ -240,7 +240,7 @@ pub(crate) fn cookies_needed(
     request: &PageRequest<'_>,
 ) -> Result<Response, Refusal> {
     let html = render_notice(app, request, "cookies", "cookies-why", None)?;
-    Ok((StatusCode::FORBIDDEN, page_headers(app, "no-store"), html).into_response())
+    Ok((StatusCode::FORBIDDEN, page_headers(app, NO_STORE), html).into_response())
 }
 
 /// Renders a heading with an explanation.

@@ -58,6 +58,7 @@ async fn operators_log_in_to_see_the_regions_and_to_drain_one() {
     assert_eq!((refused.status().as_u16(), location(&refused)), (303, "/console/login"));
     let api = browser.open("/v1/concerts").await;
     assert_eq!(api.headers()["x-content-type-options"], "nosniff");
+    assert_eq!(api.headers()["cache-control"], "private, no-store");
     let (name, token) = OPERATORS[0];
     let wrong = browser.send(&own_origin, "/console/login", &[("token", "wrong")]).await;
     assert_eq!(wrong.status(), 403);

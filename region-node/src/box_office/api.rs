@@ -68,7 +68,6 @@ pub(crate) async fn issue_tickets(
     let headers = [
         ("content-type", "application/pdf".to_owned()),
         ("content-disposition", format!("attachment; filename=\"{}-{order}.pdf\"", id.concert)),
-        ("cache-control", "no-store".to_owned()),
         (IssueRequest::ORDER_HEADER, order.to_string()),
         (IssueRequest::AMOUNT_HEADER, amount.amount.to_string()),
         (IssueRequest::CURRENCY_HEADER, amount.currency.as_str().to_owned()),

@@ -6,7 +6,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
-use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::header::CONTENT_TYPE;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use orders::tickets::refusal;
@@ -199,7 +199,7 @@ pub(crate) async fn get_door_list(
         }
     }
     let signed = app.tickets.sign_list(&list).map_err(Refusal::internal)?;
-    let headers = [(CONTENT_TYPE, "application/jose"), (CACHE_CONTROL, "no-store")];
+    let headers = [(CONTENT_TYPE, "application/jose")];
     Ok((headers, signed).into_response())
 }
 

@@ -6,7 +6,7 @@
 use axum::extract::{Path, State, rejection::PathRejection};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
-use common::http::Refusal;
+use common::http::{NO_STORE, Refusal};
 use futures::FutureExt as _;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, ETAG, IF_NONE_MATCH};
@@ -91,7 +91,7 @@ async fn send(
     let reader = reader_of(parts);
     let hash = Sha256::digest(summary);
     let tag = format!("\"{:032x}\"", u128::from_be_bytes(std::array::from_fn(|at| hash[at])));
-    let caching = if reader == DocumentReader::Public { PUBLIC_CACHING } else { "no-store" };
+    let caching = if reader == DocumentReader::Public { PUBLIC_CACHING } else { NO_STORE };
     let headers = [(ETAG, tag.as_str()), (CACHE_CONTROL, caching)];
     let known = parts.headers.get_all(IF_NONE_MATCH).iter().filter_map(|tags| tags.to_str().ok());
     let mut known = known.flat_map(|tags| tags.split(',')).map(str::trim);

@@ -5,7 +5,7 @@
 
 use axum::extract::State;
 use axum::response::{Html, IntoResponse, Response};
-use http::header::CONTENT_TYPE;
+use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use region_api::{Code, Problem, wire};
 use serde_json::{Value, json};
 use std::sync::{Arc, LazyLock};
@@ -13,6 +13,9 @@ use utoipa::OpenApi;
 
 use crate::app::AppState;
 use crate::sessions::authentication::Cookies;
+
+/// The description is the same for everybody, and changes only with an upgrade.
+const CACHING: [(http::HeaderName, &str); 1] = [(CACHE_CONTROL, "public, max-age=60")];
 
 #[derive(OpenApi)]
 #[openapi(
@@ -152,7 +155,7 @@ static DESCRIPTIONS: [LazyLock<String>; 2] =
 )]
 pub(crate) async fn get_description(State(app): State<Arc<AppState>>) -> Response {
     let description = &DESCRIPTIONS[usize::from(app.config.uses_https())];
-    ([(CONTENT_TYPE, "application/json")], description.as_str()).into_response()
+    (CACHING, [(CONTENT_TYPE, "application/json")], description.as_str()).into_response()
 }
 
 /// Describes this API on a web page.
@@ -163,7 +166,8 @@ pub(crate) async fn get_description(State(app): State<Arc<AppState>>) -> Respons
 pub(crate) async fn show_description() -> Response {
     let policy = "default-src 'none'; style-src 'unsafe-inline'; \
                   script-src 'unsafe-inline'; connect-src 'self'; frame-ancestors 'none'";
-    ([("content-security-policy", policy)], Html(include_str!("docs.html"))).into_response()
+    (CACHING, [("content-security-policy", policy)], Html(include_str!("docs.html")))
+        .into_response()
 }
 
 #[cfg(test)]

@@ -37,11 +37,8 @@ pub(crate) async fn get_pdf(
     let language = ShopLanguages::current().for_operator(&headers);
     let zone = app.pages.time_zone().clone();
     let file = invoice_pdf::render(invoice, language, zone).await.map_err(Refusal::internal)?;
-    let headers = [
-        ("content-type", "application/pdf"),
-        ("content-language", language.tag.as_str()),
-        ("cache-control", "no-store"),
-    ];
+    let headers =
+        [("content-type", "application/pdf"), ("content-language", language.tag.as_str())];
     Ok((headers, file).into_response())
 }
 

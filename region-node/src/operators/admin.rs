@@ -13,7 +13,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::Refusal;
-use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::header::CONTENT_TYPE;
 use http::{Method, StatusCode};
 use inventory::catalog::concert_view::ConcertView;
 use queue::QueueError;
@@ -202,8 +202,7 @@ pub(crate) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
         }
     });
     let text = metrics::render() + &app.admission.metrics.render_routes() + &concerts;
-    ([(CONTENT_TYPE, "text/plain; version=0.0.4"), (CACHE_CONTROL, "no-store")], text)
-        .into_response()
+    ([(CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response()
 }
 
 /// Empty while the database is away.

@@ -9,7 +9,7 @@ use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use common::http::Refusal;
 use futures::{StreamExt as _, stream};
-use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::header::CONTENT_TYPE;
 use region_api::limits::LEDGER_PAGE_ROWS_MAX;
 use region_api::wire::LedgerPage;
 use region_api::{Code, ConcertName};
@@ -41,6 +41,6 @@ pub(super) async fn stream_pages(
         role.hide_codes(&mut page.state.definition);
         serde_json::to_string(&page).map(|line| line + "\n")
     });
-    let headers = [(CONTENT_TYPE, "application/x-ndjson"), (CACHE_CONTROL, "no-store")];
+    let headers = [(CONTENT_TYPE, "application/x-ndjson")];
     Ok((headers, Body::from_stream(lines)).into_response())
 }

@@ -121,7 +121,7 @@ async fn get_pdf(requested: RequestedOrder) -> Result<Response, Refusal> {
         amount: Money { amount: first.amount, currency: first.currency },
     };
     let file = pdf.render_with(state).await.map_err(Refusal::internal)?;
-    Ok(([("content-type", "application/pdf"), ("cache-control", "no-store")], file).into_response())
+    Ok(([("content-type", "application/pdf")], file).into_response())
 }
 
 async fn resend_tickets(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use common::http::Refusal;
 use common::routing::{get, post, put};
 use http::StatusCode;
-use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::header::CONTENT_TYPE;
 use region_api::wire::SeatMove;
 use region_api::{SeatMap, SeatMapId};
 use std::sync::Arc;
@@ -57,7 +57,7 @@ async fn get_seat_map(
         return Err(Refusal::not_found("seat map"));
     }
     let json = seat_maps::load(&app.db, id).await?.json().to_owned();
-    Ok(([(CONTENT_TYPE, "application/json"), (CACHE_CONTROL, "no-store")], json).into_response())
+    Ok(([(CONTENT_TYPE, "application/json")], json).into_response())
 }
 
 async fn move_seats(

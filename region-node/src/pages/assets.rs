@@ -3,7 +3,7 @@
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use common::http::Refusal;
+use common::http::{NO_STORE, Refusal};
 use http::header::{
     ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, VARY,
 };
@@ -115,7 +115,7 @@ fn respond(brand: &ShopBrand, file: &str, headers: &HeaderMap) -> Result<Respons
         .chain(&brand.logo);
     let asset = assets.find(same_file).ok_or_else(|| Refusal::not_found("file"))?;
     let is_current = asset.path.ends_with(file);
-    let cache = if is_current { "public, max-age=31536000, immutable" } else { "no-store" };
+    let cache = if is_current { "public, max-age=31536000, immutable" } else { NO_STORE };
     let mut answer = HeaderMap::from_iter([
         (CONTENT_TYPE, asset.kind.clone()),
         (CACHE_CONTROL, HeaderValue::from_static(cache)),
@@ -157,7 +157,7 @@ mod tests {
             let (stem, extension) = name.split_once('.').unwrap();
             let other = format!("{stem}.00000000.{extension}");
             let answer = get(&other).unwrap();
-            assert_eq!(answer.headers()[CACHE_CONTROL], "no-store");
+            assert_eq!(answer.headers()[CACHE_CONTROL], NO_STORE);
         }
         assert!(["other.css", "seller.css", "logo.png"].iter().all(|file| get(file).is_err()));
     }

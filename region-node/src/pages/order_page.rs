@@ -1,6 +1,7 @@
 //! The answer with the page of an order, or of the form for one.
 
 use axum::response::Response;
+use common::http::NO_STORE;
 use flate2::Compression;
 use http::header::CONTENT_ENCODING;
 use http::request::Parts;
@@ -17,7 +18,7 @@ pub(crate) fn order_page(app: &AppState, parts: &Parts, html: String, is_large: 
     if !is_large || !accepts_gzip(&parts.headers) {
         return private_page(app, StatusCode::OK, html);
     }
-    let mut headers = page_headers(app, "no-store");
+    let mut headers = page_headers(app, NO_STORE);
     headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
     build_response(StatusCode::OK, headers, compress(html.as_bytes(), Compression::fast()).into())
 }

@@ -3,7 +3,7 @@
 
 use axum::body::Body;
 use axum::response::Response;
-use common::http::Refusal;
+use common::http::{NO_STORE, Refusal};
 use flate2::Compression;
 use foldhash::fast::FixedState;
 use http::header::{CACHE_CONTROL, CONTENT_ENCODING, ETAG, IF_NONE_MATCH, VARY};
@@ -53,7 +53,7 @@ pub(crate) fn page_of_code(
     render: impl FnOnce() -> Result<String, Refusal>,
 ) -> Result<Response, Refusal> {
     let mut answer = public_variant(app, headers, request, query, render)?;
-    answer.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    answer.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(NO_STORE));
     Ok(answer)
 }
 

@@ -2,7 +2,7 @@
 
 use axum::body::Body;
 use axum::response::Response;
-use common::http::Refusal;
+use common::http::{NO_STORE, Refusal};
 use http::header::{
     CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, LOCATION, REFERRER_POLICY,
 };
@@ -41,7 +41,7 @@ pub(super) fn build_response(status: StatusCode, headers: HeaderMap, body: Body)
 
 /// A page for one visitor. It is never stored, so that the back button shows the current state.
 pub(crate) fn private_page(app: &AppState, status: StatusCode, html: String) -> Response {
-    build_response(status, page_headers(app, "no-store"), html.into())
+    build_response(status, page_headers(app, NO_STORE), html.into())
 }
 
 /// Redirects with `303`: the browser gets the new address, whatever method this request has.
@@ -54,6 +54,6 @@ pub(crate) fn redirect_with(status: StatusCode, address: &str) -> Result<Respons
     let location = HeaderValue::from_str(address).map_err(Refusal::internal)?;
     let mut headers = HeaderMap::with_capacity(HEADERS_PER_PAGE);
     headers.insert(LOCATION, location);
-    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static(NO_STORE));
     Ok(build_response(status, headers, Body::empty()))
 }

@@ -2,12 +2,11 @@
 
 use axum::extract::State;
 use axum::response::{IntoResponse as _, Response};
-use http::header::CACHE_CONTROL;
 use std::sync::Arc;
 
 use crate::app::AppState;
 
 /// Milliseconds since 1970, by the clock that opens the sales.
 pub(crate) async fn get_clock(State(app): State<Arc<AppState>>) -> Response {
-    ([(CACHE_CONTROL, "no-store")], app.catalog.now_ms().to_string()).into_response()
+    app.catalog.now_ms().to_string().into_response()
 }

@@ -3,7 +3,7 @@
 use super::headers;
 use axum::extract::{FromRequestParts, Path};
 use axum::response::{IntoResponse, Response};
-use common::http::Refusal;
+use common::http::{NO_STORE, Refusal};
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, StatusCode};
@@ -31,7 +31,7 @@ pub(crate) fn json_response<T: serde::Serialize>(status: StatusCode, answer: &T)
     // Reserves room for the headers that every response gets, because a growing map is rehashed.
     let mut headers = HeaderMap::with_capacity(headers::HEADERS_PER_ANSWER);
     headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static(NO_STORE));
     *response.headers_mut() = headers;
     response
 }

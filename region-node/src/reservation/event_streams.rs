@@ -73,7 +73,6 @@ pub(crate) async fn stream_events(
     });
     let headers = [
         ("content-type", "text/event-stream"),
-        ("cache-control", "no-store"),
         // Keeps nginx from buffering events.
         ("x-accel-buffering", "no"),
     ];

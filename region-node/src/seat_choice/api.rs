@@ -4,7 +4,7 @@ use axum::Extension;
 use axum::extract::{Query, State};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
-use common::http::Refusal;
+use common::http::{NO_STORE, Refusal};
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, VARY};
 use http::request::Parts;
@@ -49,7 +49,7 @@ pub(crate) async fn get_free_seats(
 ) -> Result<Response, Refusal> {
     let is_staff = operator.is_some();
     let (view, cache) = if is_staff {
-        (find_concert(&app, &concert).await?, "no-store")
+        (find_concert(&app, &concert).await?, NO_STORE)
     } else {
         let view = find_public_concert(&app, &concert).await?;
         require_buyers_choice(&view)?;
@@ -82,7 +82,7 @@ pub(crate) async fn get_seats_of_hold(
         let (ReservationStatus::Held, Some(tier)) = (hold.status, hold.tier) else {
             return Err(SeatExchangeError::NotHeld.into());
         };
-        respond_with_seats(&app, &owned.view, vec![tier], &parts, "no-store").await
+        respond_with_seats(&app, &owned.view, vec![tier], &parts, NO_STORE).await
     })
     .await
 }

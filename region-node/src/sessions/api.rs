@@ -9,7 +9,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use bytes::Bytes;
-use common::http::{Refusal, bearer_token};
+use common::http::{NO_STORE, Refusal, bearer_token};
 use http::header::{CACHE_CONTROL, SET_COOKIE};
 use http::{HeaderMap, HeaderValue, StatusCode};
 use region_api::challenge::Challenge;
@@ -167,7 +167,7 @@ pub(crate) async fn delete_session(
 ) -> Result<Response, Refusal> {
     let deleted = end_session(&app, &headers).await?;
     let mut response = StatusCode::NO_CONTENT.into_response();
-    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(NO_STORE));
     for cookie in deleted {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -259,7 +259,7 @@ fn session_response(app: &AppState, signed: SignedSession) -> Response {
     responses((status = 200, description = "The challenge", body = ChallengeAnswer)),
 )]
 pub(crate) async fn issue_challenge(State(app): State<Arc<AppState>>) -> Response {
-    ([(CACHE_CONTROL, "no-store")], Json(new_challenge(&app))).into_response()
+    Json(new_challenge(&app)).into_response()
 }
 
 /// Signs a new challenge.

@@ -8,7 +8,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
-use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::header::CONTENT_TYPE;
 use http::request::Parts;
 use orders::tickets::sql::tickets;
 use orders::tickets::{TicketError, draw_qr_code};
@@ -74,7 +74,7 @@ pub(super) async fn show_ticket(
     }
     if as_picture {
         let picture = draw_qr_code(&ticket.code)?;
-        let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, no-store")];
+        let headers = [(CONTENT_TYPE, "image/svg+xml")];
         return Ok((headers, picture).into_response());
     }
     Ok(json_response(StatusCode::OK, &ticket))

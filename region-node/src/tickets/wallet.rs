@@ -9,7 +9,7 @@ use documents::texts::HtmlText;
 use documents::ticket_pdf::TicketPdf;
 use documents::wallet::{PassContent, TicketFormat};
 use http::StatusCode;
-use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
+use http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use region_api::wire::ConcertState;
 use region_api::wire::ticket::TicketStatus;
 use region_api::{PictureId, PictureSize};
@@ -77,7 +77,7 @@ async fn make_pass(
     if format == TicketFormat::GoogleWallet {
         let poster = app.pages.brand.picture_of(concert, site);
         let link = app.wallets.make_google_link(&content, poster.as_deref(), site).await?;
-        return Ok(([(CACHE_CONTROL, "no-store")], Redirect::to(&link)).into_response());
+        return Ok(Redirect::to(&link).into_response());
     }
 
     let picture = concert.picture.as_deref().and_then(|id| id.parse::<PictureId>().ok());
@@ -91,7 +91,6 @@ async fn make_pass(
     let headers = [
         (CONTENT_TYPE, "application/vnd.apple.pkpass"),
         (CONTENT_DISPOSITION, disposition.as_str()),
-        (CACHE_CONTROL, "no-store"),
     ];
     Ok((headers, file).into_response())
 }

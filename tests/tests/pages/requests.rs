@@ -89,7 +89,7 @@ async fn a_double_click_joins_once_and_other_sites_cannot_join() {
     let by_script = browser.join(JOIN, &browser.site).header("prefer", "return=representation");
     let page = by_script.header(COOKIE, &cookie).send().await.unwrap();
     assert_eq!(header(&page, "content-location"), one);
-    assert_eq!(header(&page, "cache-control"), "no-store");
+    assert_eq!(header(&page, "cache-control"), "private, no-store");
     assert!(page.text().await.unwrap().contains(&format!("action=\"{one}/cancel\"")));
 
     // Reloading impatiently costs nobody their place, and strangers see nothing.
@@ -132,7 +132,10 @@ async fn a_first_visit_is_small_and_simulated_buyers_send_what_chromium_sends() 
         assert_eq!(header(&answer, "vary"), vary);
         assert!(answer.text().await.unwrap().contains(&format!("<html lang=\"{language}\">")));
     }
-    assert_eq!(header(&browser.get("/clock").send().await.unwrap(), "cache-control"), "no-store");
+    assert_eq!(
+        header(&browser.get("/clock").send().await.unwrap(), "cache-control"),
+        "private, no-store"
+    );
     let api = browser.client.get(shop.address("/nothing")).send().await.unwrap();
     assert_eq!(header(&api, "content-type"), "application/problem+json");
 

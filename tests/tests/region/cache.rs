@@ -63,8 +63,7 @@ async fn a_cache_gives_nobody_the_answer_or_the_language_of_another_buyer() {
         let own = owner.call("GET", &path, &Value::Null).await;
         assert!(own.status == 200 && own.text().contains(&held), "{path}: {own:?}");
         // Also a cache without the rules for paths would not store it.
-        let caching = own.header("cache-control").unwrap();
-        assert!(caching.contains("no-store") || caching.contains("private"), "{path}: {caching}");
+        assert_eq!(own.header("cache-control"), Some("private, no-store"), "{path}");
         let foreign = other.call("GET", &path, &Value::Null).await;
         assert!(foreign.status == 403 || !foreign.text().contains(&held), "{path}: {foreign:?}");
     }

@@ -67,7 +67,7 @@ async fn check_what_is_shown(region: &TestRegion, buyer: &Buyer) {
         buyer.call("POST", "/v1/concerts/demo/code", &json!({ "code": code })).await
     };
     let opened = try_code("presse box 7").await;
-    assert_eq!(opened.header("cache-control"), Some("no-store"));
+    assert_eq!(opened.header("cache-control"), Some("private, no-store"));
     assert_eq!(opened.json()["concert"]["tiers"][1]["tier"], "balcony");
     assert_lacks(&opened.text(), &[PRESS, "crew", "member"]);
     let discount = try_code(MEMBERS).await.json();
@@ -139,7 +139,7 @@ async fn check_place_is_kept(east: &TestRegion) {
     };
     let refused = send(&format!("first=balcony&quantity=1&instead_of={id}")).await;
     assert!(refused.status == 422 && refused.text().contains(&id), "{}", refused.text());
-    assert_eq!(refused.header("cache-control"), Some("no-store"));
+    assert_eq!(refused.header("cache-control"), Some("private, no-store"));
     let again = send("first=A&quantity=1").await;
     assert_eq!(again.header("location"), Some(format!("/r/{id}").as_str()));
     assert_eq!(buyer.cancel(&id).await.json()["status"], "cancelled");

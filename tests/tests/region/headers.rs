@@ -20,6 +20,8 @@ fn assert_security_headers(answer: &RawAnswer, what: &str) {
         && is("cross-origin-resource-policy", "same-origin")
         && is("x-request-id", "");
     assert!(all, "{what}: {answer:?}");
+    let is_stored = is("cache-control", "max-age=") || is("cache-control", "no-cache");
+    assert!(is_stored || is("cache-control", "private, no-store"), "{what}: {answer:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

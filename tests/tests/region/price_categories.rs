@@ -232,6 +232,6 @@ async fn a_hold_has_the_prices_of_the_steppers_in_its_form() {
         let link = format!("/concerts/demo?code={query}");
         let page = ask(region.public(), "GET", &link, &[], b"").await;
         assert_eq!((page.status, page.text().contains("n.A.member")), (status, is_opened));
-        assert_eq!(page.header("cache-control") == Some("no-store"), !query.is_empty());
+        assert_eq!(page.header("cache-control") == Some("private, no-store"), !query.is_empty());
     }
 }

@@ -14,6 +14,7 @@ use axum::http::header::{
     X_CONTENT_TYPE_OPTIONS,
 };
 use axum::response::{IntoResponse, Response};
+use common::http::NO_STORE;
 use common::routing::get;
 use parking_lot::Mutex;
 use std::collections::VecDeque;
@@ -151,7 +152,7 @@ async fn show_html(State(mails): State<Arc<MailList>>, Path(number): Path<u64>) 
 async fn send_texts(State(mails): State<Arc<MailList>>, Path(address): Path<String>) -> Response {
     let own = mails.newest_first().into_iter().filter(|mail| mail.recipients == address);
     let texts = Vec::from_iter(own.map(|mail| mail.message.text.clone())).join("\n");
-    ([(X_CONTENT_TYPE_OPTIONS, "nosniff"), (CACHE_CONTROL, "no-store")], texts).into_response()
+    ([(X_CONTENT_TYPE_OPTIONS, "nosniff"), (CACHE_CONTROL, NO_STORE)], texts).into_response()
 }
 
 /// Browsers show PDF files, and only save others: a page in a mail must not run here.
@@ -171,7 +172,7 @@ async fn send_file(
         (CONTENT_TYPE, media_type),
         (CONTENT_DISPOSITION, disposition),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
-        (CACHE_CONTROL, "no-store"),
+        (CACHE_CONTROL, NO_STORE),
     ];
     (headers, file.content.clone()).into_response()
 }
@@ -191,7 +192,7 @@ fn send_html(status: StatusCode, html: String) -> Response {
                   form-action 'none'; frame-ancestors 'none'";
     let headers = [
         (CONTENT_TYPE, "text/html; charset=utf-8"),
-        (CACHE_CONTROL, "no-store"),
+        (CACHE_CONTROL, NO_STORE),
         (REFERRER_POLICY, "no-referrer"),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
         (CONTENT_SECURITY_POLICY, policy),

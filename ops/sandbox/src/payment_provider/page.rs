@@ -3,6 +3,7 @@
 use axum::http::StatusCode;
 use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY};
 use axum::response::{IntoResponse, Response};
+use common::http::NO_STORE;
 use region_api::money::amount_text;
 use region_api::payment_provider::AmountUnit;
 use std::fmt;
@@ -86,7 +87,7 @@ impl IntoResponse for BuyerPage<'_> {
         let html = page_html(header, title, content, refresh_s);
         let headers = [
             (CONTENT_TYPE, "text/html; charset=utf-8"),
-            (CACHE_CONTROL, "no-store"),
+            (CACHE_CONTROL, NO_STORE),
             (REFERRER_POLICY, "no-referrer"),
             // Without `form-action`: browsers apply it to the redirect back to the seller, too.
             (CONTENT_SECURITY_POLICY, "default-src 'none'; style-src 'unsafe-inline'"),

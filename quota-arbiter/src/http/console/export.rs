@@ -83,7 +83,7 @@ pub(super) fn attachment(name: &str, media_type: &str, content: Bytes) -> Respon
     let headers = [
         (CONTENT_TYPE, media_type),
         (CONTENT_DISPOSITION, attachment.as_str()),
-        (CACHE_CONTROL, "no-store"),
+        (CACHE_CONTROL, "private, no-store"),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
     ];
     (headers, content).into_response()

@@ -63,5 +63,5 @@ pub(super) async fn get_free_seats(
         (name.to_string(), TierSeats { open: !tier.awaits_winners, free: tier.free })
     });
     let body = json!({ "tiers": BTreeMap::from_iter(tiers) });
-    Ok(([(CACHE_CONTROL, "no-store")], Json(body)).into_response())
+    Ok(([(CACHE_CONTROL, "private, no-store")], Json(body)).into_response())
 }

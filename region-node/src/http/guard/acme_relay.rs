@@ -6,7 +6,7 @@ use axum::body::{Body, to_bytes};
 use axum::response::{IntoResponse as _, Response};
 use common::http::Refusal;
 use http::Method;
-use http::header::{CACHE_CONTROL, HOST};
+use http::header::HOST;
 use http::request::Parts;
 use tokio::sync::Semaphore;
 
@@ -59,6 +59,6 @@ impl AcmeRelay {
         let status = answer.status();
         let body = Body::new(reqwest::Body::from(answer));
         let body = to_bytes(body, limits::ACME_ANSWER_MAX_BYTES).await?;
-        Ok((status, [(CACHE_CONTROL, "no-store")], body).into_response())
+        Ok((status, body).into_response())
     }
 }

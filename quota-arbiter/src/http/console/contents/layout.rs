@@ -54,7 +54,7 @@ pub(crate) fn page(status: StatusCode, template: &impl askama::Template) -> Resp
     };
     let headers = [
         (CONTENT_TYPE, "text/html; charset=utf-8"),
-        (CACHE_CONTROL, "no-store"),
+        (CACHE_CONTROL, "private, no-store"),
         (CONTENT_SECURITY_POLICY, POLICY),
         // With `no-referrer`, browsers send forms with the origin `null`, which is refused.
         (REFERRER_POLICY, "same-origin"),
