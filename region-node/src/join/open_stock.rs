@@ -15,10 +15,7 @@ pub(super) fn remove_past(
     item: &mut QueueItem,
     now_ms: u64,
 ) -> Result<(), Refusal> {
-    let is_past = |no: ProductNo| {
-        let mut windows = view.products().get(no).into_iter().flat_map(|it| &it.windows);
-        windows.any(|window| window.until.ms() <= now_ms)
-    };
+    let is_past = |no: ProductNo| view.products().is_past(no, now_ms);
     if unpack_products(&item.tiers).any(is_past) {
         item.tiers = pack_products(unpack_products(&item.tiers).filter(|no| !is_past(*no)));
     }

@@ -79,6 +79,11 @@ impl Products {
         self.by_number.get(index)
     }
 
+    /// Whether the product with this number has a day that is over.
+    pub fn is_past(&self, number: ProductNo, now_ms: u64) -> bool {
+        self.get(number).is_some_and(|it| it.windows.iter().any(|window| window.is_over(now_ms)))
+    }
+
     /// The product with this name.
     pub fn named(&self, name: &str) -> Option<&Product> {
         let name_at = |&index: &usize| self.by_number[index].body.tier.as_str();
@@ -254,7 +259,7 @@ impl ConcertTier {
     /// Whether one of its windows has ended, so that buyers cannot get it any more.
     #[doc(hidden)]
     pub fn is_past(&self, now: Timestamp) -> bool {
-        self.admission_windows().iter().any(|window| window.until <= now)
+        self.admission_windows().iter().any(|window| window.is_over(now.ms()))
     }
 
     fn body(&self) -> TierDefinition {

@@ -9,7 +9,7 @@ pub(super) struct PastDays(Vec<TierNo>);
 impl PastDays {
     pub(super) fn at(definition: &ConcertDefinition, now_ms: u64) -> Self {
         let tiers = (0..TierNo::MAX).zip(&definition.tiers);
-        let past = tiers.filter(|(_, tier)| tier.admits_until.is_some_and(|at| at.ms() <= now_ms));
+        let past = tiers.filter(|(_, tier)| tier.window().is_some_and(|it| it.is_over(now_ms)));
         Self(past.map(|(number, _)| number).collect())
     }
 

@@ -110,10 +110,7 @@ pub(super) async fn load(
 
 /// No entry is called for a product with a day that is over.
 fn drop_past_days(list: &mut RegionList, products: &Products, now_ms: u64) {
-    let is_on_sale = |number: &ProductNo| {
-        let mut windows = products.get(*number).into_iter().flat_map(|it| &it.windows);
-        windows.all(|window| now_ms < window.until.ms())
-    };
+    let is_on_sale = |number: &ProductNo| !products.is_past(*number, now_ms);
     for wish in &mut list.wishes {
         wish.tiers = pack_products(unpack_products(&wish.tiers).filter(is_on_sale));
     }
