@@ -41,7 +41,7 @@ impl ClaimLease {
             tried_at = Instant::now();
             let ids = self.unfinished.lock().clone();
             // No timeout: the next renewal would skip the rows that this one still locks.
-            match delivery::renew(&db, &ids, DELIVERY_LEASE).await {
+            match delivery::renew(&db, &ids).await {
                 Ok(()) if self.is_valid() => *self.renewed_at.lock() = tried_at,
                 Ok(()) => tracing::warn!("notifications.claim_lost"),
                 Err(error) => tracing::warn!(%error, "notifications.claim_not_renewed"),

@@ -107,7 +107,6 @@ pub async fn remove_old_contacts(db: Db, shutdown: CancellationToken) {
 
 /// Delivers notifications until `shutdown`.
 pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: CancellationToken) {
-    let lease = limits::DELIVERY_LEASE;
     let claim_max = sender.at_once() * ROUNDS_PER_CLAIM;
     let mut failures = 0;
     let (mut measure_at, mut rest_until) = (Instant::now(), Instant::now());
@@ -123,9 +122,9 @@ pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Cancellatio
             Instant::now() < rest_until && delivery::is_rush(&db).await.unwrap_or(false);
         let requested_at = Instant::now();
         let claim = if is_resting {
-            delivery::claim_urgent(&db, S::CHANNEL, claim_max as i64, lease).await
+            delivery::claim_urgent(&db, S::CHANNEL, claim_max as i64).await
         } else {
-            delivery::claim_fairly(&db, S::CHANNEL, claim_max as i64, lease).await
+            delivery::claim_fairly(&db, S::CHANNEL, claim_max as i64).await
         };
         let pause = match claim {
             Ok(claimed) => {

@@ -1,6 +1,6 @@
 //! Claims notifications for one node, and records each attempt to deliver them.
 
-use crate::limits;
+use crate::limits::{self, DELIVERY_LEASE};
 use region_api::Timestamp;
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -212,9 +212,8 @@ pub(crate) async fn claim_urgent(
     db: &Db,
     channel: NotificationChannel,
     most: i64,
-    lease: Duration,
 ) -> Result<Vec<ClaimedNotification>, DbError> {
-    let rows = claim_ranks(db, channel, most, lease, i32::MIN..=TICKETS_RANK - 1).await?;
+    let rows = claim_ranks(db, channel, most, DELIVERY_LEASE, i32::MIN..=TICKETS_RANK - 1).await?;
     Ok(rows.iter().filter_map(ClaimedNotification::read).collect())
 }
 
@@ -224,11 +223,11 @@ pub(crate) async fn claim_fairly(
     db: &Db,
     channel: NotificationChannel,
     most: i64,
-    lease: Duration,
 ) -> Result<Vec<ClaimedNotification>, DbError> {
-    let mut rows = claim_ranks(db, channel, most, lease, i32::MIN..=i32::MAX).await?;
+    let mut rows = claim_ranks(db, channel, most, DELIVERY_LEASE, i32::MIN..=i32::MAX).await?;
     if rows.len() as i64 == most && rows.last().map(read_rank) == Some(TICKETS_RANK) {
-        let others = claim_ranks(db, channel, most / 4, lease, TICKETS_RANK + 1..=i32::MAX).await;
+        let others =
+            claim_ranks(db, channel, most / 4, DELIVERY_LEASE, TICKETS_RANK + 1..=i32::MAX).await;
         // An error must not make the claimed mails wait for the end of their lease.
         rows.extend(others.unwrap_or_default());
     }
@@ -253,9 +252,9 @@ fn read_rank(row: &Row) -> i32 {
     row.get("delivery_rank")
 }
 
-/// Lets the claims of these notifications last for another `lease`.
-pub(crate) async fn renew(db: &Db, notifications: &[Uuid], lease: Duration) -> Result<(), DbError> {
-    db.execute(RENEW.sql, &[&notifications, &lease.as_secs_f64()]).await.map(drop)
+/// Lets the claims of these notifications last for another lease.
+pub(crate) async fn renew(db: &Db, notifications: &[Uuid]) -> Result<(), DbError> {
+    db.execute(RENEW.sql, &[&notifications, &DELIVERY_LEASE.as_secs_f64()]).await.map(drop)
 }
 
 /// Whether buyers cause mails faster than the region sends them.
