@@ -38,6 +38,21 @@ pub struct BatchLimits {
     pub pause: Duration,
 }
 
+impl BatchLimits {
+    fn one_at_a_time(size_max: usize, pause: Duration) -> Self {
+        Self { size_max, waiting_max: 4 * size_max, at_once: 1, gather: Duration::ZERO, pause }
+    }
+}
+
+/// When a batcher waits between two batches.
+#[derive(Clone, Copy, PartialEq)]
+enum BatchRhythm {
+    PauseAfterSeveral,
+    PausePerRequest,
+    /// See [`DbBatcher::spawn_for_crowd`].
+    Crowd,
+}
+
 /// A request, and the caller that waits for its result.
 struct BatchedRequest<T, R> {
     request: T,
@@ -61,11 +76,7 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     where
         F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
-        let (waiting_max, gather, pause) = (4 * size_max, Duration::ZERO, GATHER_PAUSE);
-        Self::spawn_with(
-            BatchLimits { size_max, waiting_max, at_once: 1, gather, pause },
-            run_batch,
-        )
+        Self::spawn_with(BatchLimits::one_at_a_time(size_max, GATHER_PAUSE), run_batch)
     }
 
     /// Like [`Self::spawn`], with other limits.
@@ -76,7 +87,7 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     where
         F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
-        Self::start(limits, |size| u32::from(size > 1), run_batch)
+        Self::start(limits, BatchRhythm::PauseAfterSeveral, run_batch)
     }
 
     /// Like [`Self::spawn`], with `pause` for each of the first few requests after every batch. So
@@ -89,9 +100,8 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     where
         F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
-        let (waiting_max, gather) = (4 * size_max, Duration::ZERO);
-        let limits = BatchLimits { size_max, waiting_max, at_once: 1, gather, pause };
-        Self::start(limits, |size| size.min(PACED_PAUSES_MAX) as u32, run_batch)
+        let limits = BatchLimits::one_at_a_time(size_max, pause);
+        Self::start(limits, BatchRhythm::PausePerRequest, run_batch)
     }
 
     /// Like [`Self::spawn`], for a step that every buyer takes. Starting a statement costs as much
@@ -105,36 +115,13 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     where
         F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
-        let (sender, mut arrivals) = mpsc::channel::<BatchedRequest<T, R>>(4 * size_max);
-        tokio::spawn(async move {
-            let (mut batch, mut due_at) = (Vec::new(), Instant::now());
-            while arrivals.recv_many(&mut batch, size_max).await > 0 {
-                while batch.len() < size_max / 2 && Instant::now() < due_at {
-                    let room = size_max - batch.len();
-                    if timeout_at(due_at, arrivals.recv_many(&mut batch, room)).await == Ok(0) {
-                        break;
-                    }
-                }
-
-                due_at = Instant::now();
-                let (requests, waiting): (Vec<T>, Vec<_>) =
-                    batch.drain(..).map(|batched| (batched.request, batched.result)).unzip();
-                // In a task of its own, so that a panic fails only this batch.
-                let running = tokio::spawn(run_batch(requests));
-                let Ok(results) = running.await else { continue };
-                if waiting.len() + arrivals.len() > 1 {
-                    due_at += CROWD_BATCH_INTERVAL;
-                }
-                send_results(waiting, results);
-            }
-        });
-        Self(sender)
+        let limits = BatchLimits::one_at_a_time(size_max, Duration::ZERO);
+        Self::start(limits, BatchRhythm::Crowd, run_batch)
     }
 
-    /// `count_pauses` gets the size of a batch.
     fn start<F>(
         limits: BatchLimits,
-        count_pauses: fn(usize) -> u32,
+        rhythm: BatchRhythm,
         run_batch: impl Fn(Vec<T>) -> F + Send + 'static,
     ) -> Self
     where
@@ -144,24 +131,39 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
         let (sender, mut arrivals) = mpsc::channel::<BatchedRequest<T, R>>(waiting_max);
         let places = Arc::new(Semaphore::new(at_once));
         tokio::spawn(async move {
-            while let Some(first) = arrivals.recv().await {
+            let (mut batch, mut last_size, mut last_start) = (Vec::new(), 0, Instant::now());
+            while arrivals.recv_many(&mut batch, 1).await > 0 {
                 let is_busy = places.available_permits() < at_once;
                 if is_busy && !gather.is_zero() && arrivals.len() + 1 < size_max {
                     tokio::time::sleep(gather).await;
                 }
                 let Ok(place) = places.clone().acquire_owned().await else { return };
 
-                let batch = iter::once(first).chain(iter::from_fn(|| arrivals.try_recv().ok()));
+                let is_crowded = rhythm == BatchRhythm::Crowd && (is_busy || last_size > 1);
+                while is_crowded && batch.len() < size_max / 2 {
+                    let next = timeout_at(last_start + CROWD_BATCH_INTERVAL, arrivals.recv());
+                    let Ok(Some(next)) = next.await else { break };
+                    batch.push(next);
+                }
+                let room = size_max - batch.len();
+                batch.extend(iter::from_fn(|| arrivals.try_recv().ok()).take(room));
+                (last_size, last_start) = (batch.len(), Instant::now());
+
+                let pause = match rhythm {
+                    BatchRhythm::PausePerRequest => pause * last_size.min(PACED_PAUSES_MAX) as u32,
+                    _ => pause * u32::from(last_size > 1),
+                };
                 let (requests, waiting): (Vec<T>, Vec<_>) =
-                    batch.take(size_max).map(|batched| (batched.request, batched.result)).unzip();
+                    batch.drain(..).map(|batched| (batched.request, batched.result)).unzip();
                 let results = run_batch(requests);
                 tokio::spawn(async move {
-                    let pause = pause * count_pauses(waiting.len());
-                    send_results(waiting, results.await);
-                    if !pause.is_zero() {
+                    let results = results.await;
+                    // Without a pause, a caller's next request must find the batcher idle.
+                    let kept_place = (!pause.is_zero()).then_some(place);
+                    send_results(waiting, results);
+                    if kept_place.is_some() {
                         tokio::time::sleep(pause).await;
                     }
-                    drop(place);
                 });
             }
         });
