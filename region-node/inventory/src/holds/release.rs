@@ -8,6 +8,16 @@ use store::concerts::concert_lock::{self, CommittedBatch, FencingSource};
 use store::db::statements::statements;
 use store::db::{Db, DbError, db_fail_point, query_one, to_u64};
 
+/// `last_payment_at` of a hold whose payment the provider did not open, as SQL. It is older than
+/// every answer of a bank. Nodes of 0.1.3 read and write this value too.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! unopened_payment_time {
+    () => {
+        "'epoch'"
+    };
+}
+
 /// Continues a `WITH` whose query `released` has ended holds: writes their ledger rows, counters
 /// and outbox rows. `$1` is the concert and `$2` the commit sequence.
 ///
@@ -18,10 +28,11 @@ macro_rules! record_release {
     ($state_for_redis:literal) => {
         $crate::record_release!(@state concat!("'", $state_for_redis, "'"))
     };
-    // 'epoch' marks a hold whose payment the provider did not open. Its buyer gets no cool-down.
+    // A buyer whose payment the provider did not open gets no cool-down.
     (lapsed) => {
-        $crate::record_release!(@state "CASE WHEN intent IS NULL AND last_payment_at = 'epoch'
-        THEN 'cancelled' ELSE 'expired'::reservation_state END")
+        $crate::record_release!(@state concat!(
+            "CASE WHEN intent IS NULL AND last_payment_at = ", $crate::unopened_payment_time!(),
+            " THEN 'cancelled' ELSE 'expired'::reservation_state END"))
     };
     (@state $state_sql:expr) => {
         concat!(

@@ -4,6 +4,7 @@
 //! Operators do this rarely, so it reads the whole key of `contact` and asks every concert for the
 //! user, instead of an index that a sale would pay for.
 
+use inventory::unopened_payment_time;
 use region_api::EmailAddress;
 use region_api::wire::people::{PersonForgotten, PersonRequest, PersonSalts, PersonalData};
 use serde_json::json;
@@ -25,7 +26,7 @@ statements! {
         "invoice_recipient_user(user_hash)", "invoice_recipient_email_hash(email_hash)",
         "invoice_order(concert_id, entry)",
         "owner_contact_owner(owner_hash)", "owner_contact_email(lower(email))",
-    ] = "
+    ] = concat!("
 WITH recipient AS MATERIALIZED (
     SELECT * FROM invoice_recipient WHERE user_hash = ANY ($1) OR email_hash = hash_email($2)
 )
@@ -48,7 +49,8 @@ SELECT json_build_object(
         FROM recipient n),
     'reservations', ARRAY(
         SELECT to_jsonb(r) - 'signed_id' - 'concert_id' || jsonb_build_object(
-            'concert', c.concert, 'last_payment_at', nullif(r.last_payment_at, 'epoch'),
+            'concert', c.concert,
+            'last_payment_at', nullif(r.last_payment_at, ", unopened_payment_time!(), "),
             'tickets', ARRAY(
                 SELECT to_jsonb(t) - 'concert_id' - 'changed_in' - 'offer_key' - 'owner_hash'
                 FROM ticket t
@@ -90,7 +92,7 @@ SELECT json_build_object(
     'salts', (
         SELECT coalesce(json_object_agg(user_hash, salt), '{}') FROM person_salt
         WHERE user_hash = ANY ($1))
-)::text";
+)::text");
 
     /// Leaves out the address of the provider's page, which grants access too.
     EXPORT_DRAWS finds [

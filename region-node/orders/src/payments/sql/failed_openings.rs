@@ -1,13 +1,13 @@
 //! Keeps the holds of buyers whose payment the provider did not open.
 
+use inventory::unopened_payment_time;
 use std::time::Duration;
 use store::db::statements::statements;
 use store::db::{Db, DbError, seconds};
 
 statements! {
-    /// A hold with the time 'epoch' and without a payment ends without a cool-down. That time is
-    /// older than every answer of a bank. Skips locked rows: their buyers try again.
-    KEEP_UNOPENED finds ["reservation_pkey(concert_id, entry)"] = "
+    /// Marks holds to end without a cool-down. Skips locked rows: their buyers try again.
+    KEEP_UNOPENED finds ["reservation_pkey(concert_id, entry)"] = concat!("
 WITH hold AS MATERIALIZED (
     SELECT r.ctid, r.state, r.intent, c.length
     FROM unnest($1::integer[], $2::bigint[]) asked (concert_id, entry)
@@ -25,10 +25,11 @@ WITH hold AS MATERIALIZED (
         FOR NO KEY UPDATE SKIP LOCKED
     ) r
 )
-UPDATE reservation r SET last_payment_at = coalesce(r.last_payment_at, 'epoch'),
+UPDATE reservation r
+SET last_payment_at = coalesce(r.last_payment_at, ", unopened_payment_time!(), "),
     hold_expires_at = greatest(r.hold_expires_at, hold.length
         + least(now(), coalesce(r.pay_opens_at, r.held_at) + make_interval(secs => $3)))
-FROM hold WHERE r.ctid = hold.ctid AND hold.state = 'held' AND hold.intent IS NULL";
+FROM hold WHERE r.ctid = hold.ctid AND hold.state = 'held' AND hold.intent IS NULL");
 }
 
 /// Starts the time to pay again for these concerts and entries, at most `delay_max` later than it
