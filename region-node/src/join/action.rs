@@ -27,6 +27,20 @@ use crate::concerts::lookup;
 use crate::reservation::queue_place::QueuePlace;
 use crate::reservation::reservation_lookup::{self, ReservationLookup};
 
+/// Why a join gets no new entry.
+enum JoinFailure {
+    /// The request is refused in any case.
+    Final(Refusal),
+    /// An earlier attempt of the same request may have been accepted.
+    UnlessRetry(Refusal),
+}
+
+impl From<Refusal> for JoinFailure {
+    fn from(refusal: Refusal) -> Self {
+        Self::Final(refusal)
+    }
+}
+
 /// Adds the owner of a session to this region's queue. The status is `202` for a new entry, and
 /// `200` for the reservation that the buyer already has.
 pub(crate) async fn join_as(
@@ -38,57 +52,67 @@ pub(crate) async fn join_as(
 ) -> Result<(StatusCode, JoinAnswer), Refusal> {
     let view = lookup::find_public_concert(app, concert).await?;
     let user = buyer_hash(app, &view, &session.user)?;
-    if let Err(refusal) = check_sale_open(app, &view) {
-        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
-    }
-    check_session(&view, session)?;
-    let code = match codes::action::check_join(app, parts, &view, &request) {
-        Ok(code) => code,
-        Err(refusal) => {
-            return Box::pin(existing_or_refuse(app, &view, user, &request, refusal.into())).await;
-        }
-    };
-    let mut queue_item = code.apply(&view, queue_item(app, &view, user, &request)?)?;
-    codes::limit::count_tickets(app, &view, code, &mut queue_item);
-    for guest in &session.former_guests {
-        if let Some(joined) = Box::pin(find_place_of_guest(app, &view, *guest, &queue_item)).await {
-            codes::action::keep_code(app, &view, &joined, &request, code).await;
-            return respond_joined(app, &view, joined).await;
-        }
-    }
-    check_limit_per_person(app, &view, user, &session.former_guests, &request).await?;
-    let seats = check_adjacent_seats(&view, &queue_item);
-    if let Err(refusal) = seats.and_then(|()| check_draw_size(&view, &request)) {
-        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
-    }
-    let need = if request.any_quantity { 1 } else { request.quantity };
-    if let Err(refusal) = codes::limit::check_tickets_left(app, &view, code, &request.tiers, need) {
-        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal.into())).await;
-    }
-    let may_differ = request.code.is_some() || open_stock::may_narrow(&view, &queue_item);
-    if let Err(refusal) = open_stock::narrow(&view, &mut queue_item, app.catalog.now_ms()) {
-        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
-    }
-    if app.catalog.waiting() >= app.config.intake.queue_max {
-        let refusal = Refusal::overloaded("the region's queue is full");
-        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
-    }
-    let joined = match enqueue(app, &view, &queue_item).await {
-        Err(refusal) if refusal.code() == Code::Conflict && may_differ => {
+    let joined = match check_and_enqueue(app, parts, session, &view, user, &request).await {
+        Ok(joined) => joined,
+        Err(JoinFailure::Final(refusal)) => return Err(refusal),
+        Err(JoinFailure::UnlessRetry(refusal)) => {
             return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
         }
-        joined => joined?,
     };
-    let joined = match replace_ended(app, &view, &joined, &queue_item).await? {
-        true => enqueue(app, &view, &queue_item).await?,
-        false => joined,
-    };
-    codes::action::keep_code(app, &view, &joined, &request, code).await;
+
     let (status, answer) = respond_joined(app, &view, joined).await?;
     if let (Some(tracer), StatusCode::ACCEPTED) = (&app.tracer, status) {
         tracer.follow(parts, &answer.reservation);
     }
     Ok((status, answer))
+}
+
+async fn check_and_enqueue(
+    app: &AppState,
+    parts: &Parts,
+    session: &Session,
+    view: &ConcertView,
+    user: UserHash,
+    request: &JoinRequest,
+) -> Result<AcceptedJoin, JoinFailure> {
+    use JoinFailure::UnlessRetry;
+
+    check_sale_open(app, view).map_err(UnlessRetry)?;
+    check_session(view, session)?;
+    let code = codes::action::check_join(app, parts, view, request)
+        .map_err(|refusal| UnlessRetry(refusal.into()))?;
+    let mut queue_item = code.apply(view, queue_item(app, view, user, request)?)?;
+    codes::limit::count_tickets(app, view, code, &mut queue_item);
+    for guest in &session.former_guests {
+        if let Some(joined) = Box::pin(find_place_of_guest(app, view, *guest, &queue_item)).await {
+            codes::action::keep_code(app, view, &joined, request, code).await;
+            return Ok(joined);
+        }
+    }
+
+    check_limit_per_person(app, view, user, &session.former_guests, request).await?;
+    check_adjacent_seats(view, &queue_item).map_err(UnlessRetry)?;
+    check_draw_size(view, request).map_err(UnlessRetry)?;
+    let need = if request.any_quantity { 1 } else { request.quantity };
+    codes::limit::check_tickets_left(app, view, code, &request.tiers, need)
+        .map_err(|refusal| UnlessRetry(refusal.into()))?;
+    let may_differ = request.code.is_some() || open_stock::may_narrow(view, &queue_item);
+    open_stock::narrow(view, &mut queue_item, app.catalog.now_ms()).map_err(UnlessRetry)?;
+    if app.catalog.waiting() >= app.config.intake.queue_max {
+        return Err(UnlessRetry(Refusal::overloaded("the region's queue is full")));
+    }
+
+    let mut joined = match enqueue(app, view, &queue_item).await {
+        Err(refusal) if refusal.code() == Code::Conflict && may_differ => {
+            return Err(UnlessRetry(refusal));
+        }
+        joined => joined?,
+    };
+    if replace_ended(app, view, &joined, &queue_item).await? {
+        joined = enqueue(app, view, &queue_item).await?;
+    }
+    codes::action::keep_code(app, view, &joined, request, code).await;
+    Ok(joined)
 }
 
 /// Refuses a session without the sign-in or the solved challenge that the concert demands.
