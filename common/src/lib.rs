@@ -10,6 +10,8 @@ pub mod errors;
 pub mod fail_points;
 pub mod files;
 pub mod http;
+#[doc(hidden)]
+pub mod http_client;
 pub mod http_server;
 pub mod legacy;
 pub mod limits;

@@ -195,7 +195,7 @@ async fn with_a_certificate_buyers_are_redirected_to_https() {
     assert!(hsts.to_str().unwrap().starts_with("max-age="));
     let plain = proxy.url.replace("https:", "http:");
     assert!(proxy.client.get(plain).send().await.is_err(), "this port speaks TLS only");
-    let careful = reqwest::Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none());
+    let careful = common::http_client::builder().no_proxy();
     let careful = careful.tls_certs_only([]).build().unwrap();
     let answer = careful
         .get(format!("http://127.0.0.1:{plain_port}/concerts/demo?a=b"))

@@ -15,11 +15,10 @@ fn old_series(text: &str) -> Vec<&str> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_edge_exports_every_series_of_afaddab() {
-    common::server::install_crypto_provider();
     let setup = EdgeSetup::new("").await;
     let edge = RunningEdge::start(&setup.path, common::metrics::recorder().cloned()).await.unwrap();
 
-    let client = reqwest::Client::builder().no_proxy().build().unwrap();
+    let client = common::http_client::builder().no_proxy().build().unwrap();
     let answer = client.get(format!("http://{}/metrics", edge.admin)).send().await.unwrap();
     let text = answer.text().await.unwrap();
 

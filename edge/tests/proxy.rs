@@ -57,9 +57,9 @@ impl ShopCertificate {
 }
 
 fn client(trusted: Vec<reqwest::Certificate>) -> reqwest::Client {
-    common::server::install_crypto_provider();
-    let client = reqwest::Client::builder().no_proxy().tls_certs_only(trusted).timeout(PATIENCE);
-    client.pool_max_idle_per_host(0).redirect(reqwest::redirect::Policy::none()).build().unwrap()
+    let client =
+        common::http_client::builder().no_proxy().tls_certs_only(trusted).timeout(PATIENCE);
+    client.pool_max_idle_per_host(0).build().unwrap()
 }
 
 async fn until_status(client: &reqwest::Client, url: &str, status: u16) {

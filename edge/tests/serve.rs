@@ -31,8 +31,7 @@ async fn region_for_germany(dns: SocketAddr) -> String {
 }
 
 fn client() -> reqwest::Client {
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    reqwest::Client::builder().no_proxy().tls_certs_only([]).build().unwrap()
+    common::http_client::builder().no_proxy().tls_certs_only([]).build().unwrap()
 }
 
 async fn get(admin: SocketAddr, path: &str) -> (u16, Value) {
@@ -548,7 +547,8 @@ async fn the_admin_port_speaks_only_tls_when_it_has_a_certificate() {
     std::fs::write(&setup.path, format!("{tls}\n{text}")).unwrap();
     let edge = setup.start().await;
     let trusted = reqwest::Certificate::from_der(made.cert.der()).unwrap();
-    let client = reqwest::Client::builder().no_proxy().tls_certs_only([trusted]).build().unwrap();
+    let client =
+        common::http_client::builder().no_proxy().tls_certs_only([trusted]).build().unwrap();
     let ask = |scheme| client.get(format!("{scheme}://{}/healthz", edge.admin)).send();
     assert_eq!(ask("https").await.unwrap().status(), 200);
     assert!(ask("http").await.is_err());

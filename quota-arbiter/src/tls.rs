@@ -117,10 +117,9 @@ fn client(
         .with_protocol_versions(&[&rustls::version::TLS13, &rustls::version::TLS12])?
         .with_root_certificates(roots)
         .with_client_auth_cert(chain, key)?;
-    let client = reqwest::Client::builder()
+    let client = common::http_client::builder()
         .tls_backend_preconfigured(config)
         .no_proxy()
-        .redirect(reqwest::redirect::Policy::none())
         .connect_timeout(crate::limits::PEER_CONNECT_TIMEOUT)
         .tcp_nodelay(true);
     Ok(client.build()?)

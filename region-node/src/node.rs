@@ -69,7 +69,6 @@ use crate::requests::code_flow::CodeFlowClient;
 use crate::requests::credentials::Credentials;
 use crate::requests::headers::with_headers;
 use crate::requests::identity_provider::IdentityProviderKeys;
-use crate::requests::outside_client;
 use crate::requests::peer_regions::PeerRegions;
 use crate::requests::request_admission::RequestAdmission;
 use crate::server_certificates::{self, TlsServer};
@@ -302,7 +301,7 @@ async fn build_app(
     let catalog = Arc::new(ConcertCatalog::default());
     let payments = build_payments(&config, secrets, &db, &services)?;
     install_crypto_provider();
-    let client = outside_client::builder().connect_timeout(Duration::from_secs(2)).build()?;
+    let client = common::http_client::builder().connect_timeout(Duration::from_secs(2)).build()?;
     let public = &config.public.limits;
     let peers = secrets.peer_tls.as_ref().map(PeerTls::clients).unwrap_or_default();
     let peer_watch = Arc::new(PeerWatch::new(config.peers.keys()));
@@ -447,7 +446,7 @@ fn draw_context(app: &AppState) -> reqwest::Result<inventory::draws::DrawContext
         peers: app.peers.clients().cloned().collect(),
         backups: app.backups.clone(),
         beacon: app.config.beacon.clone(),
-        http: outside_client::builder().build()?,
+        http: common::http_client::builder().build()?,
     })
 }
 

@@ -92,11 +92,7 @@ impl CertificateAuthority {
                     .unwrap()
             }
         };
-        let client = reqwest::Client::builder().tls_backend_preconfigured(config).no_proxy();
-        client
-            .timeout(Duration::from_secs(15))
-            .redirect(reqwest::redirect::Policy::none())
-            .build()
-            .unwrap()
+        let client = common::http_client::builder().tls_backend_preconfigured(config).no_proxy();
+        client.timeout(Duration::from_secs(15)).build().unwrap()
     }
 }

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use common::errors::root_cause;
 use common::secrets::read_secret;
-use common::server::install_crypto_provider;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use region_api::wire::ReadinessAnswer;
@@ -21,7 +20,6 @@ use crate::limits::{CHECK_CONNECT_TIMEOUT, CHECK_LATE_MAX, STATUS_MAX_BYTES};
 /// HTTP client for checks, with the configured CA certificates. Requests have their own timeouts.
 pub(crate) fn http_client(config: &HealthCheckConfig) -> Result<Client, RegionTableError> {
     let wrong = |e: &dyn std::fmt::Display| RegionTableError::Client(e.to_string());
-    install_crypto_provider();
     let certificates = match &config.ca_file {
         None => Vec::new(),
         Some(path) => {
@@ -30,10 +28,8 @@ pub(crate) fn http_client(config: &HealthCheckConfig) -> Result<Client, RegionTa
             reqwest::Certificate::from_pem_bundle(&pem).map_err(|e| wrong(&e))?
         }
     };
-    Client::builder()
-        .user_agent(common::http::USER_AGENT)
+    common::http_client::builder()
         .connect_timeout(CHECK_CONNECT_TIMEOUT)
-        .redirect(reqwest::redirect::Policy::none())
         .no_proxy()
         .tls_certs_only(certificates)
         .build()

@@ -148,8 +148,7 @@ impl TestHaproxy {
         let child =
             Command::new("haproxy").arg("-db").arg("-f").arg(&file).stdout(Stdio::null()).spawn();
         let process = Process(child.unwrap_or_else(|_| panic!("{MISSING}")));
-        let _ = rustls::crypto::ring::default_provider().install_default();
-        let client = reqwest::Client::builder()
+        let client = common::http_client::builder()
             .no_proxy()
             .tls_certs_only(trusted)
             .pool_max_idle_per_host(0)
@@ -206,6 +205,7 @@ impl TestHaproxy {
 /// A client that connects from the given loopback address and gives up after four seconds:
 /// before HAProxy closes the connections of attackers, after five.
 pub(crate) fn client_at(address: IpAddr) -> reqwest::Client {
-    let client = reqwest::Client::builder().no_proxy().tls_certs_only([]).local_address(address);
+    let client =
+        common::http_client::builder().no_proxy().tls_certs_only([]).local_address(address);
     client.timeout(Duration::from_secs(4)).build().unwrap()
 }

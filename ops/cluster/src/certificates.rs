@@ -12,7 +12,6 @@ use crate::certificate_facts::CertificateFacts;
 use crate::secrets::write_once;
 use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::CertificateRole;
-use common::server::install_crypto_provider;
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose, PublicKeyData, SanType, SubjectPublicKeyInfo,
@@ -304,13 +303,11 @@ impl CertificateFiles {
 
     /// Like [`Self::anonymous_client`], for a client that has only the authority's certificate.
     pub(crate) fn client_trusting(ca_file: &Path) -> Result<reqwest::ClientBuilder> {
-        install_crypto_provider();
         // The file has two certificates while the authority is being replaced.
         let ca = reqwest::Certificate::from_pem_bundle(&Self::read(ca_file)?)
             .with_context(|| format!("reading the certificates in {}", ca_file.display()))?;
         ensure!(!ca.is_empty(), "{} contains no certificate", ca_file.display());
-        let builder = reqwest::Client::builder().tls_certs_only(ca).https_only(true).no_proxy();
-        Ok(builder.redirect(reqwest::redirect::Policy::none()))
+        Ok(common::http_client::builder().tls_certs_only(ca).https_only(true).no_proxy())
     }
 
     fn read(file: &Path) -> Result<Vec<u8>> {

@@ -4,7 +4,6 @@
 use crate::{ClusterError, ClusterFile, RegionAccess};
 use anyhow::{Context as _, Result, anyhow};
 use common::errors::root_cause;
-use common::server::install_crypto_provider;
 use common::tls::read_certificates;
 use region_api::{Problem, RegionName};
 use serde::Serialize;
@@ -31,15 +30,14 @@ pub fn http() -> Result<reqwest::Client> {
 pub fn http_trusting<'a>(
     ca_files: impl IntoIterator<Item = &'a PathBuf>,
 ) -> Result<reqwest::Client> {
-    install_crypto_provider();
     let mut authorities = Vec::new();
     for file in ca_files {
         for certificate in read_certificates("admin_ca_file", file)? {
             authorities.push(reqwest::Certificate::from_der(&certificate)?);
         }
     }
-    Ok(reqwest::Client::builder()
-        .user_agent(common::http::USER_AGENT)
+    Ok(common::http_client::builder()
+        .redirect(reqwest::redirect::Policy::default())
         .tls_certs_merge(authorities)
         .timeout(TIMEOUT)
         .connect_timeout(Duration::from_secs(2))
@@ -287,8 +285,7 @@ mod tests {
             other_urls: vec![start_node(Some(200)).await],
             chosen: Arc::new(AtomicUsize::new(chosen)),
         };
-        install_crypto_provider();
-        let http = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
+        let http = common::http_client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
         access.fetch_json::<()>(http.request(method, format!("{first}/v1/x"))).await.is_ok()
     }
 

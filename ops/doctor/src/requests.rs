@@ -10,21 +10,18 @@ use std::path::Path;
 
 /// A client that trusts the system's authorities and those in `ca_file`, which `key` names.
 pub(crate) fn client_trusting(key: &str, ca_file: Option<&Path>) -> Result<Client> {
-    common::server::install_crypto_provider();
     let mut authorities = Vec::new();
     if let Some(file) = ca_file {
         for certificate in common::tls::read_certificates(key, file)? {
             authorities.push(reqwest::Certificate::from_der(&certificate)?);
         }
     }
-    build_client(Client::builder().tls_certs_merge(authorities))
+    build_client(common::http_client::builder().tls_certs_merge(authorities))
 }
 
-/// Follows no redirects, like the provider when it sends webhooks.
+/// Adds the time limits, and keeps the server's certificate with each answer.
 pub(crate) fn build_client(builder: ClientBuilder) -> Result<Client> {
-    let builder = builder.tls_info(true).redirect(reqwest::redirect::Policy::none());
-    let builder = builder.user_agent(common::http::USER_AGENT);
-    Ok(builder.connect_timeout(CONNECT_TIMEOUT).timeout(REQUEST_TIMEOUT).build()?)
+    Ok(builder.tls_info(true).connect_timeout(CONNECT_TIMEOUT).timeout(REQUEST_TIMEOUT).build()?)
 }
 
 pub(crate) async fn send(request: RequestBuilder) -> Result<Response> {

@@ -548,10 +548,10 @@ mod tests {
     async fn the_wait_for_a_place_is_not_counted_as_the_servers_time() {
         const ACCEPTED: &str = "HTTP/1.1 202 Accepted\r\n\r\n\
             {\"reservation\":\"r\",\"status\":\"queued\",\"region\":\"east\"}";
-        common::server::install_crypto_provider();
         let node = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", node.local_addr().unwrap());
-        let (http, places) = (Client::builder().no_proxy().build().unwrap(), RequestPlaces::new(2));
+        let (http, places) =
+            (common::http_client::builder().no_proxy().build().unwrap(), RequestPlaces::new(2));
         let client = BuyerClient::new(http, places.clone(), url, None);
         let tally = CrowdTally::default();
         let parameters = JoinParameters {
@@ -584,10 +584,10 @@ mod tests {
 
     #[tokio::test]
     async fn an_unanswered_poll_leaves_the_places_of_payments_free() {
-        common::server::install_crypto_provider();
         let node = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", node.local_addr().unwrap());
-        let (http, places) = (Client::builder().no_proxy().build().unwrap(), RequestPlaces::new(2));
+        let (http, places) =
+            (common::http_client::builder().no_proxy().build().unwrap(), RequestPlaces::new(2));
         let client = BuyerClient::new(http, places.clone(), url, None);
         let _poll = tokio::spawn(async move { client.poll("session", "reservation").await });
 

@@ -323,8 +323,8 @@ fn build_pools(target: &LoadTarget, idle_max: usize) -> Arc<[ConnectionPool]> {
 }
 
 pub(crate) fn build_http_client(idle_max: usize) -> Result<reqwest::Client> {
-    reqwest::Client::builder()
-        .user_agent(common::http::USER_AGENT)
+    common::http_client::builder()
+        .redirect(reqwest::redirect::Policy::default())
         .timeout(BUYER_REQUEST_TIMEOUT)
         .pool_max_idle_per_host(idle_max)
         .pool_idle_timeout(POOL_IDLE_TIMEOUT)

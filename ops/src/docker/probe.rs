@@ -28,7 +28,11 @@ pub(super) async fn run(args: ProbeArgs) -> Result<()> {
         }
         None => Vec::new(),
     };
-    let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().timeout(TIMEOUT);
+    let client = common::http_client::builder()
+        .redirect(reqwest::redirect::Policy::default())
+        .tls_certs_only(trusted)
+        .no_proxy()
+        .timeout(TIMEOUT);
     let answer = client.build()?.get(&args.url).send().await?;
     if answer.status().is_success() {
         return Ok(());

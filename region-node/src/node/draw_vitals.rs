@@ -4,7 +4,6 @@
 
 use crate::app::AppState;
 use crate::limits::{BEACON_CHECK_AGE_MS, BEACON_CHECK_INTERVAL, DRAW_VITALS_TIMEOUT};
-use crate::requests::outside_client;
 use arbiter_api::draws::{BeaconVitals, DrawVitals, SealVitals, WinnersVitals};
 use arbiter_api::limits::REPORTED_DRAWS_MAX;
 use inventory::draws::{BeaconConfig, status};
@@ -91,7 +90,7 @@ impl DrawReadings {
         let published = store::clock::now_ms().saturating_sub(BEACON_CHECK_AGE_MS);
         let (config, round) = (config.clone(), round_at(Timestamp::from_ms(published)));
         self.beacon_check.spawn(async move {
-            let Ok(http) = outside_client::builder().build() else { return false };
+            let Ok(http) = common::http_client::builder().build() else { return false };
             let fetched = config.fetch_round(&http, round).await;
             fetched.inspect_err(|error| tracing::warn!(error, "draws.beacon_check_failed")).is_ok()
         });

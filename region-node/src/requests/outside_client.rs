@@ -3,15 +3,9 @@
 use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
 use http::header::LOCATION;
-use reqwest::redirect::Policy;
 use serde::de::DeserializeOwned;
 
 use crate::limits;
-
-/// Follows no redirects, so that requests go only to configured addresses.
-pub(crate) fn builder() -> reqwest::ClientBuilder {
-    reqwest::Client::builder().user_agent(common::http::USER_AGENT).redirect(Policy::none())
-}
 
 /// Fetches a JSON document. Errors leave out its address, which may have credentials.
 pub(super) async fn fetch_json<T: DeserializeOwned>(

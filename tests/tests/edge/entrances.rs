@@ -134,8 +134,8 @@ impl ShopEntrance {
 
     /// A client that connects from the given loopback address.
     pub(super) fn client(&self, from: [u8; 4]) -> Client {
-        let client = Client::builder().tls_backend_preconfigured((*self.tls).clone()).no_proxy();
-        let client = client.redirect(reqwest::redirect::Policy::none()).timeout(PATIENCE);
+        let client = common::http_client::builder().no_proxy().timeout(PATIENCE);
+        let client = client.tls_backend_preconfigured((*self.tls).clone());
         client.local_address(IpAddr::from(from)).build().unwrap()
     }
 

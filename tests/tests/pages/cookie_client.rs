@@ -1,7 +1,7 @@
 //! A client of the pages that keeps cookies like a browser, and follows no redirect.
 
 use reqwest::header::{ACCEPT, CONTENT_LOCATION, COOKIE, LOCATION, SET_COOKIE};
-use reqwest::{Client, RequestBuilder, redirect};
+use reqwest::{Client, RequestBuilder};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
@@ -36,7 +36,7 @@ impl PageAnswer {
 
 impl CookieClient {
     pub(crate) fn new(node: SocketAddr) -> Self {
-        let http = Client::builder().no_proxy().redirect(redirect::Policy::none());
+        let http = common::http_client::builder().no_proxy();
         Self { http: http.build().unwrap(), node, cookies: BTreeMap::new() }
     }
 

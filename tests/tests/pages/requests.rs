@@ -1,7 +1,7 @@
 //! The requests behind the pages: cookies, forms of other sites, and sizes.
 
 use reqwest::header::{ACCEPT, ACCEPT_ENCODING, COOKIE, LOCATION, ORIGIN, SET_COOKIE};
-use reqwest::{Client, RequestBuilder, Response, StatusCode, redirect};
+use reqwest::{Client, RequestBuilder, Response, StatusCode};
 use serde_json::json;
 use tests::wait_until;
 
@@ -20,7 +20,7 @@ struct SimpleBrowser {
 
 impl SimpleBrowser {
     fn new(shop: &TestShop) -> Self {
-        let client = Client::builder().no_proxy().redirect(redirect::Policy::none());
+        let client = common::http_client::builder().no_proxy();
         Self { client: client.build().unwrap(), site: shop.address("") }
     }
 

@@ -153,7 +153,7 @@ impl WebPhone {
         let browser = json!({ "browserName": "chrome", "goog:chromeOptions": options,
                               "goog:loggingPrefs": { "browser": "ALL" } });
         let capabilities = json!({ "capabilities": { "alwaysMatch": browser } });
-        let client = reqwest::Client::builder().no_proxy().build().unwrap();
+        let client = common::http_client::builder().no_proxy().build().unwrap();
         let sessions = format!("http://127.0.0.1:{port}/session");
         let begun = Instant::now();
         let opened = loop {

@@ -52,7 +52,11 @@ pub(crate) struct Answer {
 impl ClusterClients {
     pub(crate) fn new(servers: &TestCluster, mail: MailServer) -> Self {
         Self {
-            http: reqwest::Client::builder().timeout(WAIT_MAX).build().unwrap(),
+            http: common::http_client::builder()
+                .redirect(reqwest::redirect::Policy::default())
+                .timeout(WAIT_MAX)
+                .build()
+                .unwrap(),
             arbiters: servers.operator().unwrap().with_patience(WAIT_MAX),
             mail,
             file: servers.cluster_file(),

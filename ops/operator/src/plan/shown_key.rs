@@ -26,11 +26,7 @@ pub(super) async fn costliest_key(context: &CommandContext) -> Option<ShopKey> {
 }
 
 async fn fetch_key(url: &str) -> Option<ShopKey> {
-    common::server::install_crypto_provider();
-    let client = reqwest::Client::builder()
-        .user_agent(common::http::USER_AGENT)
-        .redirect(reqwest::redirect::Policy::none())
-        .timeout(Duration::from_secs(SHOP_TIMEOUT_S))
-        .tls_info(true);
+    let client =
+        common::http_client::builder().timeout(Duration::from_secs(SHOP_TIMEOUT_S)).tls_info(true);
     ShopKey::shown_in(&client.build().ok()?.get(format!("{url}/healthz")).send().await.ok()?)
 }

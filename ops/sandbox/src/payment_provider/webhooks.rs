@@ -87,8 +87,8 @@ pub(crate) async fn run(
     mut jobs: mpsc::UnboundedReceiver<WebhookJob>,
     shutdown: CancellationToken,
 ) {
-    let client = match reqwest::Client::builder()
-        .user_agent(common::http::USER_AGENT)
+    let client = match common::http_client::builder()
+        .redirect(reqwest::redirect::Policy::default())
         .timeout(limits::DELIVERY_TIMEOUT)
         .build()
     {

@@ -116,13 +116,12 @@ mod tests {
 
     /// A server that gives this answer to every request.
     async fn serve(body: impl Into<Vec<u8>>) -> (Client, Url) {
-        common::server::install_crypto_provider();
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap()).parse().unwrap();
         let body: Vec<u8> = body.into();
         let router = axum::Router::new().fallback(move || std::future::ready(body.clone()));
         tokio::spawn(axum::serve(listener, router).into_future());
-        (Client::builder().no_proxy().build().unwrap(), url)
+        (common::http_client::builder().no_proxy().build().unwrap(), url)
     }
 
     #[tokio::test]

@@ -146,11 +146,10 @@ mod tests {
         router: Router,
         requests: &[BuyerTicketsRequest],
     ) -> Result<Vec<BuyerTicketsAnswer>, BuyerMessageError> {
-        common::server::install_crypto_provider();
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap()).parse().unwrap();
         tokio::spawn(axum::serve(listener, router).into_future());
-        ask(&Client::builder().no_proxy().build().unwrap(), &url, requests).await
+        ask(&common::http_client::builder().no_proxy().build().unwrap(), &url, requests).await
     }
 
     #[tokio::test]

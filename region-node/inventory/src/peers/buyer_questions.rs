@@ -114,7 +114,6 @@ mod tests {
 
     #[tokio::test]
     async fn only_one_batch_waits_for_a_slow_region_and_a_probe_finds_it_quick_again() {
-        common::server::install_crypto_provider();
         let recovered = CancellationToken::new();
         let awaited = recovered.clone();
         let answer = move |_: bytes::Bytes| {
@@ -126,7 +125,7 @@ mod tests {
         tokio::spawn(axum::serve(listener, router).into_future());
 
         let east = RegionQuestions::new(RegionName::new("east").unwrap(), address, Arc::default());
-        let http = || Arc::new(Client::builder().no_proxy().build().unwrap());
+        let http = || Arc::new(common::http_client::builder().no_proxy().build().unwrap());
         let (concert, users) = ("demo".parse().unwrap(), vec![uuid::Uuid::new_v4()]);
         let requests = [BuyerTicketsRequest { concert, users, identities: Vec::new() }];
         assert_eq!(east.ask_if_due(http, &requests).await, None);

@@ -216,7 +216,7 @@ impl PeerIdentity {
 }
 
 fn http_client(tls: &ClientConfig, nodes: &PeerNodes) -> reqwest::Result<reqwest::Client> {
-    let mut builder = reqwest::Client::builder();
+    let mut builder = common::http_client::builder();
     if !nodes.further.is_empty() {
         builder = builder.dns_resolver(nodes.clone());
     }
@@ -226,7 +226,6 @@ fn http_client(tls: &ClientConfig, nodes: &PeerNodes) -> reqwest::Result<reqwest
         .no_proxy()
         .connect_timeout(limits::PEER_CONNECT_TIMEOUT)
         .pool_idle_timeout(limits::PEER_IDLE_TIMEOUT)
-        .redirect(reqwest::redirect::Policy::none())
         .build()
 }
 

@@ -324,13 +324,12 @@ fn build_client(
         )
         .into());
     }
-    let client = reqwest::Client::builder()
+    let client = common::http_client::builder()
         .tls_certs_only(ca)
         .identity(reqwest::Identity::from_pem(&files.identity).map_err(&invalid_identity)?)
         .https_only(true)
         .connect_timeout(limits::CONNECT_TIMEOUT)
         .tcp_nodelay(true)
-        .redirect(reqwest::redirect::Policy::none())
         .no_proxy();
     Ok(client.build().map_err(invalid_identity)?)
 }

@@ -21,7 +21,6 @@ use http::header::CONTENT_TYPE;
 use parking_lot::Mutex;
 use region_api::wire::{OrderLine, PaidBy, SoldTicket};
 use region_api::{ConcertName, Money, RegionName, TicketSeat, TierName, Timestamp};
-use reqwest::redirect::Policy;
 use serde::Serialize;
 use sha2::Sha256;
 use std::sync::Arc;
@@ -97,11 +96,7 @@ impl SellerWebhookSender {
         db: Db,
         tickets: TicketService,
     ) -> Result<Self, SellerWebhookError> {
-        let client = reqwest::Client::builder()
-            .timeout(limits::DELIVERY_TIMEOUT)
-            .redirect(Policy::none())
-            .user_agent(common::http::USER_AGENT)
-            .build()?;
+        let client = common::http_client::builder().timeout(limits::DELIVERY_TIMEOUT).build()?;
         let keys = secrets.reveal().lines().map(parse_key).collect::<Option<Vec<_>>>();
         let keys = keys.ok_or(SellerWebhookError::Secret)?;
         let paused_until = Arc::new(Mutex::new(Instant::now()));

@@ -11,7 +11,6 @@ use http::request::Parts;
 use tokio::sync::Semaphore;
 
 use crate::limits;
-use crate::requests::outside_client;
 
 /// Start of the path of a challenge.
 pub(super) const CHALLENGE_PATH: &str = "/.well-known/acme-challenge/";
@@ -27,7 +26,7 @@ impl AcmeRelay {
     pub(super) fn new(host_and_port: &str) -> reqwest::Result<Self> {
         Ok(Self {
             host_and_port: host_and_port.to_owned(),
-            http: outside_client::builder().no_proxy().pool_max_idle_per_host(0).build()?,
+            http: common::http_client::builder().no_proxy().pool_max_idle_per_host(0).build()?,
             places: Semaphore::new(limits::ACME_REQUESTS_MAX),
         })
     }

@@ -10,7 +10,6 @@ use crate::provider::provider_watch::ProviderWatch;
 use axum::body::{Body, to_bytes};
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
-use common::server::install_crypto_provider;
 use futures::future::BoxFuture;
 use region_api::payment_provider::STRIPE_API_VERSION;
 use std::time::{Duration, Instant};
@@ -52,12 +51,9 @@ impl StripeClient {
         base: Url,
         key: Reloaded<SecretVersions>,
     ) -> Result<Self, StripeClientError> {
-        install_crypto_provider();
-        let client = reqwest::Client::builder()
+        let client = common::http_client::builder()
             .connect_timeout(CONNECT_TIMEOUT)
             .timeout(REQUEST_TIMEOUT)
-            .redirect(reqwest::redirect::Policy::none())
-            .user_agent(common::http::USER_AGENT)
             .build()
             .map_err(|error| StripeClientError(error.to_string()))?;
         Ok(Self { name, base, key, client, watch: ProviderWatch::default() })
