@@ -11,6 +11,7 @@ use crate::common::{mmdb, query, subnet, until, with_opt};
 use edge::server::RunningEdge;
 use hickory_proto::op::Message;
 use hickory_proto::serialize::binary::BinDecodable;
+use local::StateWait;
 use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpListener, TcpStream};
@@ -476,14 +477,11 @@ async fn a_flood_over_udp_is_limited_and_clients_with_a_cookie_are_not() {
 
 /// Connects until a place is free: connections that have just ended may still have theirs.
 async fn place(dns: SocketAddr, ask: &[u8]) -> TcpStream {
-    for _ in 0..1_000 {
+    let connect = || async {
         let mut stream = TcpStream::connect(dns).await.unwrap();
-        if tcp(&mut stream, ask).await.is_some() {
-            return stream;
-        }
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-    panic!("no place");
+        tcp(&mut stream, ask).await.map(|_| stream).ok_or("no place")
+    };
+    StateWait::seconds(10).until_ok(connect).await.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]

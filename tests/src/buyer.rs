@@ -1,11 +1,10 @@
 //! A buyer who uses the public interface of a region.
 
 use crate::raw_http::{self, RawAnswer, call};
-use harness::TestRegion;
 use harness::cluster::{ClusterFile, read_secret};
+use harness::{StateWait, TestRegion};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// A buyer with a session.
@@ -76,7 +75,7 @@ impl Buyer {
         what: &str,
         fits: impl Fn(&Value) -> bool,
     ) -> Value {
-        let begun = Instant::now();
+        let wait = StateWait::seconds(40).every_ms(550);
         loop {
             let answer = self.poll(reservation).await;
             assert_eq!(answer.status, 200, "{}", answer.text());
@@ -84,8 +83,7 @@ impl Buyer {
             if fits(&seen) {
                 return seen;
             }
-            assert!(begun.elapsed() < Duration::from_secs(40), "waited for {what}: {seen}");
-            tokio::time::sleep(Duration::from_millis(550)).await;
+            assert!(wait.pause().await, "waited for {what}: {seen}");
         }
     }
 

@@ -17,29 +17,26 @@ pub mod wallet_files;
 
 pub use sale_model as model;
 
-use harness::TestCluster;
 use harness::local::own_address;
+use harness::{StateWait, TestCluster};
 use std::time::{Duration, Instant};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
 const WAIT_MAX: Duration = Duration::from_secs(40);
-const PAUSE_MIN: Duration = Duration::from_millis(10);
-const PAUSE_MAX: Duration = Duration::from_millis(200);
 
 /// Waits until a condition holds, for at most 40 seconds.
 pub async fn wait_until(what: &str, condition: impl AsyncFnMut() -> bool) {
     wait_within(WAIT_MAX, what, condition).await;
 }
 
-/// Waits until a condition holds. Returns how long that took. The pause between two checks grows,
-/// because many checks start a program or open a connection.
+/// Waits until a condition holds. Returns how long that took.
 pub async fn wait_within(
     most: Duration,
     what: &str,
     condition: impl AsyncFnMut() -> bool,
 ) -> Duration {
-    wait_with_pauses(PAUSE_MAX, most, what, condition).await
+    wait_with_pauses(StateWait::at_most(most), what, condition).await
 }
 
 /// Like [`wait_until`] with short pauses: to measure a time, or to catch a passing state.
@@ -51,21 +48,17 @@ pub async fn watch_until(what: &str, condition: impl AsyncFnMut() -> bool) {
 /// Like [`watch_until`], with another time limit.
 #[doc(hidden)]
 pub async fn watch_within(most: Duration, what: &str, condition: impl AsyncFnMut() -> bool) {
-    wait_with_pauses(PAUSE_MIN, most, what, condition).await;
+    wait_with_pauses(StateWait::at_most(most).every_ms(10), what, condition).await;
 }
 
 async fn wait_with_pauses(
-    pause_max: Duration,
-    most: Duration,
+    wait: StateWait,
     what: &str,
     mut condition: impl AsyncFnMut() -> bool,
 ) -> Duration {
     let begun = Instant::now();
     while !condition().await {
-        let waited = begun.elapsed();
-        assert!(waited < most, "not within {most:?}: {what}");
-        // A share of the time so far keeps short waits short. No pause extends the limit.
-        tokio::time::sleep((waited / 5).clamp(PAUSE_MIN, pause_max).min(most - waited)).await;
+        assert!(wait.pause().await, "not within {:.1?}: {what}", begun.elapsed());
     }
     begun.elapsed()
 }

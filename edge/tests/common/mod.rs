@@ -3,14 +3,16 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use edge::config::EdgeSettings;
 use edge::dns::{AnswerMode, AnswerOutcome, DnsTransport, QueryContext, answer};
 use edge::routing::{RegionAvailability, SpilloverShares};
 use edge::snapshot::AnswerSnapshot;
+use futures::FutureExt as _;
 use hickory_proto::op::Message;
 use hickory_proto::serialize::binary::BinDecodable;
+use local::StateWait;
 
 pub(crate) mod haproxy;
 pub(crate) mod mmdb;
@@ -118,11 +120,7 @@ pub(crate) async fn until<F: Future<Output = bool>>(
     timeout: Duration,
     mut holds: impl FnMut() -> F,
 ) {
-    let begun = Instant::now();
-    while !holds().await {
-        assert!(begun.elapsed() < timeout, "not within {timeout:?}: {what}");
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
+    StateWait::at_most(timeout).every_ms(10).until(what, || holds().map(Ok)).await.unwrap();
 }
 
 /// All regions healthy, without spillover.

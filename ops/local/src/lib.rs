@@ -23,6 +23,7 @@ mod partition_proxy;
 mod region_servers;
 mod replaced_servers;
 mod sandbox_beacon;
+mod state_wait;
 mod test_cluster;
 mod test_region;
 
@@ -37,5 +38,7 @@ pub use partition_proxy::PartitionProxy;
 pub use region_servers::count_pending_work;
 pub use region_servers::{add_region_database, free_address, wait_until_settled};
 pub use replaced_servers::ReplacedServers;
+#[doc(hidden)]
+pub use state_wait::StateWait;
 pub use test_cluster::{ClusterRegion, TestCluster, TestClusterSpec};
 pub use test_region::{TestRegion, TestRegionSpec};

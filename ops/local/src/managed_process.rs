@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, bail};
 use nix::sys::signal::Signal;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// A program with its configuration file, running or not.
 pub struct ManagedProcess {
@@ -109,27 +109,13 @@ impl ManagedProcess {
 
     /// Waits until the process exits by itself. Returns false if it is still running after `most`.
     pub async fn ends_within(&mut self, most: Duration) -> bool {
-        let deadline = Instant::now() + most;
-        while !self.ended() {
-            if Instant::now() > deadline {
-                return false;
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-        true
+        self.ended() || self.exits_within(most).await.is_some()
     }
 
     /// Waits until the process exits by itself and returns its status, or `None` if it is still
     /// running after `most`.
     pub async fn exits_within(&mut self, most: Duration) -> Option<ExitStatus> {
-        let deadline = Instant::now() + most;
-        loop {
-            let ended = self.started.as_mut().and_then(StartedProcess::ended);
-            if ended.is_some() || Instant::now() > deadline {
-                return ended;
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        self.started.as_mut()?.exits_within(most).await
     }
 }
 

@@ -1,5 +1,6 @@
 //! The servers that a region needs beside its nodes: PostgreSQL, Redis, payment provider.
 
+use crate::StateWait;
 use crate::cluster_plan::RegionPlan;
 use crate::servers::testing::ROLE;
 use crate::servers::{
@@ -13,7 +14,7 @@ use region_api::RegionName;
 use sandbox::payment_provider::SandboxConfig;
 use std::net::SocketAddr;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// Counts the holds, refunds, sales to roll up, webhooks and outbox rows that wait in a region.
@@ -31,13 +32,13 @@ pub async fn count_pending_work(sql: &tokio_postgres::Client) -> Result<Vec<i64>
 
 /// Waits until no work is pending in one region's database.
 pub async fn wait_until_settled(sql: &tokio_postgres::Client, most: Duration) -> Result<()> {
-    let deadline = Instant::now() + most;
+    let wait = StateWait::at_most(most).every_ms(100);
     loop {
         let pending = count_pending_work(sql).await?;
         if pending.iter().all(|count| *count == 0) {
             return Ok(());
         }
-        if Instant::now() > deadline {
+        if !wait.pause().await {
             let holds = "SELECT coalesce(string_agg(concat_ws(' ', r.entry, r.state, r.extended, \
                  r.hold_expires_at, p.intent, p.status, p.check_after), '; '), '') \
                  FROM reservation r LEFT JOIN payment p ON p.intent = r.intent \
@@ -48,7 +49,6 @@ pub async fn wait_until_settled(sql: &tokio_postgres::Client, most: Duration) ->
                  outbox rows: {holds}"
             );
         }
-        tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
 

@@ -1,5 +1,6 @@
 //! Starts a program of a cluster in its folder, and waits until it is ready.
 
+use crate::StateWait;
 use crate::servers::process::{self, LaunchSpec, ProcessRecord, StartedProcess};
 use crate::servers::{ProcessLifetime, tail};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
@@ -7,7 +8,7 @@ use common::errors::root_cause;
 use std::ffi::OsString;
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Pause between two checks of one of our programs.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
@@ -35,11 +36,10 @@ pub async fn repeat_check<T, F: Future<Output = Result<T>>>(
     check: impl Fn() -> F,
     mut has_ended: impl FnMut() -> bool,
 ) -> Result<()> {
-    let begun = Instant::now();
+    let wait = StateWait::at_most(within).every_ms(pause.as_millis() as u64);
     while let Err(error) = check().await {
         ensure!(!has_ended(), "it ended");
-        ensure!(begun.elapsed() <= within, error);
-        tokio::time::sleep(pause).await;
+        ensure!(wait.pause().await, error);
     }
     Ok(())
 }

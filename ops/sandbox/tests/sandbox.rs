@@ -7,6 +7,7 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::routing::post;
+use local::StateWait;
 use local::servers::python_program::PYTHON_WITH_STRIPE;
 use parking_lot::Mutex;
 use sandbox::payment_provider::{SandboxConfig, run, signature};
@@ -302,11 +303,10 @@ async fn webhooks_can_be_retried_duplicated_dropped_and_reordered() {
         .await;
     sandbox.event_types(2).await;
     // The inbox has an event before the sandbox has the answer.
-    let begun = std::time::Instant::now();
+    let wait = StateWait::seconds(30).every_ms(10);
     let webhooks = || sandbox.control(reqwest::Method::GET, "/control/webhooks", Value::Null);
     while webhooks().await["pending"] != 0 {
-        assert!(begun.elapsed() < Duration::from_secs(30), "webhooks stay pending");
-        tokio::time::sleep(Duration::from_millis(10)).await;
+        assert!(wait.pause().await, "webhooks stay pending");
     }
     assert_eq!(sandbox.inbox.received.lock().len(), 2);
 }

@@ -12,9 +12,10 @@
 use super::bench_region::BenchRegion;
 use super::report::{BenchLimit, BenchResult};
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, ensure};
 use load::bench_requests::{BenchUsers, JoinRequests};
 use load::generator::{GeneratorLimits, run_generator};
+use local::StateWait;
 use serde_json::json;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
@@ -133,7 +134,8 @@ async fn measure_allocator(
             .await?;
         Ok(row.get(0))
     };
-    let deadline = Instant::now() + DECIDED_WITHIN;
+    // Polls rarely, because each query takes processor time from the allocator.
+    let wait = StateWait::at_most(DECIDED_WITHIN).every_ms(20);
     let mut first = None;
     loop {
         let now = decided().await?;
@@ -144,11 +146,7 @@ async fn measure_allocator(
             let rate = (now - before) as f64 / since.elapsed().as_secs_f64();
             return Ok(rate);
         }
-        if Instant::now() > deadline {
-            bail!("the allocator decided {now} of {RESERVATIONS} in {DECIDED_WITHIN:?}");
-        }
-        // Polls rarely, because each query takes processor time from the allocator.
-        tokio::time::sleep(Duration::from_millis(20)).await;
+        ensure!(wait.pause().await, "decided {now} of {RESERVATIONS} in {DECIDED_WITHIN:?}");
     }
 }
 

@@ -10,6 +10,7 @@ use super::{BenchOptions, FILL_TIME_MAX, print_round};
 use anyhow::{Result, ensure};
 use load::bench_requests::{BenchUsers, JoinRequests};
 use load::generator::{GeneratorLimits, run_generator};
+use local::StateWait;
 use region_api::SeatMap;
 use region_api::seat_map::{SeatBlock, SeatPlan};
 use serde_json::json;
@@ -76,7 +77,8 @@ async fn sell_out(shape: SaleShape, options: &BenchOptions) -> Result<DecisionCo
 
     let sql = region.sql().await?;
     let progress = sql.prepare(PROGRESS).await?;
-    let deadline = Instant::now() + SOLD_OUT_WITHIN;
+    // Polls rarely, because each query takes processor time from the allocator.
+    let wait = StateWait::at_most(SOLD_OUT_WITHIN).every_ms(20);
     let mut first = None;
     loop {
         let row = sql.query_one(&progress, &[]).await?;
@@ -91,9 +93,7 @@ async fn sell_out(shape: SaleShape, options: &BenchOptions) -> Result<DecisionCo
             let processor_us = time.as_secs_f64() * 1e6 / decisions;
             return Ok(DecisionCost { decisions_per_s, processor_us });
         }
-        ensure!(Instant::now() < deadline, "tickets are left after {decided} decisions");
-        // Polls rarely, because each query takes processor time from the allocator.
-        tokio::time::sleep(Duration::from_millis(20)).await;
+        ensure!(wait.pause().await, "tickets are left after {decided} decisions");
     }
 }
 

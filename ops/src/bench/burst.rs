@@ -7,11 +7,12 @@
 use super::bench_region::BenchRegion;
 use super::report::BenchResult;
 use super::{BenchOptions, print_round};
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 use load::bench_requests::{BenchUsers, JoinRequests, PollRequests};
 use load::generator::{GeneratorLimits, run_generator};
+use local::StateWait;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Buyers polled after the burst, evenly distributed.
 const SAMPLE: u64 = 2_000;
@@ -77,7 +78,7 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
 }
 
 async fn wait_until_decided(region: &BenchRegion, concert: &str, requests: u64) -> Result<()> {
-    let deadline = Instant::now() + DECIDED_WITHIN;
+    let wait = StateWait::at_most(DECIDED_WITHIN).every_ms(20);
     loop {
         let status = region.concert_status(concert).await?;
         let held: i64 = status.pools.iter().map(|pool| pool.columns.held()).sum();
@@ -86,12 +87,7 @@ async fn wait_until_decided(region: &BenchRegion, concert: &str, requests: u64) 
         if available == 0 && held as u64 + queued == requests {
             return Ok(());
         }
-        if Instant::now() > deadline {
-            bail!(
-                "after {DECIDED_WITHIN:?}: {available} tickets free, {held} held, {queued} \
-                 waiting, {requests} accepted"
-            );
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
+        let seen = format!("{available} tickets free, {held} held, {queued} waiting");
+        ensure!(wait.pause().await, "after {DECIDED_WITHIN:?}: {seen}, {requests} accepted");
     }
 }

@@ -9,6 +9,7 @@ use super::{BenchOptions, FILL_TIME_MAX, print_round};
 use anyhow::{Result, ensure};
 use load::bench_requests::{BenchUsers, JoinRequests};
 use load::generator::{GeneratorLimits, run_generator};
+use local::StateWait;
 use region_api::Timestamp;
 use region_api::draw::{round_at, time_of_round};
 use serde_json::json;
@@ -117,10 +118,6 @@ async fn close_and_seal(sql: &Client, entries: u64) -> Result<Timestamp> {
 }
 
 async fn wait_for(sql: &Client, condition: &str) -> Result<()> {
-    let deadline = Instant::now() + STEP_TIME_MAX;
-    while !sql.query_one(condition, &[]).await?.get::<_, bool>(0) {
-        ensure!(Instant::now() < deadline, "not within {STEP_TIME_MAX:?}: {condition}");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    Ok(())
+    let holds = || async { Ok(sql.query_one(condition, &[]).await?.get(0)) };
+    StateWait::at_most(STEP_TIME_MAX).every_ms(50).until(condition, holds).await
 }

@@ -7,7 +7,7 @@
 use super::processor_time::{ProgramUsage, usage_of_descendants};
 use super::report::{BenchLimit, BenchResult, median};
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 use arbiter_api::CommandReply;
 use bytes::Bytes;
 use cluster::client;
@@ -16,7 +16,7 @@ use http::{Request, StatusCode};
 use http_body_util::Full;
 use load::bench_requests::{BenchUsers, JoinRequests};
 use load::generator::{GeneratorLimits, RequestSource, run_generator};
-use local::{LinkQuality, TestCluster, TestClusterSpec};
+use local::{LinkQuality, StateWait, TestCluster, TestClusterSpec};
 use operator::clock::now;
 use operator::{concert, output};
 use quota_protocol::RegionId;
@@ -114,12 +114,9 @@ pub(super) async fn wait_until(
     what: &str,
     mut condition: impl AsyncFnMut() -> Result<bool>,
 ) -> Result<()> {
-    let begun = Instant::now();
+    let wait = StateWait::at_most(WAIT_MAX).every_ms(20);
     while !condition().await? {
-        if begun.elapsed() > WAIT_MAX {
-            bail!("not within {WAIT_MAX:?}: {what}");
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
+        ensure!(wait.pause().await, "not within {WAIT_MAX:?}: {what}");
     }
     Ok(())
 }

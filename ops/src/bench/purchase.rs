@@ -19,6 +19,7 @@ use futures::future::try_join_all;
 use load::bench_requests::{BenchUsers, JoinRequests};
 use load::generator::{GeneratorLimits, run_generator};
 use load::shared_connections::{ReadAnswer as _, SharedConnections};
+use local::StateWait;
 use region_api::wire::{
     JoinAnswer, PaymentAnswer, Reservation, ReservationStatus, SessionAnswer, Ticket,
 };
@@ -192,12 +193,9 @@ async fn alternate(
 }
 
 async fn wait_for_invoices(sql: &tokio_postgres::Client) -> Result<()> {
-    let began = Instant::now();
-    while sql.query_opt("SELECT FROM invoice_due LIMIT 1", &[]).await?.is_some() {
-        ensure!(began.elapsed() < NUMBERING_TIME_MAX, "the node does not issue the invoices");
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-    Ok(())
+    let due = "SELECT FROM invoice_due LIMIT 1";
+    let are_issued = || async { Ok(sql.query_opt(due, &[]).await?.is_none()) };
+    StateWait::at_most(NUMBERING_TIME_MAX).every_ms(10).until("all invoices", are_issued).await
 }
 
 /// Requests that the echo server answers in a second.

@@ -25,11 +25,11 @@ use load::crowd_plan::ArrivalCurve;
 use load::crowd_tally::BuyerOutcome;
 use load::ticket_uses::TicketUses;
 use load::{LoadOptions, LoadResult, LoadTarget, RegionLookup};
-use local::LinkQuality;
+use local::{LinkQuality, StateWait};
 use region_api::wire::Concert;
 use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::runtime::Runtime;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -470,16 +470,13 @@ pub(super) async fn wait_for<T>(
     what: &str,
     mut look: impl AsyncFnMut() -> Result<Option<T>>,
 ) -> Result<T> {
-    let begun = Instant::now();
+    let wait = StateWait::at_most(WAIT_MAX).every_ms(200);
     loop {
         let error = match look().await {
             Ok(Some(found)) => return Ok(found),
             Ok(None) => anyhow!("it has not happened"),
             Err(error) => error,
         };
-        if begun.elapsed() > WAIT_MAX {
-            return Err(error.context(format!("waited {WAIT_MAX:?} until {what}")));
-        }
-        sleep(Duration::from_millis(200)).await;
+        ensure!(wait.pause().await, error.context(format!("waited {WAIT_MAX:?} until {what}")));
     }
 }

@@ -1,6 +1,7 @@
 //! Clients need a certificate of the cluster's authority or a token, and can act only in their own
 //! role.
 
+use harness::StateWait;
 use std::{
     io::{Read as _, Write as _},
     os::unix::fs::PermissionsExt as _,
@@ -210,10 +211,9 @@ async fn new_certificates_are_loaded_without_a_restart_and_invalid_ones_are_igno
     let arbiter = &cluster.arbiters[&1];
     let url = arbiter.url("/v1/cluster");
     std::fs::write(arbiter.folder.join("cert.pem"), "no certificate").unwrap();
-    let end = Instant::now() + Duration::from_secs(20);
+    let wait = StateWait::seconds(20).every_ms(50);
     while !arbiter.log().contains("tls.new_certificates_refused") {
-        assert!(Instant::now() < end, "{}", arbiter.log());
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        assert!(wait.pause().await, "{}", arbiter.log());
     }
     assert_eq!(cluster.operator.get(&url).send().await.unwrap().status(), 200);
     // Existing connections keep their certificates for a short time.
@@ -225,20 +225,11 @@ async fn new_certificates_are_loaded_without_a_restart_and_invalid_ones_are_igno
     let certificate = authority.issue(&["boxoffice://arbiter/1"], &[arbiter.address]);
     write_certificates(&arbiter.folder, &authority.pem, &certificate);
     let next = authority.issue(&["boxoffice://operator/bea"], &[]);
-    let end = Instant::now() + Duration::from_secs(20);
-    loop {
-        // A new client each time, because an open connection would keep the old certificate.
-        if authority
-            .client(Some(&next))
-            .get(&url)
-            .send()
-            .await
-            .is_ok_and(|answer| answer.status() == 200)
-        {
-            break;
-        }
-        assert!(Instant::now() < end, "{}", arbiter.log());
-        tokio::time::sleep(Duration::from_millis(50)).await;
+    let wait = StateWait::seconds(20);
+    // A new client each time, because an open connection would keep the old certificate.
+    let ask = || authority.client(Some(&next)).get(&url).send();
+    while !ask().await.is_ok_and(|answer| answer.status() == 200) {
+        assert!(wait.pause().await, "{}", arbiter.log());
     }
     // The first response closes the connection, unless it was closed before. A new one is refused.
     drop(kept.get(&url).send().await);

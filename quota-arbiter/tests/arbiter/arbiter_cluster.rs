@@ -1,6 +1,7 @@
 //! Starts arbiters as real processes, with certificates of an authority that exists only during the
 //! test.
 
+use harness::StateWait;
 use std::{
     collections::BTreeMap,
     net::Ipv4Addr,
@@ -99,14 +100,7 @@ impl ArbiterProcess {
     }
 
     pub(crate) async fn exit_status_within(&mut self, most: Duration) -> Option<ExitStatus> {
-        let end = Instant::now() + most;
-        loop {
-            let ended = self.started.as_mut().and_then(StartedProcess::ended);
-            if ended.is_some() || Instant::now() > end {
-                return ended;
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        self.started.as_mut()?.exits_within(most).await
     }
 
     pub(crate) fn start_with(&mut self, env: &[(&str, &str)]) {
@@ -250,7 +244,7 @@ members = [{members}]
     }
 
     pub(crate) async fn leader_within(&self, most: Duration) -> Option<u64> {
-        let end = Instant::now() + most;
+        let wait = StateWait::at_most(most).every_ms(20);
         loop {
             for arbiter in self.arbiters.values().filter(|arbiter| arbiter.is_running()) {
                 let asked =
@@ -259,10 +253,9 @@ members = [{members}]
                     return Some(arbiter.id);
                 }
             }
-            if Instant::now() > end {
+            if !wait.pause().await {
                 return None;
             }
-            tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
@@ -301,15 +294,14 @@ members = [{members}]
             self.send_to_leader(reqwest::Method::POST, "/v1/cluster/members", Some(&member)).await;
         assert_eq!(status, 200, "{body}");
         self.arbiters.get_mut(&id).unwrap().start_with(&[]);
-        let end = Instant::now() + Duration::from_secs(30);
+        let wait = StateWait::seconds(30).every_ms(50);
         loop {
             let cluster = self.get("/v1/cluster").await;
             let mut members = cluster["members"].as_array().unwrap().iter();
             if members.any(|member| member["id"] == id && member["role"] == "follower") {
                 return;
             }
-            assert!(Instant::now() < end, "{cluster}\n{}", self.arbiters[&id].log());
-            tokio::time::sleep(Duration::from_millis(50)).await;
+            assert!(wait.pause().await, "{cluster}\n{}", self.arbiters[&id].log());
         }
     }
 
@@ -348,14 +340,13 @@ members = [{members}]
 
     /// Waits until an arbiter knows a concert.
     pub(crate) async fn wait_for_concert(&self, id: u64, concert: &str) {
-        let end = Instant::now() + Duration::from_secs(30);
+        let wait = StateWait::seconds(30).every_ms(20);
         while !self.known_concerts(id).await.iter().any(|known| known == concert) {
             assert!(
-                Instant::now() < end,
+                wait.pause().await,
                 "arbiter {id} does not know {concert}\n{}",
                 self.arbiters[&id].log()
             );
-            tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 }

@@ -3,6 +3,7 @@
 
 use std::time::{Duration, Instant};
 
+use harness::StateWait;
 use serde_json::json;
 
 use super::arbiter_cluster::ArbiterCluster;
@@ -88,12 +89,11 @@ async fn a_follower_far_behind_gets_a_snapshot_and_a_wiped_one_never_votes() {
         arbiter.kill();
         std::fs::remove_dir_all(arbiter.data()).unwrap();
         arbiter.start_with(&[]);
-        let end = Instant::now() + Duration::from_secs(20);
+        let wait = StateWait::seconds(20).every_ms(50);
         while cluster.arbiters[&behind].log().matches("known_with_another_disk").count()
             <= usize::from(join)
         {
-            assert!(Instant::now() < end, "{}", cluster.arbiters[&behind].log());
-            tokio::time::sleep(Duration::from_millis(50)).await;
+            assert!(wait.pause().await, "{}", cluster.arbiters[&behind].log());
         }
         let leader = cluster.wait_for_leader().await;
         cluster.arbiters.get_mut(&leader).unwrap().kill();

@@ -3,7 +3,8 @@
 //! One task per connection adds to the list of mails, which they share with the test. The mail
 //! viewer of a local cluster receives its mails with the same function, `receive_mails`.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
+use local::StateWait;
 use local::servers::own_address;
 use parking_lot::Mutex;
 use sandbox::mail_viewer::MailMessage;
@@ -12,7 +13,6 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::{Duration, Instant};
 use tokio::net::TcpListener;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -121,17 +121,12 @@ impl MailServer {
 
     /// Waits until there are this many mails, and returns all.
     pub async fn wait_for(&self, count: usize) -> Result<Vec<ReceivedMail>> {
-        let begun = Instant::now();
-        loop {
+        let check = || async {
             let mails = self.state.mails.lock().clone();
-            if mails.len() >= count {
-                return Ok(mails);
-            }
-            if begun.elapsed() > Duration::from_secs(20) {
-                bail!("waited for {count} mails: {mails:?}");
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+            ensure!(mails.len() >= count, "waited for {count} mails: {mails:?}");
+            Ok(mails)
+        };
+        StateWait::seconds(20).every_ms(20).until_ok(check).await
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The handler adds to the list of webhooks, which it shares with the test.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::State;
@@ -11,6 +11,7 @@ use axum::routing::post;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hmac::{Hmac, KeyInit as _, Mac as _};
+use local::StateWait;
 use local::servers::own_address;
 use parking_lot::Mutex;
 use serde_json::Value;
@@ -18,7 +19,6 @@ use sha2::Sha256;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::{Duration, Instant};
 use time::OffsetDateTime;
 use tokio::net::TcpListener;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -89,17 +89,12 @@ impl WebhookReceiver {
 
     /// Waits until this many webhooks have arrived, and returns all.
     pub async fn wait_for(&self, count: usize) -> Result<Vec<ReceivedWebhook>> {
-        let begun = Instant::now();
-        loop {
+        let check = || async {
             let webhooks = self.state.webhooks.lock().clone();
-            if webhooks.len() >= count {
-                return Ok(webhooks);
-            }
-            if begun.elapsed() > Duration::from_secs(20) {
-                bail!("waited for {count} webhooks: {webhooks:?}");
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+            ensure!(webhooks.len() >= count, "waited for {count} webhooks: {webhooks:?}");
+            Ok(webhooks)
+        };
+        StateWait::seconds(20).every_ms(20).until_ok(check).await
     }
 }
 

@@ -5,6 +5,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use harness::StateWait;
 use harness::local::free_port;
 use nix::sys::signal::{Signal, killpg};
 use nix::sys::wait::waitpid;
@@ -227,19 +228,18 @@ impl WebPhone {
     /// Waits for the first visible element of this kind that contains the text. Returns the centre
     /// of its first line.
     pub(crate) async fn find(&self, selector: &str, text: &str) -> Value {
-        let begun = Instant::now();
+        let wait = StateWait::at_most(PATIENCE).every_ms(100);
         loop {
             let centre = self.evaluate(FIND, vec![selector.into(), text.into()]).await;
             if centre.is_array() {
                 return centre;
             }
             assert!(
-                begun.elapsed() < PATIENCE,
+                wait.pause().await,
                 "no {selector} with {text:?}: {}\nthe browser's console: {:#}",
                 self.text().await,
                 self.send("se/log", json!({ "type": "browser" })).await
             );
-            tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
 
@@ -359,14 +359,13 @@ return [text, getComputedStyle(focused).outlineStyle];";
 
     /// Waits until the main heading contains this text.
     pub(crate) async fn wait_for_heading(&self, text: &str) {
-        let begun = Instant::now();
+        let wait = StateWait::at_most(PATIENCE).every_ms(100);
         loop {
             let heading = self.heading().await;
             if heading.contains(text) {
                 return;
             }
-            assert!(begun.elapsed() < PATIENCE, "no heading {text:?} but {heading:?}");
-            tokio::time::sleep(Duration::from_millis(100)).await;
+            assert!(wait.pause().await, "no heading {text:?} but {heading:?}");
         }
     }
 

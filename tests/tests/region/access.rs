@@ -1,5 +1,6 @@
 //! Tests of access: buyers cannot use what belongs to others, and invalid tokens are refused.
 
+use harness::StateWait;
 use region_api::{RegionName, UserId};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -374,10 +375,9 @@ async fn readiness_names_the_missing_part_to_everyone_and_the_cause_to_operators
     test_region.redis.kill();
     let ready =
         async |address, token: &str| call(address, token, "GET", "/readyz", &Value::Null).await;
-    let begun = Instant::now();
+    let wait = StateWait::seconds(20).every_ms(50);
     while ready(test_region.public(), "").await.status == 200 {
-        assert!(begun.elapsed() < Duration::from_secs(20), "the node is ready without a queue");
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        assert!(wait.pause().await, "the node is ready without a queue");
     }
     let shown = ready(test_region.public(), "").await;
     assert_eq!(shown.json()["missing"], json!(["redis"]), "{}", shown.text());

@@ -1,9 +1,8 @@
 //! Test of clock jumps: the clock of a node is set forward and back by hours during a sale.
 
-use harness::{TestRegion, TestRegionSpec};
+use harness::{StateWait, TestRegion, TestRegionSpec};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
 use tests::crowd::verify_books;
 use tests::raw_http::RawAnswer;
@@ -35,7 +34,7 @@ impl RenewingBuyer {
     }
 
     async fn until(&mut self, reservation_id: &str, state: &str) -> Value {
-        let begun = Instant::now();
+        let wait = StateWait::seconds(30).every_ms(600);
         loop {
             let answer =
                 self.call("GET", &format!("/v1/reservations/{reservation_id}"), &Value::Null).await;
@@ -45,8 +44,7 @@ impl RenewingBuyer {
                 return seen;
             }
             assert!(seen["status"] == "queued" || seen["status"] == "held", "{seen}");
-            assert!(begun.elapsed() < Duration::from_secs(30), "waits for {state}: {seen}");
-            tokio::time::sleep(Duration::from_millis(600)).await;
+            assert!(wait.pause().await, "waits for {state}: {seen}");
         }
     }
 
@@ -117,10 +115,9 @@ async fn clock_jumps_of_several_hours_do_not_affect_buyers() {
         // The file is replaced by a rename, so that libfaketime never reads a part of it.
         std::fs::write(clock.with_extension("new"), format!("{hours:+}h")).unwrap();
         std::fs::rename(clock.with_extension("new"), &clock).unwrap();
-        let deadline = Instant::now() + Duration::from_secs(20);
+        let wait = StateWait::seconds(20).every_ms(100);
         while (ahead_s(&test_region).await - session_s - hours * 3_600).abs() > 60 {
-            assert!(Instant::now() < deadline, "the node's clock did not move by {hours} h");
-            tokio::time::sleep(Duration::from_millis(100)).await;
+            assert!(wait.pause().await, "the node's clock did not move by {hours} h");
         }
         let mut buyers = Vec::new();
         for _ in 0..4 {

@@ -1,9 +1,8 @@
 //! Tests of two regions, of which one is lost after a sale: the other one shows its tickets and
 //! admits each once.
 
-use harness::TestRegion;
+use harness::{StateWait, TestRegion};
 use serde_json::{Value, json};
-use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, change_payment};
 use tests::raw_http::{RawAnswer, assert_refused, call};
 use tests::region::MARKS_KEY;
@@ -20,15 +19,14 @@ async fn check(at: &TestRegion, code: &str) -> RawAnswer {
 
 /// Checks a ticket until the region knows enough to answer.
 pub(super) async fn decided(at: &TestRegion, code: &str) -> Value {
-    let begun = Instant::now();
+    let wait = StateWait::seconds(40).every_ms(200);
     loop {
         let answer = check(at, code).await;
         if answer.status == 200 {
             return answer.json();
         }
         assert_refused(&answer, 503, "unavailable", "the selling region may be restarting");
-        assert!(begun.elapsed() < Duration::from_secs(40), "{}", answer.text());
-        tokio::time::sleep(Duration::from_millis(200)).await;
+        assert!(wait.pause().await, "{}", answer.text());
     }
 }
 

@@ -1,6 +1,6 @@
 //! Tests of a Redis that returns without entries that it had confirmed.
 
-use harness::TestRegionSpec;
+use harness::{StateWait, TestRegionSpec};
 use serde_json::Value;
 use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::Path;
@@ -76,15 +76,14 @@ async fn joins_go_on_after_redis_lost_confirmed_entries_of_a_long_queue() {
     // One join per shard meets the loss.
     for _ in 0..16 {
         let newcomer = Buyer::new(&test_region).await;
-        let begun = Instant::now();
+        let wait = StateWait::seconds(20).every_ms(100);
         loop {
             let answer = newcomer.ask(uuid::Uuid::new_v4(), 1).await;
             if answer.status == 202 {
                 break;
             }
             assert_eq!(answer.status, 503, "{}", answer.text());
-            assert!(begun.elapsed() < Duration::from_secs(20), "still refused: {}", answer.text());
-            tokio::time::sleep(Duration::from_millis(100)).await;
+            assert!(wait.pause().await, "still refused: {}", answer.text());
         }
     }
     // The lost entries return to their places when their buyers poll.

@@ -1,6 +1,6 @@
 //! Tests of failures around a node: an emptied queue, an older database, a shutdown during a sale.
 
-use harness::{TestRegion, TestRegionSpec};
+use harness::{StateWait, TestRegion, TestRegionSpec};
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -33,25 +33,19 @@ async fn entries_of_an_emptied_queue_are_reclaimed_once_and_in_order() {
     test_region.redis.start_again().await.unwrap();
     // The first join after the loss begins a new generation of the queue.
     let newcomer = Buyer::new(&test_region).await;
-    let begun = Instant::now();
+    let wait = StateWait::seconds(20).every_ms(100);
     let late = loop {
         let answer = newcomer.ask(uuid::Uuid::new_v4(), 1).await;
         if answer.status == 202 {
             break reservation(&answer);
         }
         assert_eq!(answer.status, 503, "{}", answer.text());
-        assert!(begun.elapsed() < Duration::from_secs(20), "{}", answer.text());
-        tokio::time::sleep(Duration::from_millis(100)).await;
+        assert!(wait.pause().await, "{}", answer.text());
     };
     let sql = test_region.sql().await.unwrap();
     let one = "SELECT count(*) FROM queue_generation WHERE lost_at IS NOT NULL";
-    while sql.query_one(one, &[]).await.unwrap().get::<_, i64>(0) == 0 {
-        assert!(
-            begun.elapsed() < Duration::from_secs(20),
-            "the loss of the queue was not detected"
-        );
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    let is_lost = || async { Ok(sql.query_one(one, &[]).await?.get::<_, i64>(0) > 0) };
+    wait.until("the loss of the queue is detected", is_lost).await.unwrap();
     // Only the owner can reclaim an entry, by a poll or by a reclaim call, also by several at once.
     for (number, (buyer, reservation_id)) in waiting.iter().enumerate() {
         let reclaim = format!("/v1/reservations/{reservation_id}/reclaim");
@@ -150,10 +144,9 @@ async fn a_node_that_has_not_loaded_its_concerts_answers_unavailable_instead_of_
     let books = test_region.sql_superuser().await.unwrap();
     books.batch_execute("BEGIN; LOCK TABLE tier IN ACCESS EXCLUSIVE MODE").await.unwrap();
     test_region.nodes[0].start_again(&[]).unwrap();
-    let begun = Instant::now();
+    let wait = StateWait::seconds(20).every_ms(10);
     while tokio::net::TcpStream::connect(test_region.public()).await.is_err() {
-        assert!(begun.elapsed() < Duration::from_secs(20), "the node did not restart");
-        tokio::time::sleep(Duration::from_millis(10)).await;
+        assert!(wait.pause().await, "the node did not restart");
     }
     let reservation = format!("/v1/reservations/{reservation_id}");
     for (method, path) in [
@@ -224,15 +217,11 @@ async fn an_older_copy_of_the_database_sells_and_refunds_nothing_until_an_operat
 
     let late = Buyer::new(&test_region).await;
     let reservation_id = late.join(1).await;
-    let begun = Instant::now();
-    let why = loop {
+    let reason = || async {
         let status = test_region.concert_status("demo").await;
-        if let Some(why) = status.ok().and_then(|status| status.halted) {
-            break why;
-        }
-        assert!(begun.elapsed() < Duration::from_secs(20), "the concert is not halted");
-        tokio::time::sleep(Duration::from_millis(100)).await;
+        status.ok().and_then(|status| status.halted).ok_or("the concert is not halted")
     };
+    let why = StateWait::seconds(20).until_ok(reason).await.unwrap();
     assert!(why.contains("older") && why.contains("accept-books"), "{why}");
     // The node is ready for other concerts.
     test_region.wait_until_ready().await.unwrap();

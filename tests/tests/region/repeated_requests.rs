@@ -1,6 +1,6 @@
 //! Tests of repeated requests, too frequent polls, and orders over the limits.
 
-use harness::TestRegionSpec;
+use harness::{StateWait, TestRegionSpec};
 use load::LoadOptions;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -134,7 +134,7 @@ async fn cancelling_or_polling_too_fast_ends_only_the_own_reservation() {
     assert_eq!(polls, 21);
     let voided_at = Instant::now();
     // Redis learns of the void a moment later, and then refuses joins of this buyer for a minute.
-    let begun = Instant::now();
+    let wait = StateWait::seconds(5).every_ms(50);
     let refused = loop {
         let answer = hasty.ask(Uuid::new_v4(), 1).await;
         if answer.status == 429 {
@@ -142,8 +142,7 @@ async fn cancelling_or_polling_too_fast_ends_only_the_own_reservation() {
         }
         assert_reservation(&answer, 200, &voided);
         assert_eq!(answer.json()["status"], "voided");
-        assert!(begun.elapsed() < Duration::from_secs(5), "the cool-down did not begin");
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        assert!(wait.pause().await, "the cool-down did not begin");
     };
     assert_refused(&refused, 429, "rate_limited", "joining again at once");
     let wait_ms = refused.json()["retry_after_ms"].as_u64().unwrap();

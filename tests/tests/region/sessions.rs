@@ -3,13 +3,12 @@
 
 use harness::cluster::node_config::ALL_ROLES;
 use harness::local::{free_port, own_address};
-use harness::{TestRegion, TestRegionSpec};
+use harness::{StateWait, TestRegion, TestRegionSpec};
 use region_api::RegionName;
 use region_api::challenge::is_solution;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, session};
 use tests::raw_http::{self, RawAnswer, assert_refused, call};
 use uuid::Uuid;
@@ -29,14 +28,8 @@ async fn probe(address: SocketAddr, session: &str) -> u16 {
 
 /// Waits until a node refuses a session. Nodes read the stored revocations about once a second.
 async fn until_refused(address: SocketAddr, session: &str) {
-    let begun = Instant::now();
-    while probe(address, session).await != REFUSED {
-        assert!(
-            begun.elapsed() < Duration::from_secs(20),
-            "{address} goes on accepting a session that was ended"
-        );
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    let refuses = || async { Ok(probe(address, session).await == REFUSED) };
+    StateWait::seconds(20).until(&format!("{address} refuses the session"), refuses).await.unwrap();
 }
 
 fn cookies(answer: &RawAnswer) -> Vec<&str> {

@@ -3,7 +3,7 @@
 
 use super::support::{concert, concert_with_long_holds, crowd, start, start_crowd};
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
-use harness::{TestRegion, TestRegionSpec};
+use harness::{StateWait, TestRegion, TestRegionSpec};
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale as _;
@@ -154,11 +154,8 @@ async fn crash_while_a_lost_queue_is_repaired(point: &str) {
     // Most of the crowd waits in Redis behind the first sixty tickets.
     let sql = test_region.sql().await.unwrap();
     let held = "SELECT count(*) FROM reservation WHERE state IN ('held', 'expiring', 'sold')";
-    let deadline = std::time::Instant::now() + Duration::from_secs(20);
-    while sql.query_one(held, &[]).await.unwrap().get::<_, i64>(0) < 20 {
-        assert!(std::time::Instant::now() < deadline, "no ticket was held");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    let are_held = || async { Ok(sql.query_one(held, &[]).await?.get::<_, i64>(0) >= 20) };
+    StateWait::seconds(20).every_ms(50).until("tickets are held", are_held).await.unwrap();
     test_region.nodes[0].kill();
     let mut redis = test_region.redis.connect().await.unwrap();
     let () = redis::cmd("FLUSHALL").arg("SYNC").query_async(&mut redis).await.unwrap();

@@ -6,6 +6,7 @@
 
 use super::LocalServerError;
 use super::user::ServerUser;
+use crate::StateWait;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::ffi::OsString;
@@ -238,6 +239,13 @@ impl StartedProcess {
     /// Returns the exit status if the process has ended.
     pub fn ended(&mut self) -> Option<std::process::ExitStatus> {
         self.child.try_wait().ok().flatten()
+    }
+
+    /// Like [`Self::ended`], and waits for at most this time.
+    #[doc(hidden)]
+    pub async fn exits_within(&mut self, most: Duration) -> Option<std::process::ExitStatus> {
+        let status = || std::future::ready(self.ended().ok_or(()));
+        StateWait::at_most(most).every_ms(20).until_ok(status).await.ok()
     }
 
     /// Sends the signal `ask`, waits up to `patience`, then sends SIGKILL. Leaves no zombie.

@@ -9,6 +9,7 @@ use axum::routing::post;
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
 use futures::future::BoxFuture;
+use harness::StateWait;
 use harness::local::testing::{TestDatabase, database_from};
 use harness::sandbox::{self, SandboxConfig};
 use orders::payments::sql::RecheckSchedule;
@@ -385,31 +386,23 @@ impl PaymentRegion {
 
     /// Waits until a reservation has this state.
     pub(crate) async fn wait_for_state(&self, entry: Entry, state: &str) {
-        let deadline = Instant::now() + WAIT_MAX;
+        let wait = StateWait::at_most(WAIT_MAX).every_ms(10);
         loop {
             let now = self.state(entry).await;
             if now.0 == state {
                 return;
             }
-            assert!(Instant::now() < deadline, "{entry:?} is {now:?}, not {state}");
-            tokio::time::sleep(Duration::from_millis(10)).await;
+            assert!(wait.pause().await, "{entry:?} is {now:?}, not {state}");
         }
     }
 
     /// Waits until a query returns true.
     pub(crate) async fn wait_until_true(&self, query: &str) {
-        let deadline = Instant::now() + WAIT_MAX;
-        while !self
-            .sql
-            .query_one(query, &[])
-            .await
-            .unwrap()
-            .get::<_, Option<bool>>(0)
-            .unwrap_or(false)
-        {
-            assert!(Instant::now() < deadline, "did not become true: {query}");
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+        let holds = || async {
+            let value: Option<bool> = self.sql.query_one(query, &[]).await?.get(0);
+            Ok(value == Some(true))
+        };
+        StateWait::at_most(WAIT_MAX).every_ms(10).until(query, holds).await.unwrap();
     }
 
     /// Runs `action` while another transaction has made `change`, and commits that as soon as the

@@ -1,6 +1,7 @@
 //! Shared by the queue's tests: items to join with, a queue on a private Redis, a crowd of buyers,
 //! and reading back everything that the queue contains.
 
+use harness::StateWait;
 use harness::cluster::node_config::TEST_REDIS_TIMEOUT_MS;
 use harness::local::LocalRedis;
 use queue::*;
@@ -88,35 +89,24 @@ pub(crate) async fn read_all_entries(queue: &Queue) -> HashMap<Entry, QueueEntry
 
 /// Repeats a join until it succeeds, for at most ten seconds.
 pub(crate) async fn join_until_accepted(queue: &Queue, item: &QueueItem) -> AcceptedJoin {
-    let started = Instant::now();
-    loop {
-        match queue.join(CONCERT, item.clone()).await {
-            Ok(accepted) => return accepted,
-            Err(error) => {
-                assert!(started.elapsed() < Duration::from_secs(10), "still refused: {error}");
-            }
-        }
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
+    let join = || queue.join(CONCERT, item.clone());
+    StateWait::seconds(10).every_ms(5).until_ok(join).await.unwrap()
 }
 
 /// Waits until all shards can be reached, for at most ten seconds.
 pub(crate) async fn wait_until_ready(queue: &Queue) {
-    let started = Instant::now();
+    let wait = StateWait::seconds(10).every_ms(5);
     // The health alone may be that of a connection whose end is not noticed yet.
     while !queue.health().ready || queue.shards(CONCERT).await.is_err() {
-        assert!(started.elapsed() < Duration::from_secs(10), "not ready: {queue:?}");
-        tokio::time::sleep(Duration::from_millis(5)).await;
+        assert!(wait.pause().await, "not ready: {queue:?}");
     }
 }
 
 /// Waits until a [`Crowd`] has begun this number of further joins.
 pub(crate) async fn wait_for_joins(next_user: &AtomicU64, joins: u64) {
-    let (started, first) = (Instant::now(), next_user.load(Ordering::Relaxed));
-    while next_user.load(Ordering::Relaxed) < first + joins {
-        assert!(started.elapsed() < Duration::from_secs(40), "the crowd makes no progress");
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
+    let wanted = next_user.load(Ordering::Relaxed) + joins;
+    let have_begun = || async { Ok(next_user.load(Ordering::Relaxed) >= wanted) };
+    StateWait::seconds(40).every_ms(5).until("the crowd joins", have_begun).await.unwrap();
 }
 
 /// The answers that a [`Crowd`] got, by user.
