@@ -71,6 +71,7 @@ impl EdgeAndGdnsd {
             folder: folder.path(),
             zone: "sale.test",
             zone_text: &zone,
+            address: local::free_address().unwrap(),
             core: None,
         };
         let datacenters: Vec<_> =

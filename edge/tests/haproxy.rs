@@ -1,14 +1,14 @@
 //! HAProxy (Debian package `haproxy`) with the edge's configuration, in front of two nodes.
 
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::os::unix::fs::MetadataExt as _;
 use std::process::Command;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use crate::common::haproxy::{FakeNode, TestHaproxy, region};
-use crate::common::reference_servers::free_port_of;
 use edge::haproxy::{HaproxyConfig, ServerMode, set_node_mode};
+use local::servers::{free_port, own_address};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_request_fails_when_a_node_is_killed_and_admin_paths_stay_closed() {
@@ -178,17 +178,17 @@ async fn server_statuses_are_set_over_the_socket_and_limits_hold() {
 #[tokio::test(flavor = "multi_thread")]
 async fn with_a_certificate_buyers_are_redirected_to_https() {
     let node = FakeNode::start().await;
-    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+    let made = rcgen::generate_simple_self_signed([own_address().to_string()]).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("sale.pem");
     std::fs::write(&file, made.cert.pem() + &made.signing_key.serialize_pem()).unwrap();
     let trusted = [reqwest::Certificate::from_pem(made.cert.pem().as_bytes()).unwrap()];
-    let plain_port = free_port_of(Ipv4Addr::LOCALHOST).unwrap();
+    let plain_port = free_port(own_address()).unwrap();
     let change = |config: &mut HaproxyConfig| {
         config.certificate = Some(file.clone());
         config.redirect_port = Some(plain_port);
     };
-    let proxy = TestHaproxy::start_with(&[&node], "'127.0.0.1'", &[], change, trusted).await;
+    let proxy = TestHaproxy::start_with(&[&node], "", &[], change, trusted).await;
     proxy.until("it serves", || proxy.get("/v1/concerts"), |status| *status == 200).await;
     let answer = proxy.client.get(&proxy.url).send().await.unwrap();
     let hsts = answer.headers().get("strict-transport-security").unwrap();
@@ -198,7 +198,7 @@ async fn with_a_certificate_buyers_are_redirected_to_https() {
     let careful = common::http_client::builder().no_proxy();
     let careful = careful.tls_certs_only([]).build().unwrap();
     let answer = careful
-        .get(format!("http://127.0.0.1:{plain_port}/concerts/demo?a=b"))
+        .get(format!("http://{}:{plain_port}/concerts/demo?a=b", own_address()))
         .send()
         .await
         .unwrap();

@@ -84,7 +84,7 @@ async fn requests_forwarded_by_other_regions_do_not_count_as_one_client() {
         config.client_requests_per_10s = 50;
         config.peer_networks = vec!["127.77.1.0/24".parse().unwrap()];
     };
-    let proxy = TestHaproxy::start_with(&[&node], "'127.0.0.1'", &[west], change, []).await;
+    let proxy = TestHaproxy::start_with(&[&node], "", &[west], change, []).await;
     let url = format!("{}/v1/reservations/r", proxy.url);
     for peer in [[127, 77, 0, 1], [127, 77, 1, 9]] {
         assert_eq!(
@@ -99,7 +99,9 @@ async fn requests_forwarded_by_other_regions_do_not_count_as_one_client() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_household_is_one_client_over_ipv6() {
     let node = FakeNode::start().await;
-    let proxy = TestHaproxy::start_with(&[&node], "'127.0.0.1', '::1'", &[], |_| {}, []).await;
+    // All tests share the one loopback address of IPv6.
+    let port = local::servers::free_port(std::net::Ipv4Addr::LOCALHOST).unwrap();
+    let proxy = TestHaproxy::start_with(&[&node], "'::1'", &[], |it| it.port = port, []).await;
     let url = format!("http://[::1]:{}/", proxy.address.port());
     assert_eq!(proxy.client.get(url).send().await.unwrap().status().as_u16(), 200);
     for name in ["clients", "sites"] {

@@ -1,43 +1,19 @@
 //! The command `proxy`, and renewals of the public certificate.
 
-use std::fs::File;
-use std::net::Ipv4Addr;
-use std::os::unix::process::CommandExt as _;
 use std::path::Path;
-use std::process::{Child, Command};
+use std::process::Command;
 use std::time::Duration;
 
-use nix::sys::signal::{Signal, kill, killpg};
-use nix::unistd::Pid;
+use local::servers::own_address;
+use nix::sys::signal::Signal;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use crate::common::haproxy::FakeNode;
-use crate::common::reference_servers::free_port_of;
+use crate::common::haproxy::{FakeNode, ServerProcess};
 use crate::common::running_edge::EdgeSetup;
 use crate::common::until;
 
 const PATIENCE: Duration = Duration::from_secs(20);
-
-/// A program whose children end with it.
-struct ProcessFamily(Child);
-
-impl ProcessFamily {
-    fn start(command: &mut Command) -> Self {
-        Self(command.process_group(0).spawn().unwrap())
-    }
-
-    fn pid(&self) -> Pid {
-        Pid::from_raw(self.0.id().try_into().unwrap())
-    }
-}
-
-impl Drop for ProcessFamily {
-    fn drop(&mut self) {
-        let _ = killpg(self.pid(), Signal::SIGKILL);
-        let _ = self.0.wait();
-    }
-}
 
 struct ShopCertificate {
     chain: String,
@@ -46,13 +22,13 @@ struct ShopCertificate {
 
 impl ShopCertificate {
     fn generate() -> Self {
-        let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        let made = rcgen::generate_simple_self_signed([own_address().to_string()]).unwrap();
         Self { chain: made.cert.pem(), key: made.signing_key.serialize_pem() }
     }
 
-    async fn until_served(&self, port: u16) {
+    async fn until_served(&self, proxy: &ServerProcess, port: u16) {
         let client = client(vec![reqwest::Certificate::from_pem(self.chain.as_bytes()).unwrap()]);
-        until_status(&client, &format!("https://127.0.0.1:{port}/"), 200).await;
+        until_status(proxy, &client, &format!("https://{}:{port}/", own_address()), 200).await;
     }
 }
 
@@ -62,28 +38,35 @@ fn client(trusted: Vec<reqwest::Certificate>) -> reqwest::Client {
     client.pool_max_idle_per_host(0).build().unwrap()
 }
 
-async fn until_status(client: &reqwest::Client, url: &str, status: u16) {
+async fn until_status(proxy: &ServerProcess, client: &reqwest::Client, url: &str, status: u16) {
     let answers = || async { client.get(url).send().await.is_ok_and(|it| it.status() == status) };
-    until(&format!("{url} answers {status}"), PATIENCE, answers).await;
+    proxy.0.wait_until(&format!("{url} answers {status}"), PATIENCE, answers).await.unwrap();
 }
 
 fn free_port() -> u16 {
-    free_port_of(Ipv4Addr::LOCALHOST).unwrap()
+    local::servers::free_port(own_address()).unwrap()
 }
 
-/// `edge proxy east` with 1,024 open files. `head` has keys of the top level, `tail` of the region.
-fn proxy_command(folder: &Path, head: &str, tail: &str) -> Command {
+/// `head` has keys of the top level, `tail` of the region.
+fn write_config(folder: &Path, head: &str, tail: &str) {
     let text = format!(
         "state_folder = 'state'\nhealth.interval_ms = 100\n{head}\n\
-         [[region]]\nname = 'east'\naddresses = ['127.0.0.1']\n{tail}"
+         [[region]]\nname = 'east'\naddresses = ['{}']\n{tail}",
+        own_address()
     );
     std::fs::write(folder.join("proxy.toml"), text).unwrap();
-    let log = File::create(folder.join("log")).unwrap();
-    let mut command = Command::new("sh");
-    command.args(["-c", "ulimit -n 1024 && exec \"$@\"", "sh", env!("CARGO_BIN_EXE_edge")]);
-    command.args(["--config", "proxy.toml", "proxy", "east"]).current_dir(folder);
-    command.stdout(log.try_clone().unwrap()).stderr(log);
-    command
+}
+
+/// Arguments of `sh` for `edge proxy east` with 1,024 open files.
+const PROXY: [&str; 3] = [
+    "-c",
+    "ulimit -n 1024 && exec \"$0\" --config proxy.toml proxy east \"$@\" 2>&1",
+    env!("CARGO_BIN_EXE_edge"),
+];
+
+fn start_proxy(folder: &Path, head: &str, tail: &str) -> ServerProcess {
+    write_config(folder, head, tail);
+    ServerProcess::start(folder, "sh", &PROXY)
 }
 
 fn log(folder: &Path) -> String {
@@ -101,40 +84,41 @@ async fn the_proxy_serves_each_new_certificate_and_outlasts_a_half_written_pair(
          certificate = 'tls.crt'\ncertificate_key = 'tls.key'",
         acme.address
     );
-    let mut command = proxy_command(folder, &head, &format!("nodes = ['{}']", node.address));
-    let mut proxy = ProcessFamily::start(&mut command);
+    let tail = format!("nodes = ['{}']", node.address);
+    let mut proxy = start_proxy(folder, &head, &tail);
 
-    let (plain, url) = (client(Vec::new()), format!("http://127.0.0.1:{plain_port}"));
-    until_status(&plain, &format!("{url}/.well-known/acme-challenge/token"), 200).await;
+    let (plain, url) = (client(Vec::new()), format!("http://{}:{plain_port}", own_address()));
+    until_status(&proxy, &plain, &format!("{url}/.well-known/acme-challenge/token"), 200).await;
     assert!(acme.served.load(std::sync::atomic::Ordering::Relaxed) > 0);
-    assert!(TcpStream::connect(("127.0.0.1", port)).await.is_err(), "no shop without TLS");
+    assert!(TcpStream::connect((own_address(), port)).await.is_err(), "no shop without TLS");
     let mapped = plain.get(&url).header("host", "sale.test").send().await.unwrap();
     assert_eq!(mapped.headers()["location"], "https://sale.test/");
 
     let (first, second) = (ShopCertificate::generate(), ShopCertificate::generate());
     write("tls.crt", &first.chain);
     write("tls.key", &first.key);
-    first.until_served(port).await;
+    first.until_served(&proxy, port).await;
 
     write("tls.crt", &second.chain);
     until("refused", PATIENCE, || async { log(folder).contains("no matching key") }).await;
-    first.until_served(port).await;
-    kill(proxy.pid(), Signal::SIGTERM).unwrap();
-    assert!(proxy.0.wait().unwrap().success(), "{}", log(folder));
-    let _restarted = ProcessFamily::start(&mut command);
-    first.until_served(port).await;
+    first.until_served(&proxy, port).await;
+    proxy.0.record.signal(Signal::SIGTERM);
+    assert!(proxy.0.exits_within(PATIENCE).await.unwrap().success(), "{}", log(folder));
+    let proxy = start_proxy(folder, &head, &tail);
+    first.until_served(&proxy, port).await;
 
     write("tls.key", &second.key);
-    second.until_served(port).await;
+    second.until_served(&proxy, port).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_edge_reloads_its_haproxy_for_a_renewed_certificate() {
     let (node, port) = (FakeNode::start().await, free_port());
     let setup = EdgeSetup::new(&format!(
-        "[[region]]\nname = 'here'\ncountry = 'FR'\naddresses = ['127.0.0.1']\nnodes = ['{}']\n\
+        "[[region]]\nname = 'here'\ncountry = 'FR'\naddresses = ['{}']\nnodes = ['{}']\n\
          [haproxy]\nregion = 'here'\nport = {port}\nuser = ''\nlog = ''\nfile = 'haproxy.cfg'\n\
          certificate = 'sale.pem'\nsocket = 'socket'\nmaster_socket = 'master'",
+        own_address(),
         node.address
     ))
     .await;
@@ -147,12 +131,12 @@ async fn an_edge_reloads_its_haproxy_for_a_renewed_certificate() {
     let first = renew();
     let edge = setup.start().await;
     until("the file is written", PATIENCE, || async { path("haproxy.cfg").exists() }).await;
-    let mut command = Command::new("haproxy");
-    command.args(["-W", "-db", "-S"]).arg(path("master")).arg("-f").arg(path("haproxy.cfg"));
-    let _haproxy = ProcessFamily::start(&mut command);
-    first.until_served(port).await;
+    let master = path("master").display().to_string();
+    let args = ["-W", "-db", "-S", &master, "-f", "haproxy.cfg"];
+    let proxy = ServerProcess::start(setup.folder.path(), "haproxy", &args);
+    first.until_served(&proxy, port).await;
 
-    renew().until_served(port).await;
+    renew().until_served(&proxy, port).await;
     edge.stop().await;
 }
 
@@ -162,27 +146,27 @@ async fn the_proxy_starts_before_its_nodes_have_names_and_completes_requests_whe
     let (dns, folder) = (setup.start().await, tempfile::tempdir().unwrap());
     let head = format!("resolvers = ['{}']\nhaproxy.port = {port}", dns.dns[0]);
     let tail = format!("node_names = ['nodes.sale.test:{}']", node.address.port());
-    let mut proxy = ProcessFamily::start(&mut proxy_command(folder.path(), &head, &tail));
-    let (client, url) = (client(Vec::new()), format!("http://127.0.0.1:{port}/"));
-    until_status(&client, &url, 503).await;
+    let mut proxy = start_proxy(folder.path(), &head, &tail);
+    let (client, url) = (client(Vec::new()), format!("http://{}:{port}/", own_address()));
+    until_status(&proxy, &client, &url, 503).await;
 
     setup.write("[[zone.record]]\nname = 'nodes'\ntype = 'A'\ndata = '127.0.0.1'");
     dns.reloader.reload(&dns.table).await.unwrap();
-    until_status(&client, &url, 200).await;
+    until_status(&proxy, &client, &url, 200).await;
 
-    let mut stream = TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+    let mut stream = TcpStream::connect((own_address(), port)).await.unwrap();
     let request = "POST / HTTP/1.1\r\nhost: a\r\nexpect: 100-continue\r\ncontent-length: 2\r\n\r\n";
     stream.write_all(request.as_bytes()).await.unwrap();
     // The interim answer shows that HAProxy has the request.
     stream.read_u8().await.unwrap();
-    kill(proxy.pid(), Signal::SIGTERM).unwrap();
-    let is_closed = || async { TcpStream::connect(("127.0.0.1", port)).await.is_err() };
+    proxy.0.record.signal(Signal::SIGTERM);
+    let is_closed = || async { TcpStream::connect((own_address(), port)).await.is_err() };
     until("the port closes", PATIENCE, is_closed).await;
     stream.write_all(b"{}").await.unwrap();
     let mut answer = String::new();
     stream.read_to_string(&mut answer).await.unwrap();
     assert!(answer.contains("HTTP/1.1 200"), "{answer}");
-    assert!(proxy.0.wait().unwrap().success(), "{}", log(folder.path()));
+    assert!(proxy.0.exits_within(PATIENCE).await.unwrap().success(), "{}", log(folder.path()));
     dns.stop().await;
 }
 
@@ -191,9 +175,9 @@ async fn waiting_buyers_keep_their_connections_until_a_new_buyer_would_find_none
     let (node, port, folder) = (FakeNode::start().await, free_port(), tempfile::tempdir().unwrap());
     let head = format!("[haproxy]\nport = {port}\nconnections_max = 20");
     let tail = format!("nodes = ['{}']", node.address);
-    let _proxy = ProcessFamily::start(&mut proxy_command(folder.path(), &head, &tail));
-    let (client, url) = (client(Vec::new()), format!("http://127.0.0.1:{port}/"));
-    until_status(&client, &url, 200).await;
+    let proxy = start_proxy(folder.path(), &head, &tail);
+    let (client, url) = (client(Vec::new()), format!("http://{}:{port}/", own_address()));
+    until_status(&proxy, &client, &url, 200).await;
 
     let idle_s = || {
         let file = std::fs::read_to_string(folder.path().join("state/haproxy.cfg")).unwrap();
@@ -205,12 +189,12 @@ async fn waiting_buyers_keep_their_connections_until_a_new_buyer_would_find_none
 
     let mut waiting = Vec::new();
     for _ in 0..20 {
-        let mut stream = TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+        let mut stream = TcpStream::connect((own_address(), port)).await.unwrap();
         stream.write_all(b"GET / HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
         waiting.push(stream);
     }
     until("the timeout is short", PATIENCE, || async { idle_s() == [10, 10] }).await;
-    until_status(&client, &url, 200).await;
+    until_status(&proxy, &client, &url, 200).await;
 }
 
 #[test]
@@ -222,9 +206,11 @@ fn the_check_of_a_proxy_names_mistakes_and_writes_nothing() {
         ("", "node_names = ['nodes.test']", "name:port"),
         ("haproxy.proxy_protocol = true", nodes, "need trusted_proxies"),
     ] {
-        let status = proxy_command(folder.path(), head, tail).arg("--check").status().unwrap();
-        assert!(log(folder.path()).contains(says), "{}", log(folder.path()));
-        assert_eq!(status.success(), says == "config.valid");
+        write_config(folder.path(), head, tail);
+        let run =
+            Command::new("sh").args(PROXY).arg("--check").current_dir(&folder).output().unwrap();
+        assert!(String::from_utf8_lossy(&run.stdout).contains(says), "{run:?}");
+        assert_eq!(run.status.success(), says == "config.valid");
     }
     assert!(!folder.path().join("state").exists());
 }

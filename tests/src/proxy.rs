@@ -1,13 +1,11 @@
 //! Starts nginx or HAProxy with a configuration from the manual.
 
-use crate::wait_until;
 use harness::local::process::{LaunchSpec, StartedProcess, launch, record_file};
 use harness::local::{ProcessLifetime, TemporaryFolder, free_port, own_address, testing};
 use nix::sys::signal::Signal;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
-use tokio::net::TcpStream;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
@@ -84,13 +82,8 @@ impl TestProxy {
             lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
         });
 
-        let mut proxy = Self { program, address, process: process.unwrap(), _folder: folder };
-        wait_until("the proxy listens", async || {
-            let has_ended = proxy.process.ended().is_some();
-            assert!(!has_ended, "{program}: {}", std::fs::read_to_string(&log).unwrap());
-            TcpStream::connect(address).await.is_ok()
-        })
-        .await;
+        let proxy = Self { program, address, process: process.unwrap(), _folder: folder };
+        proxy.process.wait_for_port(address).await.unwrap();
         proxy
     }
 }

@@ -1,11 +1,10 @@
 //! HAProxy with the edge's configuration in front of small servers of this process.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::net::{IpAddr, SocketAddr};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use axum::Router;
 use axum::body::{Body, Bytes};
@@ -13,9 +12,12 @@ use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::routing::{get, post};
 use edge::config::RegionConfig;
 use edge::haproxy::{HaproxyConfig, check_with_haproxy, server_statuses};
+use futures::FutureExt as _;
+use local::server_start::launch_in;
+use local::servers::process::StartedProcess;
+use local::servers::{ProcessLifetime, free_port, own_address};
+use nix::sys::signal::Signal;
 use tokio_util::task::AbortOnDropHandle;
-
-use super::reference_servers::free_port_of;
 
 const MISSING: &str = "haproxy is not installed: apt-get install haproxy";
 
@@ -95,18 +97,26 @@ impl FakeNode {
     }
 }
 
-struct Process(Child);
+/// A server that ends when it is dropped. Its output is the file `log` in its folder.
+pub(crate) struct ServerProcess(pub(crate) StartedProcess);
 
-impl Drop for Process {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
+impl ServerProcess {
+    pub(crate) fn start(folder: &Path, program: &str, args: &[&str]) -> Self {
+        let args = args.iter().map(Into::into).collect();
+        let lifetime = ProcessLifetime::WithOwner(Signal::SIGTERM);
+        Self(launch_in(folder, "server", Path::new(program), args, &[], lifetime).unwrap())
     }
 }
 
-/// A running HAProxy on 127.0.0.1.
+impl Drop for ServerProcess {
+    fn drop(&mut self) {
+        self.0.stop(Signal::SIGTERM, Duration::from_secs(10));
+    }
+}
+
+/// A running HAProxy on the test's own address.
 pub(crate) struct TestHaproxy {
-    _process: Process,
+    process: ServerProcess,
     folder: tempfile::TempDir,
     pub(crate) address: SocketAddr,
     pub(crate) url: String,
@@ -115,11 +125,11 @@ pub(crate) struct TestHaproxy {
 
 impl TestHaproxy {
     pub(crate) async fn start(nodes: &[&FakeNode], change: impl Fn(&mut HaproxyConfig)) -> Self {
-        Self::start_with(nodes, "'127.0.0.1'", &[], change, []).await
+        Self::start_with(nodes, "", &[], change, []).await
     }
 
-    /// Starts HAProxy with the region's addresses, other regions, and certificates that the client
-    /// trusts.
+    /// Starts HAProxy with further addresses of the region, other regions, and certificates that
+    /// the client trusts.
     pub(crate) async fn start_with<const N: usize>(
         nodes: &[&FakeNode],
         addresses: &str,
@@ -128,9 +138,8 @@ impl TestHaproxy {
         trusted: [reqwest::Certificate; N],
     ) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let port = free_port_of(Ipv4Addr::LOCALHOST).unwrap();
         let mut config = HaproxyConfig {
-            port,
+            port: free_port(own_address()).unwrap(),
             slow_start_ms: 1_000,
             socket: Some(folder.path().join("socket")),
             ..HaproxyConfig::default()
@@ -139,15 +148,14 @@ impl TestHaproxy {
             config.user = String::new();
         }
         change(&mut config);
-        let own = region("east", addresses, &nodes.iter().map(|n| n.address).collect::<Vec<_>>());
+        let addresses = format!("'{}', {addresses}", own_address());
+        let own = region("east", &addresses, &nodes.iter().map(|n| n.address).collect::<Vec<_>>());
         let regions = [std::slice::from_ref(&own), others].concat();
         config.check(&regions).unwrap();
         let file = folder.path().join("haproxy.cfg");
         std::fs::write(&file, config.write(&own, &regions).unwrap()).unwrap();
         check_with_haproxy(&file).unwrap_or_else(|e| panic!("{e} ({MISSING})"));
-        let child =
-            Command::new("haproxy").arg("-db").arg("-f").arg(&file).stdout(Stdio::null()).spawn();
-        let process = Process(child.unwrap_or_else(|_| panic!("{MISSING}")));
+        let process = ServerProcess::start(folder.path(), "haproxy", &["-db", "-f", "haproxy.cfg"]);
         let client = common::http_client::builder()
             .no_proxy()
             .tls_certs_only(trusted)
@@ -155,14 +163,8 @@ impl TestHaproxy {
             .build()
             .unwrap();
         let scheme = if config.certificate.is_some() { "https" } else { "http" };
-        let address = SocketAddr::from(([127, 0, 0, 1], port));
-        let proxy = Self {
-            _process: process,
-            folder,
-            address,
-            url: format!("{scheme}://{address}"),
-            client,
-        };
+        let address = SocketAddr::from((own_address(), config.port));
+        let proxy = Self { process, folder, address, url: format!("{scheme}://{address}"), client };
         proxy.until("HAProxy answers", || proxy.client.get(&proxy.url).send(), |r| r.is_ok()).await;
         proxy
     }
@@ -185,11 +187,9 @@ impl TestHaproxy {
         mut ask: impl FnMut() -> F,
         holds: impl Fn(&T) -> bool,
     ) {
-        let begun = Instant::now();
-        while !holds(&ask().await) {
-            assert!(begun.elapsed() < Duration::from_secs(15), "{what}");
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        let holds = &holds;
+        let check = || ask().map(move |answer| holds(&answer));
+        self.process.0.wait_until(what, Duration::from_secs(15), check).await.unwrap();
     }
 
     /// States of a node in all groups.

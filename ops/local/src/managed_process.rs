@@ -53,6 +53,13 @@ impl ManagedProcess {
         server_start::wait_until_ready(&folder, within, check, || self.ended()).await
     }
 
+    /// See [`StartedProcess::wait_for_port`].
+    #[doc(hidden)]
+    pub async fn wait_for_port(&self, address: std::net::SocketAddr) -> Result<()> {
+        let Some(started) = &self.started else { bail!("{} is not started", self.program) };
+        started.wait_for_port(address).await
+    }
+
     /// Folder of the configuration, the log and the state.
     pub fn folder(&self) -> &Path {
         self.config.parent().unwrap_or(Path::new("/"))

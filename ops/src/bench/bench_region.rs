@@ -3,18 +3,18 @@
 
 use super::BenchOptions;
 use super::processor_time::processor_time_of;
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 use cluster::client::AdminClient;
 use local::TestRegionSpec;
 use local::servers::process::{self, LaunchSpec, StartedProcess};
-use local::servers::{PostgresPurpose, ProcessLifetime, free_port, own_address};
+use local::servers::{PostgresPurpose, ProcessLifetime};
 use nix::sys::signal::Signal;
 use redis::aio::MultiplexedConnection;
 use region_api::wire::ConcertStatus;
 use region_api::{KeyRing, RegionName, SeatMap};
 use serde_json::json;
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// A region with one node, and an echo server.
 pub struct BenchRegion {
@@ -56,7 +56,7 @@ impl BenchRegion {
         .await?;
         let threads = worker_threads
             .unwrap_or_else(|| std::thread::available_parallelism().map_or(2, Into::into));
-        let echo = SocketAddr::from((own_address(), free_port(own_address())?));
+        let echo = local::free_address()?;
         let (folder, record) = (region.folder(), process::record_file(region.folder(), "echo"));
         let started = process::launch(&LaunchSpec {
             program: &local::program("echo")?,
@@ -68,16 +68,7 @@ impl BenchRegion {
             user: None,
             lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
         })?;
-        let deadline = Instant::now() + Duration::from_secs(10);
-        while tokio::net::TcpStream::connect(echo).await.is_err() {
-            if Instant::now() > deadline {
-                bail!(
-                    "the echo server does not answer: {}",
-                    local::servers::tail(&folder.join("echo.log"))
-                );
-            }
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+        started.wait_for_port(echo).await?;
         Ok(BenchRegion { region, echo, _echo: started })
     }
 

@@ -162,7 +162,9 @@ impl FullCluster {
             session.iter().for_each(StartingSession::raise);
             timeout(CHECK_WITHIN, check()).await.context("no answer")?
         };
-        let ready = repeat_check(READY_WITHIN, Duration::from_millis(100), check, || false).await;
+        let has_ended = || self.runner.ensure_not_exited(name).is_err();
+        let ready = repeat_check(READY_WITHIN, Duration::from_millis(100), check, has_ended).await;
+        self.runner.ensure_not_exited(name).with_context(|| format!("starting {name}"))?;
         ready.map_err(|error| anyhow!("{name} is not ready after {READY_WITHIN:?}: {error:#}"))
     }
 

@@ -132,6 +132,11 @@ impl ServerRunner {
         Ok(Some(pid))
     }
 
+    /// Fails with its output if the process of a server has exited. A container passes.
+    pub(super) fn ensure_not_exited(&self, server: &str) -> Result<()> {
+        self.processes.get(server).map_or(Ok(()), StartedProcess::ensure_running)
+    }
+
     /// `None` for a container, and if priorities stay as they are.
     pub(super) fn starting_session(&self, server: &str) -> Option<StartingSession> {
         StartingSession::of(server, self.processes.get(server)?.record.pid())

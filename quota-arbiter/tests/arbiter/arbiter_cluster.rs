@@ -253,7 +253,9 @@ members = [{members}]
                     return Some(arbiter.id);
                 }
             }
-            if !wait.pause().await {
+            let is_alive =
+                |it: &ArbiterProcess| it.started.as_ref().is_some_and(|it| it.record.alive());
+            if !self.arbiters.values().any(is_alive) || !wait.pause().await {
                 return None;
             }
         }
@@ -296,6 +298,7 @@ members = [{members}]
         self.arbiters.get_mut(&id).unwrap().start_with(&[]);
         let wait = StateWait::seconds(30).every_ms(50);
         loop {
+            self.arbiters[&id].started.as_ref().unwrap().ensure_running().unwrap();
             let cluster = self.get("/v1/cluster").await;
             let mut members = cluster["members"].as_array().unwrap().iter();
             if members.any(|member| member["id"] == id && member["role"] == "follower") {

@@ -2,7 +2,7 @@
 
 use futures::StreamExt as _;
 use harness::local::process::{self, LaunchSpec, StartedProcess};
-use harness::local::{ProcessLifetime, TemporaryFolder, free_port, own_address, testing};
+use harness::local::{ProcessLifetime, TemporaryFolder, testing};
 use harness::{TestRegion, TestRegionSpec, program};
 use nix::sys::signal::Signal;
 use reqwest::{Client, RequestBuilder};
@@ -10,8 +10,9 @@ use serde_json::{Value, json};
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
+use tests::proxy::free_address;
 use tests::raw_http::PATIENCE;
-use tests::wait_until;
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::TlsConnector;
@@ -38,8 +39,7 @@ pub(super) struct RegionEntrances {
 impl RegionEntrances {
     /// Starts a region with the concert `demo`. `clients` are lines of `[public.tls.clients]`.
     pub(super) async fn start(clients: &[&str]) -> Self {
-        let free = |_| SocketAddr::from((own_address(), free_port(own_address()).unwrap()));
-        let [proxy, proxy_plain, node_plain, acme_client] = std::array::from_fn(free);
+        let [proxy, proxy_plain, node_plain, acme_client] = std::array::from_fn(|_| free_address());
         let acme = format!("acme_client = '{acme_client}'\n");
 
         // Sessions get a tenth of the node's slots.
@@ -68,8 +68,12 @@ impl RegionEntrances {
         let started = Self { both, test_region, acme_client, haproxy, _folder: folder };
         let [proxy, _] = &started.both;
         let client = proxy.client([127, 2, 0, 1]);
-        let answers = async || client.get(proxy.url("/healthz")).send().await.is_ok();
-        wait_until("HAProxy answers", answers).await;
+        let answers = || async { client.get(proxy.url("/healthz")).send().await.is_ok() };
+        started
+            .haproxy
+            .wait_until("HAProxy answers", Duration::from_secs(40), answers)
+            .await
+            .unwrap();
         started
     }
 }

@@ -110,10 +110,8 @@ impl RegionBehindHaproxy {
         })
         .unwrap();
         let front = Self { test_region, edge, entrance, haproxy, folder };
-        wait_within(TIMEOUT, "both nodes are up", || async {
-            front.node_has_state(1, "UP") && front.node_has_state(2, "UP")
-        })
-        .await;
+        let are_up = || async { front.node_has_state(1, "UP") && front.node_has_state(2, "UP") };
+        front.haproxy.wait_until("both nodes are up", TIMEOUT, are_up).await.unwrap();
         front
     }
 

@@ -7,12 +7,12 @@ use region_api::gate_pass::{GateKey, pass_in};
 use region_api::{RegionName, Timestamp};
 use serde_json::json;
 use std::net::Ipv4Addr;
+use tests::proxy::free_address;
 use tests::wait_until;
 use tokio::net::TcpListener;
 use url::form_urlencoded::byte_serialize;
 
 use super::cookie_client::CookieClient;
-use super::identity_provider::free_address;
 use super::web_phone::WebPhone;
 
 const SHOP: &str = "https://shop.example/start";

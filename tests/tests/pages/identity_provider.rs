@@ -1,13 +1,14 @@
 //! An OpenID Connect provider of other authors, and shops that sign their buyers in with it.
 
+use harness::local::own_address;
 use harness::local::python_program::PYTHON_WITH_OIDC_PROVIDER;
-use harness::local::{free_port, own_address};
 use harness::{TestRegion, TestRegionSpec};
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader};
 use std::net::SocketAddr;
 use std::process::{Child, Command, Stdio};
 use tempfile::NamedTempFile;
+use tests::proxy::free_address;
 
 /// The provider's process. Ann and Ben have verified their phones, and Eve has not.
 pub(crate) struct OidcProvider {
@@ -18,10 +19,6 @@ pub(crate) struct OidcProvider {
     pub(crate) client_id: String,
     pub(crate) client_secret: String,
     secret_file: NamedTempFile,
-}
-
-pub(crate) fn free_address() -> SocketAddr {
-    (own_address(), free_port(own_address()).unwrap()).into()
 }
 
 impl OidcProvider {

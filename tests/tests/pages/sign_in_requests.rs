@@ -8,11 +8,12 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tests::buyer::Buyer;
+use tests::proxy::free_address;
 use tests::raw_http;
 use url::{Position, Url};
 
 use super::cookie_client::{CookieClient, PageAnswer};
-use super::identity_provider::{OidcProvider, free_address};
+use super::identity_provider::OidcProvider;
 use super::shop::concert_definition;
 
 const SESSION: &str = "boxoffice_session";

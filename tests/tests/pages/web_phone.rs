@@ -6,7 +6,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use harness::StateWait;
-use harness::local::free_port;
+use harness::local::{free_port, tail};
 use nix::sys::signal::{Signal, killpg};
 use nix::sys::wait::waitpid;
 use nix::unistd::Pid;
@@ -16,7 +16,7 @@ use sha2::{Digest as _, Sha256};
 use std::net::Ipv4Addr;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command};
 use std::time::{Duration, Instant};
 use url::Url;
 
@@ -124,14 +124,15 @@ impl WebPhone {
         let port = free_port(Ipv4Addr::LOCALHOST).unwrap();
         // The processes of a killed browser become children of the test.
         nix::sys::prctl::set_child_subreaper(true).unwrap();
+        let log = tempfile::NamedTempFile::new().unwrap();
         let driver = Command::new("chromedriver")
             .arg(format!("--port={port}"))
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
+            .stdout(log.as_file().try_clone().unwrap())
+            .stderr(log.as_file().try_clone().unwrap())
             .process_group(0)
             .spawn()
             .expect("chromedriver is not installed: apt-get install chromium-driver");
-        let driver = BrowserDriver(driver);
+        let mut driver = BrowserDriver(driver);
         let screen = json!({ "width": 390, "height": 844, "pixelRatio": 2, "touch": true });
         let language_argument = format!("--lang={language}");
         let arguments = [
@@ -156,14 +157,12 @@ impl WebPhone {
         let capabilities = json!({ "capabilities": { "alwaysMatch": browser } });
         let client = common::http_client::builder().no_proxy().build().unwrap();
         let sessions = format!("http://127.0.0.1:{port}/session");
-        let begun = Instant::now();
-        let opened = loop {
-            match client.post(&sessions).json(&capabilities).send().await {
-                Ok(answer) => break answer.json::<Value>().await.unwrap(),
-                Err(error) if begun.elapsed() > PATIENCE => panic!("{error}"),
-                Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
-            }
+        let open = || {
+            assert!(driver.0.try_wait().unwrap().is_none(), "chromedriver: {}", tail(log.path()));
+            client.post(&sessions).json(&capabilities).send()
         };
+        let answer = StateWait::at_most(PATIENCE).until_ok(open).await.unwrap();
+        let opened: Value = answer.json().await.unwrap();
         let id = opened["value"]["sessionId"].as_str();
         let id = id.unwrap_or_else(|| panic!("Chromium does not start: {opened}"));
         let session = format!("{sessions}/{id}");

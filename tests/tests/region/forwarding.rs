@@ -2,22 +2,17 @@
 //! webhooks reach the home region.
 
 use harness::cluster::read_secret;
-use harness::local::{free_port, own_address};
 use harness::{TestRegion, TestRegionSpec};
 use region_api::RegionName;
 use serde_json::{Value, json};
-use std::net::SocketAddr;
 use tests::buyer::{Buyer, change_payment, reservation};
 use tests::node_values::peer_port;
+use tests::proxy::free_address;
 use tests::raw_http::{self, RawAnswer, assert_refused};
 use tests::wait_until;
 use uuid::Uuid;
 
 use super::fixtures::*;
-
-fn free_address() -> SocketAddr {
-    (own_address(), free_port(own_address()).unwrap()).into()
-}
 
 fn name(region: &str) -> RegionName {
     RegionName::new(region).unwrap()

@@ -144,10 +144,7 @@ async fn a_node_that_has_not_loaded_its_concerts_answers_unavailable_instead_of_
     let books = test_region.sql_superuser().await.unwrap();
     books.batch_execute("BEGIN; LOCK TABLE tier IN ACCESS EXCLUSIVE MODE").await.unwrap();
     test_region.nodes[0].start_again(&[]).unwrap();
-    let wait = StateWait::seconds(20).every_ms(10);
-    while tokio::net::TcpStream::connect(test_region.public()).await.is_err() {
-        assert!(wait.pause().await, "the node did not restart");
-    }
+    test_region.nodes[0].wait_for_port(test_region.public()).await.unwrap();
     let reservation = format!("/v1/reservations/{reservation_id}");
     for (method, path) in [
         ("GET", reservation.as_str()),

@@ -2,7 +2,6 @@
 //! and of the cookies that carry them.
 
 use harness::cluster::node_config::ALL_ROLES;
-use harness::local::{free_port, own_address};
 use harness::{StateWait, TestRegion, TestRegionSpec};
 use region_api::RegionName;
 use region_api::challenge::is_solution;
@@ -123,7 +122,7 @@ async fn a_sign_out_ends_event_streams_that_are_open() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_region_learns_of_a_sign_out_even_after_an_outage() {
-    let peer = SocketAddr::from((own_address(), free_port(own_address()).unwrap()));
+    let peer = tests::proxy::free_address();
     let peers = vec![(RegionName::new("west").unwrap(), peer)];
     let mut east =
         TestRegion::start(TestRegionSpec { peers, ..TestRegionSpec::default() }).await.unwrap();

@@ -21,7 +21,7 @@ async fn a_node_lives_before_its_database_answers_and_serves_without_redis() {
     region.nodes[0].kill();
     region.postgres.kill();
     region.nodes[0].start_again(&[]).unwrap();
-    watch_until("the port is open", async || TcpStream::connect(admin).await.is_ok()).await;
+    region.nodes[0].wait_for_port(admin).await.unwrap();
     assert_eq!((probe(admin, "/healthz").await, probe(admin, "/servingz").await), (200, 503));
     assert!(TcpStream::connect(public).await.is_err());
 

@@ -207,10 +207,10 @@ impl PgBouncer {
             user: Some(&user),
             lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
         });
-        let listens = async || tokio::net::TcpStream::connect((host, port)).await.is_ok();
-        wait_until("PgBouncer listens", listens).await;
+        let process = process.unwrap();
+        process.wait_for_port((host, port).into()).await.unwrap();
         restart(test_region, &[("BOXOFFICE_NODE_POSTGRES__PORT", &port.to_string())]);
-        Self { process: process.unwrap(), _folder: temporary }
+        Self { process, _folder: temporary }
     }
 }
 

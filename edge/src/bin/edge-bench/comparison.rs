@@ -7,14 +7,13 @@ use std::cell::Cell;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
 use edge::server::{EdgeStartError, check};
 use serde::Serialize;
 
-use crate::reference_servers::{
-    ReferenceServer, ReferenceServerError, ReferenceServerPlan, free_address, nets,
-};
+use crate::reference_servers::{ReferenceServer, ReferenceServerError, ReferenceServerPlan, nets};
 use crate::udp_load::blast;
 
 /// Settings of a comparison.
@@ -119,9 +118,9 @@ impl ComparedServers {
         let io = |e| ComparisonError::Io(plan.folder.display().to_string(), e);
         let edge_folder = plan.folder.join("edge");
         std::fs::create_dir_all(&edge_folder).map_err(io)?;
-        let address = free_address()?;
+        let address = next_address();
         let config = edge_folder.join("edge.toml");
-        let text = edge_config(address, free_address()?, &plan.database);
+        let text = edge_config(address, next_address(), &plan.database);
         std::fs::write(&config, text).map_err(io)?;
         let (_, snapshot) = check(&config)?;
         let (nets, mapped_networks) = nets(&snapshot)?;
@@ -199,7 +198,14 @@ fn leave_the_servers_core() -> Result<(), ComparisonError> {
 }
 
 fn server_plan<'a>(folder: &'a Path, zone_text: &'a str) -> ReferenceServerPlan<'a> {
-    ReferenceServerPlan { folder, zone: ZONE, zone_text, core: Some(SERVERS_CORE) }
+    let address = next_address();
+    ReferenceServerPlan { folder, zone: ZONE, zone_text, address, core: Some(SERVERS_CORE) }
+}
+
+/// Ports are fixed, because a comparison needs its cores to itself. No test uses this address.
+fn next_address() -> SocketAddr {
+    static PORT: AtomicU16 = AtomicU16::new(25_300);
+    ([127, 63, 0, 1], PORT.fetch_add(1, Ordering::Relaxed)).into()
 }
 
 fn line(name: String, value: f64, unit: &'static str, baseline: f64) -> ComparisonLine {

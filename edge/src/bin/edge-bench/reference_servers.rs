@@ -47,6 +47,8 @@ pub(crate) struct ReferenceServerPlan<'a> {
     pub(crate) zone: &'a str,
     /// Zone file in the server's own dialect.
     pub(crate) zone_text: &'a str,
+    /// Address to serve.
+    pub(crate) address: SocketAddr,
     /// Core to run on; `None`: any.
     pub(crate) core: Option<usize>,
 }
@@ -70,7 +72,7 @@ impl ReferenceServer {
         datacenters: &[(String, Vec<IpAddr>)],
         nets: &str,
     ) -> Result<Self, ReferenceServerError> {
-        let address = free_address()?;
+        let address = plan.address;
         let folder = plan.folder.display();
         let names =
             datacenters.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
@@ -124,7 +126,7 @@ plugins => {{ geoip => {{
     /// # Errors
     /// [`ReferenceServerError`].
     pub(crate) fn knot(plan: &ReferenceServerPlan<'_>) -> Result<Self, ReferenceServerError> {
-        let address = free_address()?;
+        let address = plan.address;
         let (folder, zone) = (plan.folder.display(), plan.zone);
         let config = format!(
             "server:
@@ -236,34 +238,6 @@ fn answers(address: SocketAddr, zone: &str) -> bool {
         Ok(len > 12 && answer[7] > 0)
     };
     ask().unwrap_or(false)
-}
-
-/// A free port on a loopback address that only this process uses, so that no other process takes it
-/// before the server binds it. (A process id has at most 22 bits, as many as 127.64.0.0/10 has
-/// free.)
-///
-/// # Errors
-/// [`ReferenceServerError::Io`].
-pub(crate) fn free_address() -> Result<SocketAddr, ReferenceServerError> {
-    let [_, high, middle, low] = std::process::id().to_be_bytes();
-    let address = Ipv4Addr::new(127, 64 | (high & 0x3f), middle, low);
-    Ok(SocketAddr::from((address, free_port_of(address)?)))
-}
-
-/// A port that is free for UDP and TCP at this moment.
-///
-/// # Errors
-/// [`ReferenceServerError::Io`].
-pub(crate) fn free_port_of(address: Ipv4Addr) -> Result<u16, ReferenceServerError> {
-    let io = |e| ReferenceServerError::Io("loopback".to_owned(), e);
-    for _ in 0..50 {
-        let udp = UdpSocket::bind((address, 0)).map_err(io)?;
-        let port = udp.local_addr().map_err(io)?.port();
-        if std::net::TcpListener::bind((address, port)).is_ok() {
-            return Ok(port);
-        }
-    }
-    Err(io(std::io::Error::from(std::io::ErrorKind::AddrInUse)))
 }
 
 /// All located networks of the geo database with their regions in order, in the format of gdnsd's

@@ -2,8 +2,11 @@
 
 use super::LocalServerError;
 use std::collections::BTreeSet;
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{Ipv4Addr, TcpListener, UdpSocket};
 use std::sync::{Mutex, PoisonError};
+
+/// Below the ports that Linux gives to connections and to listeners on port 0.
+const SHARED_PORTS: std::ops::Range<u16> = 24_000..25_000;
 
 /// Returns a loopback address that belongs to this process alone, derived from its pid. A pid has
 /// at most 22 bits, and 127.64.0.0/10 has 22 free ones.
@@ -21,24 +24,53 @@ pub fn own_addresses() -> [Ipv4Addr; 3] {
     [64, 128, 192].map(|block| Ipv4Addr::new(127, block | (second & 0x3f), third, fourth))
 }
 
-/// Returns a free port on `address`. Never returns the same port twice, because its first owner may
-/// not be listening yet.
+/// Returns a port of `address` that is free for TCP and UDP. Never returns the same port twice,
+/// because its first owner may not be listening yet.
+///
+/// Pass 127.0.0.1 only for a server that cannot listen on [`own_address`] alone. Such a port is
+/// free for TCP only.
 pub fn free_port(address: Ipv4Addr) -> Result<u16, LocalServerError> {
+    if address == Ipv4Addr::LOCALHOST {
+        return reserve_shared_port();
+    }
+
     static GIVEN: Mutex<BTreeSet<(Ipv4Addr, u16)>> = Mutex::new(BTreeSet::new());
     loop {
         let listener = TcpListener::bind((address, 0))
             .map_err(LocalServerError::io(format!("binding a port on {address}")))?;
         let port =
             listener.local_addr().map_err(LocalServerError::io("reading the bound port"))?.port();
-        if GIVEN.lock().unwrap_or_else(PoisonError::into_inner).insert((address, port)) {
+        let is_new = GIVEN.lock().unwrap_or_else(PoisonError::into_inner).insert((address, port));
+        if is_new && UdpSocket::bind((address, port)).is_ok() {
             return Ok(port);
         }
     }
 }
 
+/// The UDP port with the same number is the lock between processes, and stays bound until this one
+/// ends.
+fn reserve_shared_port() -> Result<u16, LocalServerError> {
+    for port in SHARED_PORTS {
+        let address = (Ipv4Addr::LOCALHOST, port);
+        if let Ok(lock) = UdpSocket::bind(address)
+            && TcpListener::bind(address).is_ok()
+        {
+            std::mem::forget(lock);
+            return Ok(port);
+        }
+    }
+    Err(LocalServerError::io("reserving a port on 127.0.0.1")(std::io::ErrorKind::AddrInUse.into()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_port_of_the_shared_address_stays_reserved() {
+        let ports = [(); 2].map(|()| free_port(Ipv4Addr::LOCALHOST).unwrap());
+        assert!(ports[0] != ports[1] && ports.iter().all(|port| SHARED_PORTS.contains(port)));
+    }
 
     #[test]
     fn own_address_is_loopback_and_outside_the_cluster_s_addresses() {

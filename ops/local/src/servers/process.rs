@@ -60,6 +60,7 @@ pub struct StartedProcess {
     /// Identity of the process.
     pub record: ProcessRecord,
     child: Child,
+    log: PathBuf,
 }
 
 /// Starts a program and waits until its record is written.
@@ -95,6 +96,7 @@ pub fn launch(launch: &LaunchSpec<'_>) -> Result<StartedProcess, LocalServerErro
             start_ticks: 0,
         },
         child,
+        log: launch.log.to_owned(),
     };
     let deadline = Instant::now() + Duration::from_secs(10);
     loop {
@@ -241,6 +243,39 @@ impl StartedProcess {
         self.child.try_wait().ok().flatten()
     }
 
+    /// Fails with the end of the log if the process has exited.
+    #[doc(hidden)]
+    pub fn ensure_running(&self) -> anyhow::Result<()> {
+        let log = &self.log;
+        anyhow::ensure!(self.record.alive(), "exited; {}:\n{}", log.display(), super::tail(log));
+        Ok(())
+    }
+
+    /// Waits until a condition holds. Fails at once if the process exits before.
+    #[doc(hidden)]
+    pub async fn wait_until<F: Future<Output = bool>>(
+        &self,
+        what: &str,
+        most: Duration,
+        mut holds: impl FnMut() -> F,
+    ) -> anyhow::Result<()> {
+        let wait = StateWait::at_most(most).every_ms(20);
+        while !holds().await {
+            self.ensure_running()?;
+            if !wait.pause().await {
+                anyhow::bail!("not within {most:?}: {what}\n{}", super::tail(&self.log));
+            }
+        }
+        Ok(())
+    }
+
+    /// Like [`Self::wait_until`], until the address accepts connections.
+    #[doc(hidden)]
+    pub async fn wait_for_port(&self, address: std::net::SocketAddr) -> anyhow::Result<()> {
+        let listens = || async { tokio::net::TcpStream::connect(address).await.is_ok() };
+        self.wait_until(&format!("{address} listens"), Duration::from_secs(20), listens).await
+    }
+
     /// Like [`Self::ended`], and waits for at most this time.
     #[doc(hidden)]
     pub async fn exits_within(&mut self, most: Duration) -> Option<std::process::ExitStatus> {
@@ -349,5 +384,15 @@ mod tests {
     fn a_program_name_may_contain_parentheses() {
         let line = format!("77 (a) b) (c) S {} 4242 0", vec!["0"; 18].join(" "));
         assert_eq!(parse_stat(&line), Some((77, 4242, 'S')));
+    }
+
+    #[tokio::test]
+    async fn a_wait_for_a_server_that_has_exited_ends_with_its_output() {
+        let folder = tempfile::tempdir().unwrap();
+        let started = start_sleep(folder.path(), ProcessLifetime::WithOwner(Signal::SIGKILL));
+        std::fs::write(&started.log, "the port is in use").unwrap();
+        started.record.signal(Signal::SIGKILL);
+        let waited = started.wait_until("it serves", Duration::MAX, || async { false }).await;
+        assert!(waited.unwrap_err().to_string().ends_with("the port is in use"));
     }
 }
