@@ -81,6 +81,23 @@ async fn redis_is_durable_and_keeps_acknowledged_writes_when_killed() {
 }
 
 #[tokio::test]
+async fn data_are_opened_only_by_the_server_that_wrote_them() {
+    let mut postgres = testing::private_postgres().await.unwrap();
+    postgres.kill();
+    std::fs::write(postgres.log().with_file_name("data/PG_VERSION"), "99\n").unwrap();
+    let error = postgres.start_again().await.unwrap_err().to_string();
+    assert!(error.contains("need postgresql-99") && error.contains("down --wipe"), "{error}");
+
+    let mut redis = testing::redis().await.unwrap();
+    redis.kill();
+    let file = redis.folder().join("program");
+    assert!(std::fs::read_to_string(&file).unwrap().ends_with("-server"));
+    std::fs::write(file, "other-server").unwrap();
+    let error = redis.start_again().await.unwrap_err().to_string();
+    assert!(error.contains("need other-server"), "{error}");
+}
+
+#[tokio::test]
 async fn a_killed_postgres_restarts_while_its_process_is_a_zombie() {
     let mut server = testing::private_postgres().await.unwrap();
     // Unlike `kill`, this does not collect the exit status.

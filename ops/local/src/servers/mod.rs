@@ -51,6 +51,19 @@ pub enum LocalServerError {
         /// Command that installs it on Debian.
         install: &'static str,
     },
+    /// The server that wrote a folder's data is no longer installed.
+    #[doc(hidden)]
+    #[error(
+        "the data in {} need {package}, which is not installed: install that package, or add its \
+         programs to PATH. To start without these data, `cargo ops down --wipe` REMOVES ALL DATA \
+         of the cluster", .folder.display()
+    )]
+    MissingForData {
+        /// Debian package of the server.
+        package: String,
+        /// Folder of the server.
+        folder: PathBuf,
+    },
     /// A server exited or did not answer in time.
     #[error("{server} was not ready after {}s: {why}\nend of its log {}:\n\
              {log_tail}", .waited.as_secs(), .log.display())]

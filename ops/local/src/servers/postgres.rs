@@ -7,7 +7,7 @@ use super::postgres_password::cheap_verifier;
 use super::process::{self, LaunchSpec, ProcessLifetime, ProcessRecord, StartedProcess};
 use super::testing::is_test_run;
 use super::user::ServerUser;
-use super::{LocalServerError, TemporaryFolder, create_server_folder};
+use super::{LocalServerError, TemporaryFolder, create_server_folder, postgres_programs};
 use common::tls::{client_config, read_authority};
 use nix::sys::signal::Signal;
 use std::ffi::OsString;
@@ -173,7 +173,7 @@ impl LocalPostgres {
             Some(&server.user),
             ProcessLifetime::WithOwner(Signal::SIGQUIT),
         ));
-        args.extend([program("postgres")?.into(), "-D".into(), server.data().into()]);
+        args.extend([server.own_program()?.into(), "-D".into(), server.data().into()]);
         server.started = Some(process::launch(&LaunchSpec {
             program: Path::new("sh"),
             args,
@@ -209,7 +209,7 @@ impl LocalPostgres {
         remove_stale_lock(&data)?;
         let lifetime = self.spec.lifetime;
         self.started = Some(process::launch(&LaunchSpec {
-            program: &program("postgres")?,
+            program: &self.own_program()?,
             args: vec!["-D".into(), data.clone().into()],
             env: Vec::new(),
             cwd: &data,
@@ -334,6 +334,18 @@ impl LocalPostgres {
         self.folder.join("data")
     }
 
+    /// Finds the server of the major version that created the data. No other one opens them.
+    fn own_program(&self) -> Result<PathBuf, LocalServerError> {
+        let file = self.data().join("PG_VERSION");
+        let version = std::fs::read_to_string(&file)
+            .and_then(|text| text.trim().parse::<u32>().map_err(std::io::Error::other))
+            .map_err(LocalServerError::io(format!("reading {}", file.display())))?;
+        postgres_programs::find("postgres", version..=version).map_err(|_| {
+            let package = format!("postgresql-{version}");
+            LocalServerError::MissingForData { package, folder: self.folder.clone() }
+        })
+    }
+
     /// Creates the data folder atomically. The result of an interrupted initdb is removed.
     fn initialise(&self) -> Result<(), LocalServerError> {
         if self.data().exists() {
@@ -406,7 +418,7 @@ impl Drop for LocalPostgres {
 pub fn program(name: &str) -> Result<PathBuf, LocalServerError> {
     let missing = LocalServerError::Missing {
         program: "PostgreSQL 15 or later",
-        install: "apt-get install postgresql-15",
+        install: "apt-get install postgresql",
     };
     let debian = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let newest = debian

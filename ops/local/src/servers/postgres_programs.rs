@@ -7,6 +7,12 @@ use std::process::Command;
 
 /// The oldest program of these major versions, in the folders of Debian and Red Hat or in `PATH`.
 pub fn find(name: &str, versions: RangeInclusive<u32>) -> Result<PathBuf> {
+    // The usual case, which starts no process.
+    let exact = PathBuf::from(format!("/usr/lib/postgresql/{}/bin/{name}", versions.start()));
+    if exact.exists() {
+        return Ok(exact);
+    }
+
     let debian = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let mut folders: Vec<PathBuf> = debian.map(|entry| entry.path().join("bin")).collect();
     folders.push(format!("/usr/pgsql-{}/bin", versions.start()).into());

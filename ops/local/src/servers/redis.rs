@@ -1,4 +1,4 @@
-//! A private Redis with its own folder, port and password.
+//! A private Redis or Valkey with its own folder, port and password.
 //!
 //! The append-only file is synced before every answer, and keys are never evicted.
 
@@ -17,6 +17,10 @@ const READY_WITHIN: Duration = Duration::from_secs(60);
 /// Time limit for a connection and for an answer. The crate's own limits are one second and half a
 /// second, which a busy machine exceeds.
 const ANSWER_WITHIN: Duration = Duration::from_secs(20);
+/// Programs that can hold the queue, the preferred one first. Their packages have the same names.
+const PROGRAMS: [&str; 2] = ["redis-server", "valkey-server"];
+/// File beside the data with the name of the program that wrote them.
+const PROGRAM_FILE: &str = "program";
 
 /// Configuration of a server.
 #[derive(Debug, Clone)]
@@ -86,10 +90,10 @@ impl LocalRedis {
 
     /// Starts a stopped or killed server on the same address and data, and waits until it answers.
     pub async fn start_again(&mut self) -> Result<(), LocalServerError> {
-        let file = self.folder.join("redis.conf");
+        let (program, file) = (self.own_program()?, self.folder.join("redis.conf"));
         write_private(&file, &settings(&self.spec, &self.folder), &self.user)?;
         self.started = Some(process::launch(&LaunchSpec {
-            program: &program()?,
+            program: &program,
             args: vec![file.into()],
             env: Vec::new(),
             cwd: &self.folder,
@@ -98,7 +102,21 @@ impl LocalRedis {
             user: Some(&self.user),
             lifetime: self.spec.lifetime,
         })?);
-        self.wait_ready().await
+        self.wait_ready().await?;
+
+        let name = program.file_name().unwrap_or_default().to_string_lossy();
+        write_private(&self.folder.join(PROGRAM_FILE), &name, &self.user)
+    }
+
+    /// Finds the program that first ran in this folder. Valkey cannot read the files of Redis 7.4
+    /// and later, and Redis cannot read those of Valkey 9.
+    fn own_program(&self) -> Result<PathBuf, LocalServerError> {
+        let name = std::fs::read_to_string(self.folder.join(PROGRAM_FILE)).unwrap_or_default();
+        if name.is_empty() {
+            return program();
+        }
+        let folder = self.folder.clone();
+        find(&name).ok_or(LocalServerError::MissingForData { package: name, folder })
     }
 
     /// Loopback address.
@@ -235,15 +253,16 @@ pub fn settings(spec: &RedisSpec, folder: &std::path::Path) -> String {
     text
 }
 
-/// Finds `redis-server` in `PATH`, or without that variable in the usual folders.
+/// Finds `redis-server`, or else `valkey-server`.
 pub fn program() -> Result<PathBuf, LocalServerError> {
-    let missing = LocalServerError::Missing {
+    PROGRAMS.into_iter().find_map(find).ok_or(LocalServerError::Missing {
         program: "Redis 7 or later",
         install: "apt-get install redis-server",
-    };
+    })
+}
+
+/// Finds a program in `PATH`, or without that variable in the usual folders.
+fn find(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_else(|| "/usr/local/bin:/usr/bin".into());
-    std::env::split_paths(&path)
-        .map(|folder| folder.join("redis-server"))
-        .find(|path| path.exists())
-        .ok_or(missing)
+    std::env::split_paths(&path).map(|folder| folder.join(name)).find(|path| path.exists())
 }
