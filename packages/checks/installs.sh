@@ -54,7 +54,7 @@ check_deb() {
 install -m 0644 packages/checks/trial.sh "$folder"
 docker info > /dev/null
 if ! docker image inspect "$image" > /dev/null 2>&1; then
-    sh docker/debian-image.sh "$image" ca-certificates,postgresql-15,redis-server,tzdata
+    sh docker/debian-image.sh "$image" ca-certificates,postgresql,redis-server,tzdata
 fi
 case $way in
 cargo) check_cargo "$@" ;;

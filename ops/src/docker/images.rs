@@ -23,7 +23,7 @@ const PROGRAMS_IMAGE: &str = "boxoffice";
 const BASE_IMAGE: &str = "boxoffice-runtime";
 /// Image with the servers that our programs use.
 const SERVERS_IMAGE: &str = "boxoffice-servers";
-/// Debian packages in [`SERVERS_IMAGE`].
+/// Debian packages in [`SERVERS_IMAGE`]. Existing volumes need this version of PostgreSQL.
 const SERVER_PACKAGES: &str = "haproxy,postgresql-15,prometheus,redis-server";
 /// Debian's own image.
 const DEBIAN: &str = "debian:bookworm-slim";

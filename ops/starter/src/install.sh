@@ -13,17 +13,17 @@ if [ ! -e "$policy" ]; then
     printf '#!/bin/sh\n%s\nexit 101\n' "$mark" > "$policy"
     chmod 755 "$policy"
 fi
-export DEBIAN_FRONTEND=noninteractive
+# Ubuntu would restart other services afterwards, and its automatic upgrades may hold the lock.
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 apt-get update -q
-apt-get install -y -q --no-install-recommends "$@"
+apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=600 "$@"
 if command -v systemctl > /dev/null; then
     for package in "$@"; do
         case $package in
-        redis-server) systemctl disable --quiet redis-server.service || true ;;
-        postgresql-15) systemctl disable --quiet postgresql.service || true ;;
+        postgresql | redis-server) systemctl disable --quiet "$package.service" || true ;;
         nginx-light) systemctl disable --quiet nginx.service || true ;;
         etcd-server) systemctl disable --quiet etcd.service || true ;;
-        patroni | pgbouncer) systemctl disable --quiet "$package.service" || true ;;
+        patroni | pgbouncer | prometheus) systemctl disable --quiet "$package.service" || true ;;
         gdnsd | haproxy | keepalived | knot) systemctl disable --quiet "$package.service" || true ;;
         esac
     done

@@ -1,4 +1,4 @@
-//! Installs missing Debian packages.
+//! Installs missing packages. Each name must exist in Debian 12 and 13 and in Ubuntu 24.04.
 
 use crate::output::{self, ProgressStep};
 use anyhow::{Result, bail};
@@ -15,8 +15,8 @@ pub struct RequiredPackage {
 
 /// Database of the regions.
 pub const POSTGRESQL: RequiredPackage =
-    RequiredPackage { package: "postgresql-15", present: || postgres::program("postgres").is_ok() };
-/// Queue of the regions.
+    RequiredPackage { package: "postgresql", present: || postgres::program("postgres").is_ok() };
+/// Queue of the regions. A machine with Valkey needs no Redis.
 pub const REDIS: RequiredPackage =
     RequiredPackage { package: "redis-server", present: || redis::program().is_ok() };
 /// Compiles the raft messages of the arbiters.
@@ -87,8 +87,9 @@ pub const FOR_TESTS: [RequiredPackage; 15] = [
     FAKETIME,
     RequiredPackage { package: "prometheus", present: || on_path("promtool") },
     RequiredPackage { package: "python3-venv", present: venv },
-    RequiredPackage { package: "chromium", present: || on_path("chromium") },
-    RequiredPackage { package: "chromium-driver", present: || on_path("chromedriver") },
+    RequiredPackage { package: "openssl", present: || on_path("openssl") },
+    // It depends on the browser. Ubuntu has no package `chromium`, and installs a snap instead.
+    RequiredPackage { package: "chromium-driver", present: chromedriver },
     RequiredPackage { package: "poppler-utils", present: || on_path("pdftoppm") },
 ];
 
@@ -186,6 +187,12 @@ fn venv() -> bool {
         .stderr(Stdio::null())
         .status();
     ensurepip.is_ok_and(|status| status.success())
+}
+
+/// Returns whether Chromium's driver runs. Without its snap, Ubuntu's prints how to install that.
+fn chromedriver() -> bool {
+    let version = Command::new("chromedriver").arg("--version").stdout(Stdio::null()).status();
+    version.is_ok_and(|status| status.success())
 }
 
 fn is_program(path: &Path) -> bool {
