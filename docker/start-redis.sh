@@ -2,6 +2,7 @@
 # file, so Redis gets a copy beside its data. Each start renews all of it but the role.
 set -eu
 umask 077
+if command -v redis-server > /dev/null; then kind=redis; else kind=valkey; fi
 folder=$(dirname "$0")
 configuration=$folder/redis.conf
 copy=${DATA:-/var/lib/redis}/redis.conf
@@ -13,11 +14,11 @@ mv "$copy.new" "$copy"
 # A replica would copy an empty primary, and so erase the only queue that is left.
 if [ ! -d "$(dirname "$copy")/appendonlydir" ] && ! grep -q '^replicaof ' "$copy"; then
     partner=$(REDISCLI_AUTH=$(cat "$folder/password") timeout 15 \
-        redis-cli --tls --cacert "$folder/ca.pem" -h "$(cat "$folder/partner")" \
+        "$kind-cli" --tls --cacert "$folder/ca.pem" -h "$(cat "$folder/partner")" \
         info replication keyspace 2>/dev/null) || true
     case $partner in *role:slave*keys=*)
         echo "this primary has lost its data: promote its replica first" >&2
         exit 1
     esac
 fi
-exec redis-server "$copy"
+exec "$kind-server" "$copy"

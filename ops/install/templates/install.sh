@@ -18,6 +18,12 @@ fail() { echo "install.sh: $*" >&2; exit 1; }
 has_containers() { [ -f compose.yaml ]; }
 need() { command -v "$1" >/dev/null || fail "$1 is missing: install the package $2"; }
 
+# An installed server keeps its program: Redis and Valkey cannot read all files of the other.
+redis_program() {
+    grep -Eos '(redis|valkey)-server' "$units/boxoffice-redis.service" ||
+        basename "$(command -v redis-server || command -v valkey-server || echo redis-server)"
+}
+
 compose() {
     if docker compose version >/dev/null 2>&1; then
         docker compose -p "${COMPOSE_PROJECT_NAME:-boxoffice}" -f compose.yaml "$@"
@@ -32,7 +38,7 @@ check() {
     chmod -R go-rwx "$server"
     case $server in
         postgres) has_containers || need pg_createcluster postgresql; return ;;
-        redis) has_containers || need redis-server redis-server; return ;;
+        redis) has_containers || need "$(redis_program)" "$(redis_program)"; return ;;
         proxy)
             has_containers || need haproxy haproxy
             region=$(sed -n 's/^region = "\(.*\)"$/\1/p' node/config.toml | head -n 1)
@@ -115,7 +121,9 @@ install_unit() {
         useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin "$name"
     copy_files "$name"
     take_over_shop "$name"
-    install -m 0644 "$name.service" "$units"
+    unit=$(sed "s/^ExecStart=redis-server/ExecStart=$(redis_program)/" "$name.service")
+    printf '%s\n' "$unit" >"$units/$name.service.new"
+    mv "$units/$name.service.new" "$units/$name.service"
     systemctl enable --quiet "$name"
     if has_changed || ! systemctl is-active --quiet "$name"; then
         systemctl restart "$name"

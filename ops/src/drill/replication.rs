@@ -123,7 +123,8 @@ impl DrillRun<'_> {
         for sentinel in self.cluster.start_sentinels(EAST).await? {
             let ask = format!(
                 "REDISCLI_AUTH=$(cat secrets/east-redis-password) \
-                 redis-cli --tls --cacert secrets/tls/ca.pem -u redis://{sentinel} info sentinel"
+                 $(command -v redis-cli || echo valkey-cli) \
+                 --tls --cacert secrets/tls/ca.pem -u redis://{sentinel} info sentinel"
             );
             wait_for("each Sentinel knows the replicas and the other Sentinels", async || {
                 let info = self.cluster.run_as_operator(&ask).await?;

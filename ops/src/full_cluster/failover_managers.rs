@@ -139,7 +139,8 @@ impl FullCluster {
             );
             self.copy_configuration(&replica.name, &sentinel.name)?;
             self.write_for(&sentinel.name, "sentinel.conf", settings)?;
-            let command = "exec redis-server sentinel.conf --sentinel";
+            let command =
+                "exec $(command -v redis-server || echo valkey-server) sentinel.conf --sentinel";
             self.write_for(&sentinel.name, START_SCRIPT, command)?;
             self.add_server(&sentinel, SENTINEL_PORT).await?;
             addresses.push((own, SENTINEL_PORT).into());

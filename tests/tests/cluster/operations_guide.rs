@@ -128,7 +128,8 @@ impl GuideReader {
         let url = &cluster.description.regions[0].redis.url;
         let keys = format!(
             "REDISCLI_AUTH=$(cat secrets/east-redis-password) \
-             redis-cli --tls --cacert secrets/tls/ca.pem -u {url} keys '*'"
+             $(command -v redis-cli || echo valkey-cli) \
+             --tls --cacert secrets/tls/ca.pem -u {url} keys '*'"
         );
         let keys = cluster.run_as_operator(&keys).await.unwrap();
         assert!(keys.contains("bq{") && !keys.contains("promotions"), "{keys}");
