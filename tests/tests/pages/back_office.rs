@@ -55,7 +55,7 @@ async fn reload_until(browser: &WebPhone, text: &str) {
 }
 
 async fn store_hall(browser: &mut WebPhone) {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = WebPhone::shared_folder();
     let (file, mut table) = (folder.path().join("hall.csv"), "row,seat,category\n".to_owned());
     table.extend((0..120).map(|seat| format!("{},{},Stalls\n", seat / 10 + 1, seat % 10 + 1)));
     std::fs::write(&file, table).unwrap();

@@ -103,7 +103,7 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     let sql = shop.region.sql().await.unwrap();
     let refund = "UPDATE ticket SET status = 'void' WHERE number = 3";
     assert_eq!(sql.execute(refund, &[]).await.unwrap(), 1);
-    let folder = tempfile::tempdir().unwrap();
+    let folder = WebPhone::shared_folder();
     let camera = folder.path().join("camera.y4m");
     film(&codes[0], &camera);
     let mut phone = WebPhone::with_camera("door", &camera).await;

@@ -1,7 +1,7 @@
 //! The buyers' pages in a real browser with a phone's screen, with and without scripts, and
 //! the operators' console on a wide one.
 //!
-//! Needs the Debian packages `chromium` and `chromium-driver`. Every visited page is checked with
+//! Needs the Debian package `chromium-driver`. Every visited page is checked with
 //! axe-core, at 320 pixels, with text at 200 % and for its size. With the variable `SCREENSHOTS` it
 //! is photographed below `target/screenshots/`. With `UPDATE_PICTURES`, the pictures
 //! in `docs/` are also taken again.

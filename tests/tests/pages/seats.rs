@@ -59,7 +59,7 @@ async fn a_buyer_sees_the_seats_on_a_map_and_the_door_sees_how_many_a_space_admi
     {
         create_in_region(&shop.region, name, &map, concert_definition("The Tempest", seats)).await;
     }
-    let folder = tempfile::tempdir().unwrap();
+    let folder = WebPhone::shared_folder();
     let camera = folder.path().join("camera.y4m");
     film(&buy_wheelchair_space(&shop).await, &camera);
     let mut phone = WebPhone::with_camera("seats", &camera).await;

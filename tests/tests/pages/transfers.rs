@@ -46,7 +46,7 @@ async fn a_ticket_is_given_away_and_only_its_new_code_admits() {
     let mut shop = TestShop::open().await;
     let terms = json!({ "transferable": true, "refundable": true, "refundable_if_wanted": true });
     shop.announce("night-ferries", "The Night Ferries", terms).await;
-    let folder = tempfile::tempdir().unwrap();
+    let folder = WebPhone::shared_folder();
     let camera = folder.path().join("camera.y4m");
     film("no ticket", &camera);
     let (mut buyer, mut friend) = tokio::join!(
