@@ -7,7 +7,8 @@
 use super::pass_fields;
 use region_api::wire::setting::{ConcertSetting, SettingKind};
 use region_api::wire::{
-    AccessCode, CodeSeries, ConcertDefinition, DrawPer, PriceCategory, TierDefinition,
+    AccessCode, CodeSeries, ConcertDefinition, DrawPer, PassDefinition, PriceCategory,
+    TierDefinition,
 };
 use region_api::{Money, TierName, Timestamp};
 use serde_json::Value;
@@ -74,19 +75,21 @@ pub(super) fn keep_fields(
         }
     }
 
-    for new in &mut new.tiers {
-        let Some(old) = old.tiers.iter().find(|old| old.tier == new.tier) else { continue };
+    let keep_offer = |new: &mut TierDefinition, old: &TierDefinition| {
         let has = |field: &str| is_given(Some(&old.tier), field);
         keep(has("fee"), &mut new.fee, &old.fee);
         keep(has("prices"), &mut new.prices, &old.prices);
         keep(has("hidden"), &mut new.hidden, &old.hidden);
+    };
+    for new in &mut new.tiers {
+        let Some(old) = old.tiers.iter().find(|old| old.tier == new.tier) else { continue };
+        keep_offer(new, old);
     }
     for new in &mut new.passes {
         let Some(old) = old.passes.iter().find(|old| old.tier == new.tier) else { continue };
-        let has = |field: &str| is_given(Some(&old.tier), field);
-        keep(has("fee"), &mut new.fee, &old.fee);
-        keep(has("prices"), &mut new.prices, &old.prices);
-        keep(has("hidden"), &mut new.hidden, &old.hidden);
+        let mut body = new.body();
+        keep_offer(&mut body, &old.body());
+        *new = PassDefinition::from_body(body, new.takes.clone());
     }
 }
 
