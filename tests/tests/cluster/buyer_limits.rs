@@ -12,7 +12,7 @@ use crate::support::{
 use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream;
-use harness::{TestCluster, TestClusterSpec};
+use harness::{StateWait, TestCluster, TestClusterSpec};
 use region_api::session::Subject;
 use region_api::{Session, UserId};
 use reqwest::Method;
@@ -66,7 +66,7 @@ impl Account {
     /// Repeats a request until the region answers.
     async fn call(&self, at: usize, method: Method, path: &str, body: &Value) -> (u16, Value) {
         let (url, session) = &self.regions[at];
-        let begun = Instant::now();
+        let wait = StateWait::seconds(60).every_ms(700);
         loop {
             let request = self.http.request(method.clone(), format!("{url}{path}"));
             let answer = match request.bearer_auth(session).json(body).send().await {
@@ -76,8 +76,7 @@ impl Account {
             if !matches!(answer.0, 0 | 429 | 503) {
                 return answer;
             }
-            assert!(begun.elapsed() < Duration::from_secs(60), "{path}: {answer:?}");
-            tokio::time::sleep(Duration::from_millis(700)).await;
+            assert!(wait.pause().await, "{path}: {answer:?}");
         }
     }
 

@@ -8,14 +8,14 @@ use harness::cluster::home::ClusterHome;
 use harness::cluster::secrets::RegionSecretFiles;
 use harness::cluster::{ClusterFile, read_secret};
 use harness::local::own_address;
-use harness::{TestCluster, TestClusterSpec, TestRegion, TestRegionSpec, program};
+use harness::{StateWait, TestCluster, TestClusterSpec, TestRegion, TestRegionSpec, program};
 use parking_lot::Mutex;
 use region_api::wire::{ConcertList, ConcertState};
 use serde_json::{Value, json};
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket};
 
@@ -50,13 +50,12 @@ fn has(lines: &[String], beginning: &str, fix: &str) -> bool {
 /// Repeats the command until it has lines with these beginnings and fixes, because servers notice
 /// some changes only after seconds.
 async fn expect(profile: &ClusterFile, arguments: &[&str], expected: &[(&str, &str)]) {
-    let deadline = Instant::now() + Duration::from_secs(30);
+    let wait = StateWait::seconds(30).every_ms(300);
     loop {
         let lines = doctor(profile, arguments).await;
         let lacking = expected.iter().find(|(beginning, fix)| !has(&lines, beginning, fix));
         let Some(lacking) = lacking else { return };
-        assert!(Instant::now() < deadline, "no {lacking:?} in {lines:#?}");
-        tokio::time::sleep(Duration::from_millis(300)).await;
+        assert!(wait.pause().await, "no {lacking:?} in {lines:#?}");
     }
 }
 

@@ -9,7 +9,7 @@ use futures::future::join_all;
 use harness::cluster::client::{AdminClient, fetch_json};
 use harness::cluster::home::source_root;
 use harness::cluster::read_secret;
-use harness::{TestCluster, TestClusterSpec};
+use harness::{StateWait, TestCluster, TestClusterSpec};
 use load::LoadOptions;
 use load::crowd_journal::read_records;
 use load::crowd_tally::BuyerOutcome;
@@ -119,13 +119,12 @@ impl DrawCluster {
         what: &str,
         is: impl Fn(&DrawStatus) -> bool,
     ) -> DrawStatus {
-        let deadline = std::time::Instant::now() + STEP_MAX;
+        let wait = StateWait::at_most(STEP_MAX).every_ms(100);
         loop {
             match fetch_json::<DrawStatus>(self.get(at, "")).await {
                 Ok(status) if is(&status) => return status,
-                seen => assert!(std::time::Instant::now() < deadline, "{what}: {seen:#?}"),
+                seen => assert!(wait.pause().await, "{what}: {seen:#?}"),
             }
-            tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
 

@@ -42,6 +42,10 @@ impl SellerMachines {
         self.folder.path().join(name)
     }
 
+    fn assert_running(&self) {
+        self.running.values().for_each(|server| server.ensure_running().unwrap());
+    }
+
     /// Runs a command line that begins with `boxoffice`, and returns its output.
     fn run(&self, line: &str) -> String {
         let mut command = Command::new(program("boxoffice").unwrap());
@@ -52,6 +56,7 @@ impl SellerMachines {
     }
 
     fn json(&self, arguments: &str) -> Value {
+        self.assert_running();
         self.run(&format!("boxoffice --json {arguments}")).parse().unwrap()
     }
 
@@ -187,16 +192,24 @@ fn describe_region(name: &str, host: Ipv4Addr, postgres: u16, redis: u16) -> Str
     )
 }
 
-async fn wait_for_page(http: &reqwest::Client, url: &str) {
-    let is_served = async || http.get(url).send().await.is_ok_and(|it| it.status().is_success());
+async fn wait_for_page(machines: &SellerMachines, http: &reqwest::Client, url: &str) {
+    let is_served = async || {
+        machines.assert_running();
+        http.get(url).send().await.is_ok_and(|it| it.status().is_success())
+    };
     wait_until(url, is_served).await;
 }
 
 /// Buys one ticket, and returns its code.
-async fn buy(shop: SocketAddr, concert: &str, provider: Option<&str>) -> Value {
+async fn buy(
+    machines: &SellerMachines,
+    shop: SocketAddr,
+    concert: &str,
+    provider: Option<&str>,
+) -> Value {
     let http = client::http().unwrap();
-    wait_for_page(&http, &format!("http://{shop}/readyz")).await;
-    wait_for_page(&http, &format!("http://{shop}/v1/concerts/{concert}")).await;
+    wait_for_page(machines, &http, &format!("http://{shop}/readyz")).await;
+    wait_for_page(machines, &http, &format!("http://{shop}/v1/concerts/{concert}")).await;
     let buyer = Buyer::at(shop).await;
     let id = reservation(&buyer.ask_for(concert, "A", Uuid::new_v4(), 1).await);
     buyer.until(&id, &["held"]).await;
@@ -222,10 +235,10 @@ async fn one_machine_sells_a_free_ticket_and_grows_to_three_regions() {
     let report = machines.init(&format!("target = 'systemd'\n{}", regions[0]));
     machines.follow(&report);
     let http = client::http_trusting([&machines.path("state/secrets/tls/ca.pem")]).unwrap();
-    wait_for_page(&http, report["consoles"][0].as_str().unwrap()).await;
-    wait_for_page(&http, &format!("http://{}/readyz", shops[0])).await;
+    wait_for_page(&machines, &http, report["consoles"][0].as_str().unwrap()).await;
+    wait_for_page(&machines, &http, &format!("http://{}/readyz", shops[0])).await;
     machines.run("boxoffice concert create free --tier A=30@0EUR");
-    let first = buy(shops[0], "free", None).await;
+    let first = buy(&machines, shops[0], "free", None).await;
 
     let provider = format!("http://{}:8090", hosts[0]);
     let grown = format!("target = 'systemd'\nsandbox_url = '{provider}'\n{}", regions.concat());
@@ -242,12 +255,13 @@ async fn one_machine_sells_a_free_ticket_and_grows_to_three_regions() {
     machines.start("sandbox", &sandbox);
     machines.follow(&report);
     for shop in shops {
-        wait_for_page(&http, &format!("http://{shop}/readyz")).await;
+        wait_for_page(&machines, &http, &format!("http://{shop}/readyz")).await;
     }
     wait_until("two followers", async || machines.count_arbiters("follower") == 2).await;
 
     machines.run("boxoffice concert create paid --tier A=300@20.00EUR");
-    futures::future::join_all(shops.map(|shop| buy(shop, "paid", Some(&provider)))).await;
+    futures::future::join_all(shops.map(|shop| buy(&machines, shop, "paid", Some(&provider))))
+        .await;
     let door = read_secret(&machines.path("state/secrets/west-door-token")).unwrap();
     let code = json!({ "code": first });
     let check = call(shops[1], &door, "POST", "/v1/tickets/check", &code).await.json();

@@ -3,7 +3,7 @@
 
 use crate::support::{concert_definition, hold, read_counter, start_cluster};
 use arbiter_api::limits::{CONCERTS_PER_PAGE_MAX, IMPORT_CONCERTS_MAX, POOLS_PER_PAGE_MAX};
-use harness::{TestCluster, TestClusterSpec};
+use harness::{StateWait, TestCluster, TestClusterSpec};
 use ops::verify::command::audit_cluster;
 use quota_protocol::limits::POOLS_PER_MESSAGE_MAX;
 use region_api::ConcertName;
@@ -17,10 +17,9 @@ const CONCERTS: usize = POOLS_PER_MESSAGE_MAX / TIERS + 1;
 /// Waits until a query in a region gives `true`.
 async fn wait_for_sql(test_cluster: &TestCluster, at: usize, query: &str) {
     let sql = test_cluster.sql(at).await.unwrap();
-    let end = Instant::now() + Duration::from_secs(240);
+    let wait = StateWait::seconds(240).every_ms(250);
     while !sql.query_one(query, &[]).await.unwrap().get::<_, bool>(0) {
-        assert!(Instant::now() < end, "region {at}: {query}");
-        tokio::time::sleep(Duration::from_millis(250)).await;
+        assert!(wait.pause().await, "region {at}: {query}");
     }
 }
 

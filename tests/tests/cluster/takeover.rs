@@ -11,7 +11,7 @@ use crate::support::{
 };
 use futures::StreamExt as _;
 use futures::stream;
-use harness::{TestCluster, TestClusterSpec};
+use harness::{StateWait, TestCluster, TestClusterSpec};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use test_size::small_or_full;
@@ -126,7 +126,7 @@ async fn move_on(
 /// Polls until a reservation is final. Tickets on hold are given back.
 async fn final_status(test_cluster: &TestCluster, session: &str, reservation: &str) -> String {
     let path = url(test_cluster, 1, &format!("/v1/reservations/{reservation}"));
-    let begun = Instant::now();
+    let wait = StateWait::seconds(60).every_ms(800);
     loop {
         let answer = test_cluster.http().get(&path).bearer_auth(session).send().await.unwrap();
         let (status, seen) = (answer.status(), answer.json::<Value>().await.unwrap());
@@ -138,8 +138,7 @@ async fn final_status(test_cluster: &TestCluster, session: &str, reservation: &s
             Some("queued") | None => {}
             Some(done) => return done.to_owned(),
         }
-        assert!(begun.elapsed() < Duration::from_secs(60), "{status} {seen}");
-        tokio::time::sleep(Duration::from_millis(800)).await;
+        assert!(wait.pause().await, "{status} {seen}");
     }
 }
 

@@ -6,7 +6,7 @@ use crate::support::{
     buyers, concert_definition, hold, join, ops_command, run_ops, run_ops_json, start_cluster,
     start_watch, verify_sale,
 };
-use harness::{TestCluster, TestClusterSpec};
+use harness::{StateWait, TestCluster, TestClusterSpec};
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale as _;
@@ -157,7 +157,7 @@ async fn a_draining_region_gets_tickets_for_its_queue(test_cluster: &TestCluster
 /// The region that registered first may have received some tickets, and the policy's tolerance
 /// leaves them there. An operator's rebalancing ignores the tolerance.
 async fn wait_until_west_has_all(test_cluster: &TestCluster) {
-    let deadline = Instant::now() + Duration::from_secs(20);
+    let wait = StateWait::seconds(20).every_ms(500);
     loop {
         let output = run_ops(test_cluster, &["quota", "rebalance", "dry"]).await;
         assert!(output.status.success(), "{output:?}");
@@ -166,7 +166,6 @@ async fn wait_until_west_has_all(test_cluster: &TestCluster) {
         if west.is_some_and(|row| row.available.get() == 40) {
             return;
         }
-        assert!(Instant::now() < deadline, "{view:#?}");
-        tokio::time::sleep(Duration::from_millis(500)).await;
+        assert!(wait.pause().await, "{view:#?}");
     }
 }

@@ -8,6 +8,7 @@ use super::process::{self, LaunchSpec, ProcessLifetime, ProcessRecord, StartedPr
 use super::testing::is_test_run;
 use super::user::ServerUser;
 use super::{LocalServerError, TemporaryFolder, create_server_folder, postgres_programs};
+use crate::StateWait;
 use common::tls::{client_config, read_authority};
 use nix::sys::signal::Signal;
 use std::ffi::OsString;
@@ -386,7 +387,7 @@ impl LocalPostgres {
     }
 
     async fn wait_ready(&mut self) -> Result<(), LocalServerError> {
-        let begun = Instant::now();
+        let (begun, wait) = (Instant::now(), StateWait::at_most(READY_WITHIN).every_ms(20));
         let address = self.superuser("postgres");
         loop {
             let why = match address.connect().await {
@@ -394,12 +395,11 @@ impl LocalPostgres {
                 Err(error) => error.to_string(),
             };
             let ended = self.started.as_mut().and_then(StartedProcess::ended);
-            if ended.is_some() || begun.elapsed() > READY_WITHIN {
+            if ended.is_some() || !wait.pause().await {
                 let why = ended.map_or(why, |status| format!("it exited ({status})"));
                 let server = format!("PostgreSQL at {}:{}", self.spec.address, self.spec.port);
                 return Err(LocalServerError::not_ready(server, begun, why, self.log()));
             }
-            tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 }

@@ -6,6 +6,7 @@ use super::postgres::write_private;
 use super::process::{self, LaunchSpec, ProcessLifetime, ProcessRecord, StartedProcess};
 use super::user::ServerUser;
 use super::{LocalServerError, TemporaryFolder, create_server_folder};
+use crate::StateWait;
 use nix::sys::signal::Signal;
 use std::fmt::Write as _;
 use std::net::Ipv4Addr;
@@ -202,7 +203,7 @@ impl LocalRedis {
     }
 
     async fn wait_ready(&mut self) -> Result<(), LocalServerError> {
-        let begun = Instant::now();
+        let (begun, wait) = (Instant::now(), StateWait::at_most(READY_WITHIN).every_ms(5));
         loop {
             // Redis answers LOADING to every command while it replays its log.
             let answer: Result<String, LocalServerError> = async {
@@ -215,12 +216,11 @@ impl LocalRedis {
                 Err(error) => error.to_string(),
             };
             let ended = self.started.as_mut().and_then(StartedProcess::ended);
-            if ended.is_some() || begun.elapsed() > READY_WITHIN {
+            if ended.is_some() || !wait.pause().await {
                 let why = ended.map_or(why, |status| format!("it exited ({status})"));
                 let server = format!("Redis at {}:{}", self.spec.address, self.spec.port);
                 return Err(LocalServerError::not_ready(server, begun, why, self.log()));
             }
-            tokio::time::sleep(Duration::from_millis(5)).await;
         }
     }
 }

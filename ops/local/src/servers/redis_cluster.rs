@@ -6,6 +6,7 @@ use super::{
     LocalRedis, LocalServerError, ProcessLifetime, RedisSpec, TemporaryFolder, free_port,
     own_address, testing,
 };
+use crate::StateWait;
 use cluster::secrets::new_password;
 use nix::sys::signal::Signal;
 use redis::aio::MultiplexedConnection;
@@ -103,7 +104,7 @@ impl RedisCluster {
     }
 
     async fn formed(&mut self) -> Result<(), LocalServerError> {
-        let begun = Instant::now();
+        let (begun, wait) = (Instant::now(), StateWait::at_most(FORMED_WITHIN).every_ms(20));
         let all_known = format!("cluster_known_nodes:{}\r", self.nodes.len());
         for (node, connection) in self.nodes.iter().zip(&mut self.connections) {
             loop {
@@ -111,11 +112,10 @@ impl RedisCluster {
                 if info.contains("cluster_state:ok") && info.contains(&all_known) {
                     break;
                 }
-                if begun.elapsed() > FORMED_WITHIN {
+                if !wait.pause().await {
                     let server = format!("Redis Cluster node {}", node.url());
                     return Err(LocalServerError::not_ready(server, begun, info, node.log()));
                 }
-                tokio::time::sleep(Duration::from_millis(20)).await;
             }
         }
         Ok(())

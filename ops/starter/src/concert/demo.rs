@@ -12,12 +12,13 @@ use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use futures::future::try_join_all;
+use local::StateWait;
 use region_api::wire::{
     ConcertDefinition, DrawDefinition, DrawSettings, PassDefinition, SeatChoice, TierDefinition,
     TrainClass,
 };
 use region_api::{ConcertName, Currency, Money, TierName, Timestamp, TypedTime, VenueZone};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
@@ -282,15 +283,7 @@ async fn save_when_accepted(
 async fn repeat_until_accepted<T, Saving: Future<Output = Result<T>>>(
     save: impl Fn() -> Saving,
 ) -> Result<()> {
-    let deadline = Instant::now() + ACCEPTED_WITHIN;
-    loop {
-        match save().await {
-            Err(_) if Instant::now() < deadline => {
-                tokio::time::sleep(Duration::from_millis(250)).await
-            }
-            saved => return saved.map(drop),
-        }
-    }
+    StateWait::at_most(ACCEPTED_WITHIN).every_ms(250).until_ok(save).await.map(drop)
 }
 
 async fn exists(cluster: &ClusterFile, name: &str) -> Result<bool> {
