@@ -148,8 +148,8 @@ pub(super) async fn execute(
 ) -> Result<CommandReply, Refusal> {
     let request = OperatorRequest { id, who: operator, order: command };
     log_request(&request);
-    context.console.check_nodes_read(request.definition_format())?;
-    context.console.check_nodes_charge(&request.order)?;
+    context.console.nodes.check_nodes_read(request.definition_format())?;
+    context.console.nodes.check_nodes_charge(&request.order)?;
     if let Some(feature) = request.feature() {
         wait_for_support(context, feature).await?;
     }

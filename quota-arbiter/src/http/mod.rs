@@ -3,12 +3,14 @@
 //! else, and the other arbiters redirect to it.
 
 mod auth;
+mod backend;
 mod body;
 mod channels;
 mod command_request;
 mod concerts;
 pub(crate) mod connection;
 mod console;
+mod console_backend;
 mod deletion;
 mod draw_rules;
 mod leader_redirect;

@@ -169,5 +169,5 @@ pub(super) async fn show_free_seats(
 ) -> Result<Json<FreeSeats>, Refusal> {
     authorized_region(&role, &path)?;
     let concert = path.get(1, "concert")?;
-    read_free_seats(&context, concert).await.map(Json)
+    read_free_seats(&*context, concert).await.map(Json)
 }

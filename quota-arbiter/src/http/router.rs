@@ -17,9 +17,13 @@ use region_api::{
 };
 
 use super::{
-    ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts, connection::ApiPort, console,
-    deletion, leader_redirect::redirect_to_leader, log, members, operator_actions,
-    operator_commands, raft, region, region_calls, revoked_keys, seats, settlement, views,
+    ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts,
+    connection::ApiPort,
+    console::{self, context::ConsoleContext},
+    deletion,
+    leader_redirect::redirect_to_leader,
+    log, members, operator_actions, operator_commands, raft, region, region_calls, revoked_keys,
+    seats, settlement, views,
 };
 use crate::{
     channel_tokens::ChannelTokens, node::NodeHandle, operator_tokens::OperatorTokens,
@@ -50,7 +54,14 @@ pub struct ApiContext {
 
 /// The routes of one port.
 pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
-    let mut router = Router::new().merge(command_routes()).merge(read_routes());
+    let console = Arc::new(ConsoleContext {
+        arbiter: context.clone(),
+        sessions: context.console_sessions.clone(),
+        memory: context.console.memory.clone(),
+        provider_calls_per_s: context.provider_calls_per_s,
+    });
+
+    let mut router = Router::new().merge(command_routes(&console)).merge(read_routes(&console));
     // For every role: regions fetch the maps of their concerts.
     router = router.route("/v1/seat-maps/{sha256}", get(seats::show_map));
     if port == ApiPort::Peers {
@@ -73,7 +84,7 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
     let redirect = middleware::from_fn_with_state((context.clone(), port), redirect_to_leader);
     // The console has sessions instead of tokens.
     let console = match port {
-        ApiPort::Operators => console::routes(context.clone()),
+        ApiPort::Operators => console::routes(console.clone()).with_state(console),
         ApiPort::Peers => Router::new(),
     };
     router
@@ -95,7 +106,7 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
         .with_state(context)
 }
 
-fn command_routes() -> Router<Arc<ApiContext>> {
+fn command_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
     Router::new()
         .route("/v1/concerts", post(concerts::import))
         .route(
@@ -136,12 +147,12 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/cluster/members", post(members::add_member))
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))
-        .route("/v1/checks", post(console::receive_check))
-        .route("/v1/plans", post(console::receive_plan))
+        .route("/v1/checks", post(console::receive_check).with_state(console.clone()))
+        .route("/v1/plans", post(console::receive_plan).with_state(console.clone()))
         .route_layer(middleware::from_fn(auth::require_operator))
 }
 
-fn read_routes() -> Router<Arc<ApiContext>> {
+fn read_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
     Router::new()
         .route("/v1/concerts", get(concerts::list))
         .route("/v1/concerts/{concert}", get(concerts::show))
@@ -149,8 +160,8 @@ fn read_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/channels", get(channels::list))
         .route("/v1/regions", get(views::regions))
         .route("/v1/seat-maps", get(seats::show_maps))
-        .route("/v1/overview", get(console::get_overview))
-        .route("/v1/plans/{concert}", get(console::compare_plan))
+        .route("/v1/overview", get(console::get_overview).with_state(console.clone()))
+        .route("/v1/plans/{concert}", get(console::compare_plan).with_state(console.clone()))
         .route("/v1/cluster", get(views::cluster))
         .route("/v1/revoked-keys", get(revoked_keys::list))
         .route("/v1/log", get(log::page))

@@ -18,6 +18,7 @@ use region_api::{
 
 use super::{
     ApiContext, Refusal,
+    backend::ConsoleBackend,
     body::PathSegments,
     command_request::{CommandRequest, CommandResponse},
 };
@@ -42,14 +43,17 @@ pub(super) async fn show_map(
     State(context): State<Arc<ApiContext>>,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
-    let map = read_map(&context, path.get(0, "seat map")?).await?;
+    let map = read_map(&*context, path.get(0, "seat map")?).await?;
     Ok(([(CONTENT_TYPE, "application/json")], map.json().to_owned()).into_response())
 }
 
-pub(super) async fn read_map(context: &ApiContext, id: SeatMapId) -> Result<SeatMap, Refusal> {
+pub(super) async fn read_map(
+    arbiter: &dyn ConsoleBackend,
+    id: SeatMapId,
+) -> Result<SeatMap, Refusal> {
     for consistency in [ReadConsistency::Stale, ReadConsistency::Linearizable] {
         let read =
-            context.node.read(consistency, move |view| view.state().seat_maps().get(&id).cloned());
+            arbiter.read(consistency, move |view| view.state().seat_maps().get(&id).cloned());
         if let Some(map) = read.await? {
             return Ok(map);
         }
@@ -59,10 +63,10 @@ pub(super) async fn read_map(context: &ApiContext, id: SeatMapId) -> Result<Seat
 
 /// The free seats of a concert with seat choice. Only the leader has the regions' reports.
 pub(super) async fn read_free_seats(
-    context: &ApiContext,
+    arbiter: &dyn ConsoleBackend,
     concert: ConcertId,
 ) -> Result<FreeSeats, Refusal> {
-    let read = context.node.read(ReadConsistency::Leader, move |view| {
+    let read = arbiter.read(ReadConsistency::Leader, move |view| {
         view.leader().free_seats(view.state(), &concert, view.now_ms())
     });
     read.await?.ok_or_else(|| {
@@ -74,12 +78,12 @@ pub(super) async fn read_free_seats(
 pub(super) async fn show_maps(
     State(context): State<Arc<ApiContext>>,
 ) -> Result<Json<SeatMapList>, Refusal> {
-    list_maps(&context).await.map(Json)
+    list_maps(&*context).await.map(Json)
 }
 
 /// All maps. Their concerts are read in pages, between which raft does its work.
-pub(super) async fn list_maps(context: &ApiContext) -> Result<SeatMapList, Refusal> {
-    let maps = context.node.read(ReadConsistency::Linearizable, |view| {
+pub(super) async fn list_maps(arbiter: &dyn ConsoleBackend) -> Result<SeatMapList, Refusal> {
+    let maps = arbiter.read(ReadConsistency::Linearizable, |view| {
         Vec::from_iter(view.state().seat_maps().iter().cloned())
     });
     let maps = maps.await?;
@@ -87,7 +91,7 @@ pub(super) async fn list_maps(context: &ApiContext) -> Result<SeatMapList, Refus
     let mut venues: BTreeMap<SeatMapId, Vec<String>> = BTreeMap::new();
     let mut next = (!maps.is_empty()).then_some(Bound::<ConcertId>::Unbounded);
     while let Some(start) = next {
-        let page = context.node.read(ReadConsistency::Stale, move |view| {
+        let page = arbiter.read(ReadConsistency::Stale, move |view| {
             let mut orders = view.state().concerts((start, Bound::Unbounded));
             let page = orders.by_ref().take(MAP_USES_PER_READ).map(|order| &order.definition);
             let uses = Vec::from_iter(page.filter_map(|it| Some((it.seat_map?, it.venue.clone()))));

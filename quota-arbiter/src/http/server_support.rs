@@ -47,7 +47,7 @@ pub(super) async fn wait_for_support(
         let read = move |view: &NodeView<'_>| support(view, feature, &versions, &vitals);
         let support = context.node.read(ReadConsistency::Leader, read).await?;
         if feature.reaches_nodes() {
-            context.console.check_nodes_read(feature.version())?;
+            context.console.nodes.check_nodes_read(feature.version())?;
         }
 
         let shown_format = &context.console.shown_format;

@@ -283,13 +283,7 @@ impl EventLoop {
     }
 
     pub(super) fn view(&self) -> NodeView<'_> {
-        NodeView {
-            driver: &self.driver,
-            leader: &self.leader,
-            sales: &self.sales,
-            heard_at: &self.disks.heard_at,
-            started: self.started,
-        }
+        NodeView::of(&self.driver, &self.leader, &self.sales, &self.disks.heard_at, self.started)
     }
 
     fn on_tick(&mut self, now: Instant) {

@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 use super::{
     event_loop::EventLoop,
     member_disks::PeerMessages,
-    request::{HeartbeatReply, NodeRequest, RegionHeartbeat},
+    request::{HeartbeatReply, NodeRequest, ReadCallback, RegionHeartbeat},
     view::{ArbiterNodeStatus, NodeView},
 };
 use crate::{
@@ -249,6 +249,15 @@ impl NodeHandle {
         .await
     }
 
+    /// Like [`Self::read`], without waiting.
+    pub(crate) fn begin_read(
+        &self,
+        consistency: ReadConsistency,
+        read: ReadCallback,
+    ) -> Result<(), NodeUnavailable> {
+        self.send(NodeRequest::Read { consistency, read })
+    }
+
     /// Changes the members and waits until the change is committed.
     ///
     /// # Errors
@@ -276,10 +285,14 @@ impl NodeHandle {
         request: impl FnOnce(oneshot::Sender<Result<T, NodeUnavailable>>) -> NodeRequest,
     ) -> Result<T, NodeUnavailable> {
         let (reply, response) = oneshot::channel();
-        self.requests.try_send(request(reply)).map_err(|refused| match refused {
+        self.send(request(reply))?;
+        response.await.unwrap_or(Err(NodeUnavailable::ShuttingDown))
+    }
+
+    fn send(&self, request: NodeRequest) -> Result<(), NodeUnavailable> {
+        self.requests.try_send(request).map_err(|refused| match refused {
             mpsc::TrySendError::Full(_) => NodeUnavailable::Busy,
             mpsc::TrySendError::Disconnected(_) => NodeUnavailable::ShuttingDown,
-        })?;
-        response.await.unwrap_or(Err(NodeUnavailable::ShuttingDown))
+        })
     }
 }

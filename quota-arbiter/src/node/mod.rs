@@ -19,6 +19,7 @@ pub use handle::{
     NodeUnavailable, ReadConsistency, RunningNode, start,
 };
 pub use member_disks::PeerMessages;
+pub(crate) use request::ReadCallback;
 pub use request::{HeartbeatReply, RegionHeartbeat, RegionKnowledge};
 pub(crate) use view::unsold;
 pub use view::{ArbiterNodeStatus, NodeView};

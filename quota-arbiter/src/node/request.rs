@@ -17,7 +17,8 @@ use crate::{
 };
 
 pub(super) type ReplySender<T> = oneshot::Sender<Result<T, NodeUnavailable>>;
-pub(super) type ReadCallback = Box<dyn FnOnce(Result<&NodeView<'_>, NodeUnavailable>) + Send>;
+/// Gets the view, or the reason why there is none.
+pub(crate) type ReadCallback = Box<dyn FnOnce(Result<&NodeView<'_>, NodeUnavailable>) + Send>;
 
 pub(super) enum NodeRequest {
     Raft(PeerMessages),

@@ -37,27 +37,25 @@ pub struct ArbiterNodeStatus {
 
 /// A node's state during one read.
 pub struct NodeView<'a> {
-    pub(super) driver: &'a RaftDriver<ReplicatedState>,
-    pub(super) leader: &'a QuotaLeader,
-    pub(super) sales: &'a SalesHistory,
-    pub(super) heard_at: &'a BTreeMap<u64, Instant>,
-    pub(super) started: Instant,
+    driver: &'a RaftDriver<ReplicatedState>,
+    leader: &'a QuotaLeader,
+    sales: &'a SalesHistory,
+    heard_at: &'a BTreeMap<u64, Instant>,
+    started: Instant,
 }
 
-#[cfg(test)]
 impl<'a> NodeView<'a> {
-    /// A view without a running node.
+    /// `started` is the origin of the leader's own clock.
     pub(crate) fn of(
         driver: &'a RaftDriver<ReplicatedState>,
         leader: &'a QuotaLeader,
         sales: &'a SalesHistory,
         heard_at: &'a BTreeMap<u64, Instant>,
+        started: Instant,
     ) -> Self {
-        Self { driver, leader, sales, heard_at, started: Instant::now() }
+        Self { driver, leader, sales, heard_at, started }
     }
-}
 
-impl NodeView<'_> {
     /// The replicated state.
     pub fn state(&self) -> &ReplicatedState {
         self.driver.machine()

@@ -21,11 +21,12 @@ use uuid::Uuid;
 use super::{
     concert_head::ConcertHead,
     contents::layout::{count_text, page},
+    context::ConsoleContext,
     relay::{RegionCall, Relay},
     roles::ConsoleRole,
     sessions::ConsoleForm,
 };
-use crate::http::{ApiContext, Refusal, body::PathSegments, seats::read_map};
+use crate::http::{Refusal, body::PathSegments, seats::read_map};
 
 /// The fields that the next sale begins with.
 const KEPT_FIELDS: [&str; 5] = ["paid_by", "region", "language", "from", "to"];
@@ -60,7 +61,7 @@ struct BoxOfficePrice<'a> {
 
 /// `GET /console/concerts/{concert}/box-office`
 pub(super) async fn show_box_office(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
@@ -69,14 +70,14 @@ pub(super) async fn show_box_office(
     let mut shown = BoxOfficePage::new(head, &relay, TypedSale::default());
     shown.typed.begin_request();
     // The first region is preselected, so silent ones come last.
-    let reporting: Vec<_> = context.console.nodes.recent().into_keys().collect();
+    let reporting: Vec<_> = context.arbiter.vitals().into_keys().collect();
     shown.regions.sort_by_key(|region| reporting.iter().all(|it| it.as_str() != region.as_str()));
     Ok(page(StatusCode::OK, &shown))
 }
 
 /// `POST /console/concerts/{concert}/box-office`
 pub(super) async fn sell_at_box_office(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
@@ -123,11 +124,11 @@ impl BoxOfficePage {
     }
 
     /// Issues the typed tickets, and empties the form for the next sale.
-    async fn sell(&mut self, context: &ApiContext, relay: &Relay) -> Result<(), Refusal> {
+    async fn sell(&mut self, context: &ConsoleContext, relay: &Relay) -> Result<(), Refusal> {
         let definition = &self.head.order.definition;
         let mut request = self.typed.to_request(&self.offers)?;
         if let Some(id) = definition.seat_map.filter(|_| self.typed.names_seats()) {
-            let map = read_map(context, id).await?;
+            let map = read_map(&*context.arbiter, id).await?;
             request.first_seat = Some(self.typed.find_first_seat(&map, &self.offers)?);
         }
 

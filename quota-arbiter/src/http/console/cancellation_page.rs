@@ -11,13 +11,14 @@ use region_api::{revenue::RevenueGrouping, wire::messages::MailedChange};
 use super::{
     concert_head::ConcertHead,
     contents::layout::{count_text, page},
+    context::ConsoleContext,
     mail_notice::MailNotice,
     relay::Relay,
     roles::ConsoleRole,
     sessions::ConsoleOperator,
     takings::{ConcertTakings, CurrencySums},
 };
-use crate::http::{ApiContext, Refusal, body::PathSegments};
+use crate::http::{Refusal, body::PathSegments};
 
 #[derive(askama::Template)]
 #[template(path = "cancellation.html")]
@@ -48,7 +49,7 @@ fn account_text(sums: &CurrencySums) -> String {
 
 /// `GET /console/concerts/{concert}/cancellation`
 pub(super) async fn show_cancellation(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     relay: Relay,

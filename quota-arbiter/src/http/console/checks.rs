@@ -5,14 +5,15 @@ use std::{sync::Arc, time::Instant};
 use arbiter_api::{checks::CheckReport, limits::OPERATOR_BODY_MAX_BYTES};
 use axum::{Json, body::Body, extract::State};
 
-use crate::http::{ApiContext, Refusal, body};
+use super::context::ConsoleContext;
+use crate::http::{Refusal, body};
 
 /// `POST /v1/checks`. Every arbiter accepts it, and answers with the report.
 pub(in crate::http) async fn receive_check(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     body: Body,
 ) -> Result<Json<CheckReport>, Refusal> {
     let report: CheckReport = body::parse(body, OPERATOR_BODY_MAX_BYTES).await?;
-    context.console.checks.results.lock().insert(report.check, (Instant::now(), report.clone()));
+    context.memory.checks.results.lock().insert(report.check, (Instant::now(), report.clone()));
     Ok(Json(report))
 }

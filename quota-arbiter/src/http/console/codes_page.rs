@@ -17,19 +17,20 @@ use region_api::{
 use super::{
     concert_head::ConcertHead,
     contents::layout::{count_text, grouped, page},
+    context::ConsoleContext,
     export::{CSV_TYPE, attachment},
     roles::ConsoleRole,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
     http::{
-        ApiContext, Refusal,
-        body::PathSegments,
-        command_request::{execute, new_id},
-        operator_commands::change_command,
+        Refusal, body::PathSegments, command_request::new_id, operator_commands::change_command,
     },
     limits::CODES_PER_DOWNLOAD_MAX,
 };
+
+/// The released name, which a `log.filter` may contain.
+const LOG_TARGET: &str = "quota_arbiter::http::console::codes_page";
 
 #[derive(askama::Template)]
 #[template(path = "codes.html")]
@@ -83,7 +84,7 @@ impl TypedRevocation {
 
 /// `GET /console/concerts/{concert}/codes`
 pub(super) async fn show_codes(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     path: PathSegments,
     uri: Uri,
@@ -96,7 +97,7 @@ pub(super) async fn show_codes(
 
 /// `POST /console/concerts/{concert}/codes`
 pub(super) async fn revoke_codes(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
@@ -116,13 +117,13 @@ pub(super) async fn revoke_codes(
         }
     };
     let command = change_command(concert, head.order.definition, changed)?;
-    execute(&context, operator, new_id(), command).await?;
+    context.execute(operator, new_id(), command).await?;
     Ok(Redirect::to(&format!("/console/concerts/{concert}/codes?revoked")).into_response())
 }
 
 /// `POST /console/concerts/{concert}/code-file`
 pub(super) async fn download_codes(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
@@ -140,7 +141,8 @@ pub(super) async fn download_codes(
     }
 
     let write_file = move || String::from_iter(series.csv_lines());
-    let file = context.console.file_thread.run(write_file).await?;
-    tracing::info!(operator, %concert, series = name.as_str(), "console.codes_downloaded");
+    let file = context.memory.file_thread.run(write_file).await?;
+    let series = name.as_str();
+    tracing::info!(target: LOG_TARGET, operator, %concert, series, "console.codes_downloaded");
     Ok(attachment(&format!("{concert}-codes-{name}.csv"), CSV_TYPE, Bytes::from(file)))
 }

@@ -9,10 +9,11 @@ use super::{
         concert_state::{ConcertBadge, SoldTickets},
         layout::moment_text,
     },
+    context::ConsoleContext,
     roles::ConsoleRole,
 };
 use crate::{
-    http::{ApiContext, Refusal},
+    http::Refusal,
     node::{NodeView, ReadConsistency},
 };
 
@@ -66,12 +67,12 @@ impl ConcertHead {
 
     /// Reads a concert at the leader.
     pub(super) async fn read(
-        context: &ApiContext,
+        context: &ConsoleContext,
         concert: ConcertId,
         role: ConsoleRole,
         tab: &'static str,
     ) -> Result<Self, Refusal> {
-        let read = context.node.read(ReadConsistency::Leader, move |view| {
+        let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
             let order = view.state().concert(&concert).filter(|order| !order.is_deleted())?;
             Some(Self::of(view, order, role, tab))
         });

@@ -20,6 +20,7 @@ use super::{
         layout::{count_text, grouped, moment_text, page},
         sale_facts::all_pools_of,
     },
+    context::ConsoleContext,
     controls::ConcertControls,
     day_chart::DayChart,
     relay::{RegionCall, Relay},
@@ -29,7 +30,7 @@ use super::{
     waiting_list::WaitingListSection,
 };
 use crate::{
-    http::{ApiContext, Refusal, body::PathSegments},
+    http::{Refusal, body::PathSegments},
     node::ReadConsistency,
 };
 
@@ -147,11 +148,11 @@ impl ConcertSummaryPage {
 
 /// The heading and the tickets of each tier, in one read. Raft's thread only copies them.
 async fn read_concert(
-    context: &ApiContext,
+    context: &ConsoleContext,
     concert: ConcertId,
     role: ConsoleRole,
 ) -> Result<(ConcertHead, Vec<SoldTickets>), Refusal> {
-    let read = context.node.read(ReadConsistency::Leader, move |view| {
+    let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
         let order = view.state().concert(&concert).filter(|order| !order.is_deleted())?;
         let sold = all_pools_of(view.state(), order).map(|(_, pool)| SoldTickets::in_pool(&pool));
         Some((ConcertHead::of(view, order, role, "overview"), Vec::from_iter(sold)))
@@ -168,7 +169,7 @@ async fn fetch_shop_url(relay: &Relay, concert: ConcertId) -> Option<String> {
 
 /// `GET /console/concerts/{concert}/overview`
 pub(super) async fn show_summary(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     relay: Relay,

@@ -17,15 +17,13 @@ use super::{
         concert_state::{ConcertBadge, SoldTickets},
         layout::{day_text, grouped, hour_text, page},
     },
+    context::ConsoleContext,
     relay::Relay,
     roles::ConsoleRole,
     sessions::ConsoleOperator,
     takings::{ConcertTakings, CurrencySums},
 };
-use crate::{
-    http::{ApiContext, Refusal},
-    node::ReadConsistency,
-};
+use crate::{http::Refusal, node::ReadConsistency};
 
 /// The tabs, with their names in the query.
 const GROUPS: [(ConcertGroup, &str); 3] = [
@@ -125,15 +123,15 @@ fn read_filter(query: &BTreeMap<String, String>, is_box_office: bool) -> Concert
     ConcertFilter { search, group, without_gates: is_box_office, page }
 }
 
-async fn search(context: &ApiContext, filter: ConcertFilter) -> Result<FoundConcerts, Refusal> {
-    let mut index = context.console.concert_index.clone().lock_owned().await;
-    let now = index.update(&context.node).await?;
+async fn search(context: &ConsoleContext, filter: ConcertFilter) -> Result<FoundConcerts, Refusal> {
+    let mut index = context.memory.concert_index.clone().lock_owned().await;
+    let now = index.update(&*context.arbiter).await?;
     tokio::task::spawn_blocking(move || index.find(&filter, now)).await.map_err(Refusal::internal)
 }
 
 /// `GET /console/concerts` and `GET /console/box-office`
 pub(super) async fn show_concerts(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     relay: Relay,
@@ -146,7 +144,7 @@ pub(super) async fn show_concerts(
     let found = search(&context, filter.clone()).await?;
 
     let names = found.names.clone();
-    let read = context.node.read(ReadConsistency::Leader, move |view| {
+    let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
         let (state, now) = (view.state(), view.meta().as_of);
         let orders = names.iter().filter_map(|name| state.concert(name));
         (Vec::from_iter(orders.map(|it| (it.clone(), SoldTickets::of(state, it)))), now)

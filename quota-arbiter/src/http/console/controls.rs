@@ -13,15 +13,12 @@ use quota_protocol::ConcertId;
 use region_api::{Code, Timestamp, TypedTime, VenueZone, title::clean_line};
 
 use super::{
+    context::ConsoleContext,
     region_page::result_page,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
-    http::{
-        ApiContext, Refusal,
-        body::PathSegments,
-        command_request::{execute, new_id},
-    },
+    http::{Refusal, body::PathSegments, command_request::new_id},
     log_entry::OperatorCommand,
 };
 
@@ -83,14 +80,14 @@ impl ConcertControls {
 
 /// `POST /console/concerts/{concert}/{action}`
 pub(super) async fn run_control(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     path: PathSegments,
     form: ConsoleForm,
 ) -> Result<Response, Refusal> {
     let concert = path.get(0, "concert")?;
     let result = match command(concert, path.text(1), &form) {
-        Ok(command) => execute(&context, operator, new_id(), command).await,
+        Ok(command) => context.execute(operator, new_id(), command).await,
         Err(refusal) => Err(refusal),
     };
     // A form may name the page that shows its effect.

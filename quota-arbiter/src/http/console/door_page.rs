@@ -17,11 +17,12 @@ use serde_json::{Value, json};
 use super::{
     concert_head::ConcertHead,
     contents::layout::{grouped, moment_text, page},
+    context::ConsoleContext,
     relay::{RegionCall, Relay},
     roles::ConsoleRole,
     sessions::ConsoleForm,
 };
-use crate::http::{ApiContext, Refusal, body::PathSegments};
+use crate::http::{Refusal, body::PathSegments};
 
 #[derive(askama::Template)]
 #[template(path = "door.html")]
@@ -47,7 +48,7 @@ struct SignInCode {
 
 /// `GET /console/concerts/{concert}/door`
 pub(super) async fn show_door(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
@@ -58,7 +59,7 @@ pub(super) async fn show_door(
 
 /// `POST /console/concerts/{concert}/door`. A search is a form too, so that no address has a name.
 pub(super) async fn submit_door(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,

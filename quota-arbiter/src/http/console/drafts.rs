@@ -13,16 +13,14 @@ use region_api::{Code, preview::ShopLinks, wire::ConcertDefinition};
 use super::{
     concert_head::ConcertHead,
     contents::layout::{ConfirmPage, page},
+    context::ConsoleContext,
     relay::{RegionCall, Relay},
     roles::ConsoleRole,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
     http::{
-        ApiContext, Refusal,
-        body::PathSegments,
-        command_request::{execute, new_id},
-        deletion::delete_concert,
+        Refusal, backend::ConsoleCommand, body::PathSegments, command_request::new_id,
         operator_commands::change_command,
     },
     limits::{CONCERT_CHANGE_POLL, SHOP_LINK_ATTEMPTS},
@@ -30,7 +28,7 @@ use crate::{
 
 /// `GET /console/concerts/{concert}/shop`. Only regions know the shop's address.
 pub(super) async fn open_shop(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
@@ -61,7 +59,7 @@ pub(super) async fn fetch_links(relay: &Relay, concert: ConcertId) -> Result<Sho
 
 /// `POST /console/concerts/{concert}/publish`
 pub(super) async fn publish(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
@@ -71,13 +69,13 @@ pub(super) async fn publish(
     let from = ConcertHead::read(&context, concert, role, "").await?.order.definition;
     let to = ConcertDefinition { draft: false, ..from.clone() };
     let command = change_command(concert, from, to)?;
-    execute(&context, operator, new_id(), command).await?;
+    context.execute(operator, new_id(), command).await?;
     Ok(Redirect::to(&format!("/console/concerts/{concert}/overview")))
 }
 
 /// `GET /console/concerts/{concert}/delete`
 pub(super) async fn ask_to_delete(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
@@ -106,12 +104,12 @@ pub(super) async fn ask_to_delete(
 
 /// `POST /console/concerts/{concert}/delete`
 pub(super) async fn delete(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     path: PathSegments,
     _from_this_site: ConsoleForm,
 ) -> Result<Redirect, Refusal> {
     let concert = path.get(0, "concert")?;
-    delete_concert(context, operator, concert).await?;
+    context.arbiter.clone().propose(operator, ConsoleCommand::DeleteConcert(concert)).await?;
     Ok(Redirect::to("/console/concerts"))
 }

@@ -146,7 +146,7 @@ fn an_entry_is_shown_long_before_its_concert_has_pools() {
     let driver = RaftDriver::new(RaftSettings::new(1), StoredRaftState::default(), state).unwrap();
     let leader = QuotaLeader::new(RebalancingPolicy::default());
     let (sales, heard_at) = (SalesHistory::default(), BTreeMap::new());
-    let view = NodeView::of(&driver, &leader, &sales, &heard_at);
+    let view = NodeView::of(&driver, &leader, &sales, &heard_at, std::time::Instant::now());
     let facts = |concert| SaleFacts::of(&view, concert, BTreeMap::new()).unwrap();
 
     check(&facts(None), &["The entry closes in", "draw show ballot"], &["draw show later"]);

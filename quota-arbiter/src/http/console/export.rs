@@ -23,16 +23,20 @@ use region_api::{
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::{
-    contents::ConsoleInbox,
+    contents::{inbox::ConsoleMemory, node_reports::RegionVitals},
+    context::ConsoleContext,
     region_page::result_page,
     relay::living_regions,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
-    http::{ApiContext, Refusal, body::PathSegments},
+    http::{Refusal, body::PathSegments},
     limits::EXPORT_FILE_MAX_BYTES,
     node::{NodeView, ReadConsistency},
 };
+
+/// The released name, which a `log.filter` may contain.
+const LOG_TARGET: &str = "quota_arbiter::http::console::export";
 
 pub(super) const CSV_TYPE: &str = "text/csv; charset=utf-8";
 
@@ -60,7 +64,7 @@ impl AsRef<[u8]> for ExportDownload {
 
 /// `POST /console/concerts/{concert}/export`
 pub(super) async fn download_export(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     path: PathSegments,
     form: ConsoleForm,
@@ -71,7 +75,9 @@ pub(super) async fn download_export(
     };
     let ExportDownload { operator, concert, kind, file, .. } = &download;
     let (kind, lines) = (kind.as_str(), file.lines());
-    tracing::info!(operator, %concert, kind, lines, "console.export_downloaded");
+    tracing::info!(
+        target: LOG_TARGET, operator, %concert, kind, lines, "console.export_downloaded"
+    );
 
     let name = format!("{concert}-{kind}.csv");
     attachment(&name, CSV_TYPE, Bytes::from_owner(download))
@@ -90,7 +96,7 @@ pub(super) fn attachment(name: &str, media_type: &str, content: Bytes) -> Respon
 }
 
 async fn collect(
-    context: &ApiContext,
+    context: &ConsoleContext,
     operator: String,
     path: &PathSegments,
     form: &ConsoleForm,
@@ -107,17 +113,18 @@ async fn collect(
         _ => CsvDialect::Semicolon,
     };
 
-    let read = context.node.read(ReadConsistency::Leader, move |view| ExportSources::of(view, id));
+    let read =
+        context.arbiter.read(ReadConsistency::Leader, move |view| ExportSources::of(view, id));
     let sources = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
-    check_nodes_export(&context.console, &sources.regions)?;
-    let permit = context.console.exports.begin_download().ok_or_else(|| {
+    check_nodes_export(&context.arbiter.vitals(), &sources.regions)?;
+    let permit = context.memory.exports.begin_download().ok_or_else(|| {
         Refusal::overloaded("other downloads are under way: try again when they have ended")
     })?;
 
     let file = ExportFile::new(kind, dialect, sources.write_offs);
     let mut download = ExportDownload { operator, concert, kind, file, _permit: permit };
     for region in sources.regions {
-        download.add_region(&context.console, region).await?;
+        download.add_region(&context.memory, region).await?;
     }
     Ok(download)
 }
@@ -135,8 +142,10 @@ impl ExportSources {
 }
 
 /// Refuses at once if a region is silent, or reports only through nodes of an earlier release.
-fn check_nodes_export(console: &ConsoleInbox, regions: &BTreeSet<RegionId>) -> Result<(), Refusal> {
-    let recent = console.nodes.recent();
+fn check_nodes_export(
+    recent: &BTreeMap<RegionId, RegionVitals>,
+    regions: &BTreeSet<RegionId>,
+) -> Result<(), Refusal> {
     for region in regions {
         let vitals = recent.get(region).ok_or_else(|| region_failed(*region, "no node answers"))?;
         if !vitals.0.iter().any(|node| node.answers_exports) {
@@ -153,12 +162,12 @@ fn region_failed(region: RegionId, why: impl fmt::Display) -> Refusal {
 impl ExportDownload {
     async fn add_region(
         &mut self,
-        console: &ConsoleInbox,
+        memory: &ConsoleMemory,
         region: RegionId,
     ) -> Result<(), Refusal> {
         let mut query = ExportQuery { kind: self.kind, after: None };
         loop {
-            let page = console.exports.ask(region, &self.operator, &self.concert, &query).await;
+            let page = memory.exports.ask(region, &self.operator, &self.concert, &query).await;
             let page = page.map_err(|why| region_failed(region, why))?;
             self.file.add_page(&page).map_err(|missed| region_failed(region, missed))?;
             if self.file.as_bytes().len() > EXPORT_FILE_MAX_BYTES {
@@ -185,15 +194,16 @@ mod tests {
     use arbiter_api::vitals::NodeVitals;
 
     use super::*;
+    use crate::http::console::contents::node_reports::NodeReports;
 
     #[test]
     fn a_region_needs_one_node_that_knows_exports() {
-        let (console, east) = (ConsoleInbox::default(), "east".parse().unwrap());
-        assert!(check_nodes_export(&console, &BTreeSet::from([east])).is_err());
+        let (nodes, east) = (NodeReports::default(), "east".parse().unwrap());
+        assert!(check_nodes_export(&nodes.recent(), &BTreeSet::from([east])).is_err());
         for (node, answers_exports) in [("old", false), ("new", true)] {
             let vitals = NodeVitals { node: node.into(), answers_exports, ..NodeVitals::default() };
-            console.nodes.note(east, vitals, Instant::now());
-            let checked = check_nodes_export(&console, &BTreeSet::from([east]));
+            nodes.note(east, vitals, Instant::now());
+            let checked = check_nodes_export(&nodes.recent(), &BTreeSet::from([east]));
             assert_eq!(checked.is_ok(), answers_exports);
         }
     }

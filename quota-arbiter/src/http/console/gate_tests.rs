@@ -80,7 +80,7 @@ fn with_view(read: impl FnOnce(&NodeView<'_>, &dyn Fn(Option<&str>) -> SaleFacts
     let vitals = RegionVitals(vec![NodeVitals { queues: vec![queue], ..NodeVitals::default() }]);
 
     let (sales, heard_at) = (SalesHistory::default(), BTreeMap::<u64, Instant>::new());
-    let view = NodeView::of(&driver, &leader, &sales, &heard_at);
+    let view = NodeView::of(&driver, &leader, &sales, &heard_at, std::time::Instant::now());
     read(&view, &|concert| {
         let (concert, vitals) = (concert.map(|it| it.parse().unwrap()), [(region, vitals.clone())]);
         let facts = SaleFacts::of(&view, concert, vitals.into()).unwrap();

@@ -19,14 +19,15 @@ use table_files::{FileMistake, check_upload, seats as reader};
 
 use super::{
     contents::layout::{count_text, grouped, page},
+    context::ConsoleContext,
     roles::ConsoleRole,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
     http::{
-        ApiContext, Refusal,
+        Refusal,
         body::PathSegments,
-        command_request::{execute, new_id},
+        command_request::new_id,
         seats::{list_maps, read_map},
     },
     log_entry::OperatorCommand,
@@ -100,45 +101,45 @@ impl HallPage {
 
 /// `GET /console/halls`
 pub(super) async fn show_halls(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
 ) -> Result<Response, Refusal> {
-    let halls = list_maps(&context).await?.seat_maps;
+    let halls = list_maps(&*context.arbiter).await?.seat_maps;
     let form = role.may("POST /console/halls").then(HallFileForm::default);
     Ok(page(StatusCode::OK, &HallListPage { halls, form }))
 }
 
 /// `GET /console/halls/{map}`
 pub(super) async fn show_hall(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
-    let map = read_map(&context, path.get(0, "hall")?).await?;
-    let halls = list_maps(&context).await?.seat_maps;
+    let map = read_map(&*context.arbiter, path.get(0, "hall")?).await?;
+    let halls = list_maps(&*context.arbiter).await?.seat_maps;
     let listed = halls.iter().find(|hall| hall.seat_map == map.id());
     let title = listed.ok_or_else(|| Refusal::not_found("hall"))?.title();
     let may_create = role.may("GET /console/new-concert");
     let draw = move || {
         HallPage { title, hall: Some(DrawnHall::new(map, None)), form: None, may_create }.respond()
     };
-    context.console.file_thread.run(draw).await
+    context.memory.file_thread.run(draw).await
 }
 
 /// `POST /console/halls`: previews a file, or stores the map of a preview.
 pub(super) async fn receive_hall(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     sent: ConsoleForm,
 ) -> Result<Response, Refusal> {
-    let thread = &context.console.file_thread;
+    let thread = &context.memory.file_thread;
     if sent.text("map").is_empty() {
         return thread.run(move || preview(&sent).respond()).await;
     }
 
     let map = thread.run(move || SeatMap::from_json(sent.text("map").as_bytes())).await??;
     let path = format!("/console/halls/{}", map.id());
-    execute(&context, operator, new_id(), OperatorCommand::PutSeatMap { map }).await?;
+    context.execute(operator, new_id(), OperatorCommand::PutSeatMap { map }).await?;
     Ok(Redirect::to(&path).into_response())
 }
 

@@ -19,17 +19,14 @@ use uuid::Uuid;
 use super::{
     concert_head::ConcertHead,
     contents::layout::{moment_text, page},
+    context::ConsoleContext,
     mail_notice::MailNotice,
     relay::{RegionCall, Relay},
     roles::ConsoleRole,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
-    http::{
-        ApiContext, Refusal,
-        body::PathSegments,
-        command_request::{execute, parse_id},
-    },
+    http::{Refusal, body::PathSegments, command_request::parse_id},
     log_entry::OperatorCommand,
 };
 
@@ -81,7 +78,7 @@ impl MessagesPage {
 
 /// `GET /console/concerts/{concert}/messages`
 pub(super) async fn show_messages(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
@@ -102,7 +99,7 @@ pub(super) async fn show_messages(
 
 /// `POST /console/concerts/{concert}/messages`
 pub(super) async fn send_message(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     role: ConsoleRole,
     relay: Relay,
@@ -130,7 +127,7 @@ pub(super) async fn send_message(
 
     let id = parse_id("request_id", form.text("request_id"))?;
     let command = OperatorCommand::SendMessage { concert, mail };
-    let Err(refusal) = execute(&context, operator, id, command).await else {
+    let Err(refusal) = context.execute(operator, id, command).await else {
         let list = format!("/console/concerts/{concert}/messages?sent");
         return Ok(Redirect::to(&list).into_response());
     };

@@ -4,8 +4,8 @@
 //! Only the leader has the regions' reports, so other arbiters send browsers there. Each arbiter
 //! has its own sessions.
 //!
-//! Raft's thread owns the arbiters' state, so pages ask it for their rows with `node.read`. Calls
-//! to regions, searches, templates and files never run there.
+//! Raft's thread owns the arbiters' state, so pages ask it for their rows with `arbiter.read`.
+//! Calls to regions, searches, templates and files never run there.
 
 mod box_office_page;
 mod cancellation_page;
@@ -16,6 +16,7 @@ mod concert_head;
 mod concert_page;
 mod concerts_page;
 pub(super) mod contents;
+pub(super) mod context;
 mod controls;
 mod day_chart;
 mod door_page;
@@ -78,11 +79,13 @@ pub(super) use plans::{compare_plan, receive_plan};
 pub use sessions::ConsoleSessions;
 pub(super) use vitals::receive_vitals;
 
-use super::{ApiContext, Refusal};
+use context::ConsoleContext;
+
+use super::Refusal;
 use crate::node::NodeUnavailable;
 
 /// The routes of the console.
-pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
+pub(super) fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
     Router::new()
         .route("/console", get(overview_page::show_overview))
         .route("/console/login", get(sessions::show_login).post(sessions::log_in))
@@ -174,14 +177,11 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
 /// Sends browsers to the leader before they log in. Forms stay here: their fields are for nobody
 /// else.
 async fn refer_to_leader(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     request: Request,
     next: Next,
 ) -> Response {
-    let status = context.node.status();
-    let leader = status.leader.clone();
-    let other = leader.filter(|leader| leader.id != status.id && leader.address.is_some());
-    match other {
+    match context.arbiter.other_leader() {
         Some(leader) if request.method() == Method::GET => {
             Refusal::from(NodeUnavailable::NotLeader(Some(leader))).into_response()
         }

@@ -17,9 +17,10 @@ use http::{
 
 use super::{
     contents::layout::{MessagePage, page},
+    context::ConsoleContext,
     roles::ConsoleRole,
 };
-use crate::http::{ApiContext, Refusal};
+use crate::http::Refusal;
 
 /// The place of the navigation in `base.html`. Users' texts are escaped and cannot contain it.
 const PLACEHOLDER: &str = "<!--navigation-->";
@@ -66,11 +67,11 @@ fn section_of(path: &str) -> &'static str {
 
 /// Shows a refusal to a browser as a page, and adds the navigation to each page of a session.
 pub(super) async fn complete_page(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     request: Request,
     next: Next,
 ) -> Result<Response, Refusal> {
-    let operator = context.console_sessions.operator(request.headers(), Instant::now());
+    let operator = context.sessions.operator(request.headers(), Instant::now());
     let section = section_of(request.uri().path());
     let is_browser = has_type(request.headers(), ACCEPT, "text/html");
 

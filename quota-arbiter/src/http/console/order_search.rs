@@ -13,13 +13,13 @@ use region_api::wire::{OrderHistory, OrderStep};
 
 use super::{
     contents::layout::{list_text, page, second_text},
+    context::ConsoleContext,
     sessions::{ConsoleForm, ConsoleOperator},
 };
-use crate::{
-    http::{ApiContext, Refusal},
-    limits::ORDER_SEARCH_TIMEOUT,
-    node::ReadConsistency,
-};
+use crate::{http::Refusal, limits::ORDER_SEARCH_TIMEOUT, node::ReadConsistency};
+
+/// The released name, which a `log.filter` may contain.
+const LOG_TARGET: &str = "quota_arbiter::http::console::order_search";
 
 #[derive(askama::Template, Default)]
 #[template(path = "order.html")]
@@ -77,7 +77,7 @@ pub(super) async fn show_form(_: ConsoleOperator) -> Response {
 
 /// `POST /console/order`
 pub(super) async fn find_order(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     form: ConsoleForm,
 ) -> Result<Response, Refusal> {
@@ -86,7 +86,7 @@ pub(super) async fn find_order(
         let result = Some("That is no number, id or e-mail address. Paste one of them.".to_owned());
         return Ok(page(StatusCode::BAD_REQUEST, &OrderPage { result, ..OrderPage::default() }));
     }
-    let read = context.node.read(ReadConsistency::Leader, |view| {
+    let read = context.arbiter.read(ReadConsistency::Leader, |view| {
         let issuer = view.state().issuer();
         let regions = issuer.regions().keys().copied();
         let has_database = |region: &_| issuer.current_registration(region).identity.is_some();
@@ -94,10 +94,10 @@ pub(super) async fn find_order(
         (regions, list_text(view.state().write_offs().into_keys()))
     });
     let (regions, written_off) = read.await?;
-    tracing::info!(operator, "console.order_searched");
-    let awaited = context.console.nodes.recent().into_keys().collect();
+    tracing::info!(target: LOG_TARGET, operator, "console.order_searched");
+    let awaited = context.arbiter.vitals().into_keys().collect();
     let answers =
-        context.console.searches.ask(text.to_owned(), &awaited, ORDER_SEARCH_TIMEOUT).await;
+        context.memory.searches.ask(text.to_owned(), &awaited, ORDER_SEARCH_TIMEOUT).await;
     let missing = regions.iter().filter(|region| !answers.contains_key(region)).collect::<Vec<_>>();
     let is_cut = answers.values().any(|orders| orders.len() >= FOUND_ORDERS_MAX);
     let orders = answers.into_iter().flat_map(|(region, orders)| {

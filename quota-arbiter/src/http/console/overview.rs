@@ -10,9 +10,12 @@ use axum::{
 use quota_protocol::ConcertId;
 use serde::Deserialize;
 
-use super::contents::{sale_facts::SaleFacts, sales_overview::describe};
+use super::{
+    contents::{sale_facts::SaleFacts, sales_overview::describe},
+    context::ConsoleContext,
+};
 use crate::{
-    http::{ApiContext, Refusal},
+    http::Refusal,
     limits::OVERVIEW_SHARED_TIME,
     node::{NodeUnavailable, NodeView, ReadConsistency},
 };
@@ -26,7 +29,7 @@ pub(in crate::http) struct OverviewQuery {
 
 /// `GET /v1/overview`
 pub(in crate::http) async fn get_overview(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     query: Result<Query<OverviewQuery>, QueryRejection>,
 ) -> Result<Json<SalesOverview>, Refusal> {
     let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
@@ -37,19 +40,19 @@ pub(in crate::http) async fn get_overview(
 
 /// The facts about one concert, or about all that are on sale. `None` if it does not exist.
 pub(super) async fn read_facts(
-    context: &ApiContext,
+    context: &ConsoleContext,
     concert: Option<ConcertId>,
 ) -> Result<Option<Arc<SaleFacts>>, NodeUnavailable> {
     let read = async || {
-        let vitals = context.console.nodes.recent();
+        let vitals = context.arbiter.vitals();
         let read = move |view: &NodeView<'_>| SaleFacts::of(view, concert, vitals).map(Arc::new);
-        context.node.read(ReadConsistency::Leader, read).await
+        context.arbiter.read(ReadConsistency::Leader, read).await
     };
     if concert.is_some() {
         return read().await;
     }
     // All viewers share one pass over the pools, because it blocks the node's thread.
-    let mut shared = context.console.whole_sale.lock().await;
+    let mut shared = context.memory.whole_sale.lock().await;
     if shared.as_ref().is_none_or(|(at, _)| at.elapsed() > OVERVIEW_SHARED_TIME) {
         *shared = read().await?.map(|facts| (Instant::now(), facts));
     }

@@ -28,6 +28,7 @@ use super::{
         },
         sales_overview::describe,
     },
+    context::ConsoleContext,
     controls::ConcertControls,
     draw_table::draw_rows,
     overview::read_facts,
@@ -35,7 +36,7 @@ use super::{
     sessions::ConsoleOperator,
 };
 use crate::{
-    http::{ApiContext, Refusal, body::PathSegments},
+    http::{Refusal, body::PathSegments},
     node::NodeUnavailable,
 };
 
@@ -103,7 +104,7 @@ struct RegionRow {
 
 /// `GET /console`
 pub(super) async fn show_overview(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     uri: Uri,
@@ -113,7 +114,7 @@ pub(super) async fn show_overview(
 
 /// `GET /console/concerts/{concert}`
 pub(super) async fn show_concert(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
@@ -123,7 +124,7 @@ pub(super) async fn show_concert(
 }
 
 async fn show(
-    context: &ApiContext,
+    context: &ConsoleContext,
     concert: Option<ConcertId>,
     role: ConsoleRole,
     uri: &Uri,

@@ -9,30 +9,30 @@ use arbiter_api::{
 use axum::{Json, body::Body, extract::State};
 use quota_protocol::ConcertId;
 
-use super::{contents::plan_check, overview::read_facts};
+use super::{contents::plan_check, context::ConsoleContext, overview::read_facts};
 use crate::http::{
-    ApiContext, Refusal,
+    Refusal,
     body::{self, PathSegments},
 };
 
 /// `POST /v1/plans`. Every arbiter accepts it, and answers with the plan.
 pub(in crate::http) async fn receive_plan(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     body: Body,
 ) -> Result<Json<PlanReport>, Refusal> {
     let plan: PlanReport = body::parse(body, OPERATOR_BODY_MAX_BYTES).await?;
-    context.console.plans.note(plan.clone());
+    context.memory.plans.note(plan.clone());
     Ok(Json(plan))
 }
 
 /// `GET /v1/plans/{concert}`
 pub(in crate::http) async fn compare_plan(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     path: PathSegments,
 ) -> Result<Json<PlanComparison>, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let sale = read_facts(&context, Some(concert)).await?;
     let sale = sale.ok_or_else(|| Refusal::not_found("concert"))?;
-    let plan = context.console.plans.get(concert).ok_or_else(|| Refusal::not_found("plan"))?;
+    let plan = context.memory.plans.get(concert).ok_or_else(|| Refusal::not_found("plan"))?;
     Ok(Json(plan_check::compare(plan, &sale)))
 }

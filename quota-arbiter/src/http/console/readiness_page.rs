@@ -4,7 +4,6 @@ use std::{sync::Arc, time::Instant};
 
 use axum::{extract::State, response::Response};
 use http::{StatusCode, Uri};
-use region_api::Timestamp;
 
 use super::{
     concert_head::ConcertHead,
@@ -12,11 +11,12 @@ use super::{
         layout::{clock_text, duration_text, page},
         readiness::{CheckOutcome, ReadinessFacts, ReadinessFix},
     },
+    context::ConsoleContext,
     overview::read_facts,
     roles::ConsoleRole,
     sessions::ConsoleOperator,
 };
-use crate::http::{ApiContext, Refusal, body::PathSegments};
+use crate::http::{Refusal, body::PathSegments};
 
 #[derive(askama::Template)]
 #[template(path = "readiness.html")]
@@ -36,7 +36,7 @@ struct ReadinessPage {
 
 /// `GET /console/concerts/{concert}/readiness`
 pub(super) async fn show_readiness(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
@@ -46,20 +46,18 @@ pub(super) async fn show_readiness(
     let sale = read_facts(&context, Some(head.order.concert)).await?;
     let sale = sale.ok_or_else(|| Refusal::not_found("concert"))?;
     let order = sale.only.as_ref().ok_or_else(|| Refusal::not_found("concert"))?;
-    let identity = context.certificates.load_full();
-    let expires_at = identity.key.cert.iter().filter_map(common::certificates::expires_at).min();
-    context.console.checks.characters.watch(order, sale.seat_map.as_ref());
+    context.memory.checks.characters.watch(order, sale.seat_map.as_ref());
     let entry_opens_at = order.definition.draw.as_ref().map(|draw| draw.entry_opens_at);
     if entry_opens_at.is_some() {
-        *context.console.checks.draw_shown_at.lock() = Some(Instant::now());
+        *context.memory.checks.draw_shown_at.lock() = Some(Instant::now());
     }
     let facts = ReadinessFacts {
         order,
         sale: &sale,
         provider_calls_per_s: context.provider_calls_per_s,
-        certificate_expires_at: expires_at.map(|at| Timestamp::from_datetime(at.into())),
-        reported: context.console.checks.show(),
-        plan: context.console.plans.get(order.concert),
+        certificate_expires_at: context.arbiter.certificate_expires_at(),
+        reported: context.memory.checks.show(),
+        plan: context.memory.plans.get(order.concert),
     };
     let (mut open, mut passed) = (Vec::new(), Vec::new());
     for (name, outcome) in facts.checks() {

@@ -20,15 +20,16 @@ use super::{
         charts::SalesChart,
         layout::{MessagePage, clock_text, duration_text, grouped, page},
     },
+    context::ConsoleContext,
     roles::ConsoleRole,
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
     http::{
-        ApiContext, Refusal,
+        Refusal,
+        backend::ConsoleCommand,
         body::PathSegments,
-        command_request::{execute, new_id, parse_id},
-        operator_commands::write_off_command,
+        command_request::{new_id, parse_id},
     },
     log_entry::OperatorCommand,
     node::{NodeView, ReadConsistency, unsold},
@@ -128,45 +129,46 @@ impl RegionPage {
 
 /// `GET /console/regions/{region}`
 pub(super) async fn show_region(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
     let region: RegionId = path.get(0, "region")?;
-    let read =
-        context.node.read(ReadConsistency::Leader, move |view| RegionPage::of(view, region, role));
+    let read = context
+        .arbiter
+        .read(ReadConsistency::Leader, move |view| RegionPage::of(view, region, role));
     let shown = read.await?.ok_or_else(|| Refusal::not_found("region"))?;
     Ok(page(StatusCode::OK, &shown))
 }
 
 /// `POST /console/regions/{region}/drain`
 pub(super) async fn drain_region(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     path: PathSegments,
     _: ConsoleForm,
 ) -> Result<Response, Refusal> {
     let command = QuotaCommand::Drain { region: path.get(0, "region")? };
-    let result = execute(&context, operator, new_id(), OperatorCommand::Quota(command)).await;
+    let result = context.execute(operator, new_id(), OperatorCommand::Quota(command)).await;
     Ok(result_page(result))
 }
 
 /// `POST /console/regions/{region}/resume`
 pub(super) async fn resume_region(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     path: PathSegments,
     _: ConsoleForm,
 ) -> Result<Response, Refusal> {
     let command = QuotaCommand::Resume { region: path.get(0, "region")? };
-    let result = execute(&context, operator, new_id(), OperatorCommand::Quota(command)).await;
+    let result = context.execute(operator, new_id(), OperatorCommand::Quota(command)).await;
     Ok(result_page(result))
 }
 
 /// `POST /console/regions/{region}/write-off`
 pub(super) async fn write_off_region(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     ConsoleOperator(operator): ConsoleOperator,
     path: PathSegments,
     form: ConsoleForm,
@@ -177,10 +179,8 @@ pub(super) async fn write_off_region(
         Err(refusal) => return Ok(result_page(Err(refusal))),
     };
     let id = parse_id("request_id", &request.request_id)?;
-    Ok(result_page(match write_off_command(&context, region, request).await {
-        Ok(command) => execute(&context, operator, id, command).await,
-        Err(refusal) => Err(refusal),
-    }))
+    let command = ConsoleCommand::WriteOff(id, region, request);
+    Ok(result_page(context.arbiter.clone().propose(operator, command).await))
 }
 
 /// Reads the form of a write-off.

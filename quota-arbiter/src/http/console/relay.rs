@@ -17,10 +17,11 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use super::{
     contents::open_calls::{CallAnswer, CallFailure},
+    context::ConsoleContext,
     sessions::session_token,
 };
 use crate::{
-    http::{ApiContext, Refusal, body::too_large},
+    http::{Refusal, body::too_large},
     limits::{CALL_JSON_MAX_BYTES, CALL_TIMEOUT, LIST_CALL_TIMEOUT, SLOW_CALL_TIMEOUT},
     node::{NodeView, ReadConsistency},
 };
@@ -73,7 +74,7 @@ pub(in crate::http) fn encode(text: &str) -> String {
 /// The regions, for the person of a session. Others are sent to the login page.
 #[derive(Clone)]
 pub(in crate::http) struct Relay {
-    context: Arc<ApiContext>,
+    context: Arc<ConsoleContext>,
     person_token: Arc<str>,
     known: KnownRegions,
 }
@@ -109,15 +110,15 @@ impl KnownRegions {
     }
 }
 
-impl FromRequestParts<Arc<ApiContext>> for Relay {
+impl FromRequestParts<Arc<ConsoleContext>> for Relay {
     type Rejection = Response;
 
     async fn from_request_parts(
         parts: &mut Parts,
-        context: &Arc<ApiContext>,
+        context: &Arc<ConsoleContext>,
     ) -> Result<Self, Response> {
         let person_token = session_token(parts, context).map_err(|to| to.into_response())?;
-        let known = context.node.read(ReadConsistency::Leader, KnownRegions::of).await;
+        let known = context.arbiter.read(ReadConsistency::Leader, KnownRegions::of).await;
         let known = known.map_err(|error| Refusal::from(error).into_response())?;
         Ok(Self { context: context.clone(), person_token, known })
     }
@@ -168,7 +169,7 @@ impl Relay {
     /// Asks one region after the other, silent ones last. The call must be safe to repeat. The
     /// result is `404` only if all regions say so.
     pub(in crate::http) async fn ask_any_bytes(&self, call: &RegionCall) -> Result<Bytes, Refusal> {
-        let reporting: Vec<RegionId> = self.context.console.nodes.recent().into_keys().collect();
+        let reporting: Vec<RegionId> = self.context.arbiter.vitals().into_keys().collect();
         let mut regions = self.regions().to_vec();
         regions.sort_by_key(|region| reporting.iter().all(|it| it.as_str() != region.as_str()));
 
@@ -225,7 +226,7 @@ impl Relay {
             json: call.json.clone(),
         };
         let patience = call.patience.unwrap_or(usual_patience);
-        let sent = self.context.console.calls.send(region, relayed, call.upload.clone(), patience);
+        let sent = self.context.arbiter.call_region(region, relayed, call.upload.clone(), patience);
         read_outcome(region, sent.await)
     }
 }

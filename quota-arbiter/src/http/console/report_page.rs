@@ -23,12 +23,13 @@ use super::{
         layout::{duration_text, grouped, list_text, page},
         sale_facts::pools_of,
     },
+    context::ConsoleContext,
     relay::Relay,
     roles::ConsoleRole,
     takings::ConcertTakings,
 };
 use crate::{
-    http::{ApiContext, Refusal, body::PathSegments},
+    http::{Refusal, body::PathSegments},
     node::{NodeView, ReadConsistency},
     sales_history::SalesSeries,
 };
@@ -236,13 +237,13 @@ impl ReportPage {
 
 /// `GET /console/concerts/{concert}/report`
 pub(super) async fn show_report(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
-    let read = context.node.read(ReadConsistency::Leader, move |view| {
+    let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
         view.state().concert(&concert).map(|order| ReportFigures::of(view, order, role))
     });
     let mut shown = ReportPage::new(read.await?.ok_or_else(|| Refusal::not_found("concert"))?);
@@ -273,7 +274,7 @@ mod tests {
         let driver = RaftDriver::new(RaftSettings::new(1), StoredRaftState::default(), state);
         let (driver, leader) = (driver.unwrap(), QuotaLeader::new(Default::default()));
         let (sales, heard_at) = (SalesHistory::default(), BTreeMap::new());
-        let view = NodeView::of(&driver, &leader, &sales, &heard_at);
+        let view = NodeView::of(&driver, &leader, &sales, &heard_at, std::time::Instant::now());
         ReportPage::new(ReportFigures::of(&view, order, ConsoleRole(Default::default())))
             .render()
             .unwrap()

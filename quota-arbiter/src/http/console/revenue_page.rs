@@ -18,12 +18,13 @@ use serde::Deserialize;
 use super::{
     concert_head::ConcertHead,
     contents::layout::{grouped, page},
+    context::ConsoleContext,
     day_chart::DayChart,
     relay::Relay,
     roles::ConsoleRole,
     takings::ConcertTakings,
 };
-use crate::http::{ApiContext, Refusal, body::PathSegments};
+use crate::http::{Refusal, body::PathSegments};
 
 #[derive(Deserialize)]
 pub(super) struct RevenuePageQuery {
@@ -49,7 +50,7 @@ struct RevenuePage {
 
 /// `GET /console/concerts/{concert}/revenue?by=`
 pub(super) async fn show_revenue(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,

@@ -13,12 +13,10 @@ use http::{StatusCode, request::Parts};
 
 use super::{
     contents::layout::{MessagePage, page},
+    context::ConsoleContext,
     sessions::session_owner,
 };
-use crate::http::{
-    ApiContext,
-    route_roles::{ROUTE_ROLES, check_role},
-};
+use crate::http::route_roles::{ROUTE_ROLES, check_role};
 
 /// The role of the operator who uses the console. Others are sent to the login page.
 #[derive(Clone, Copy, Debug)]
@@ -32,12 +30,12 @@ impl ConsoleRole {
     }
 }
 
-impl FromRequestParts<Arc<ApiContext>> for ConsoleRole {
+impl FromRequestParts<Arc<ConsoleContext>> for ConsoleRole {
     type Rejection = Redirect;
 
     async fn from_request_parts(
         parts: &mut Parts,
-        context: &Arc<ApiContext>,
+        context: &Arc<ConsoleContext>,
     ) -> Result<Self, Redirect> {
         session_owner(parts, context).map(|owner| Self(owner.role))
     }
@@ -46,11 +44,11 @@ impl FromRequestParts<Arc<ApiContext>> for ConsoleRole {
 /// Refuses a session whose role may not use the route. Without a session, the handler sends the
 /// browser to the login page.
 pub(super) async fn require_role(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     request: Request,
     next: Next,
 ) -> Response {
-    let operator = context.console_sessions.operator(request.headers(), Instant::now());
+    let operator = context.sessions.operator(request.headers(), Instant::now());
     let Some(Err(refused)) = operator.map(|it| check_role(it.role, &request)) else {
         return next.run(request).await;
     };

@@ -91,7 +91,8 @@ impl LargeSale {
     fn page(&self) -> String {
         let leader = QuotaLeader::new(RebalancingPolicy::default());
         let (sales, heard_at) = (SalesHistory::default(), BTreeMap::new());
-        let view = NodeView::of(&self.driver, &leader, &sales, &heard_at);
+        let view =
+            NodeView::of(&self.driver, &leader, &sales, &heard_at, std::time::Instant::now());
         let overview = describe(&SaleFacts::of(&view, None, self.vitals.clone()).unwrap(), None);
         OverviewPage::new(&overview, None, true).render().unwrap()
     }

@@ -12,9 +12,9 @@ use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use region_api::wire::TierSeats;
 use serde_json::json;
 
-use super::sessions::ConsoleOperator;
+use super::{context::ConsoleContext, sessions::ConsoleOperator};
 use crate::http::{
-    ApiContext, Refusal,
+    Refusal,
     body::PathSegments,
     seats::{read_free_seats, read_map},
 };
@@ -43,22 +43,22 @@ pub(super) async fn get_style() -> Response {
 
 /// `GET /console/halls/{map}/plan`
 pub(super) async fn get_plan(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
-    let map = read_map(&context, path.get(0, "seat map")?).await?;
+    let map = read_map(&*context.arbiter, path.get(0, "seat map")?).await?;
     let headers = [(CONTENT_TYPE, "application/json"), (CACHE_CONTROL, "private, max-age=86400")];
     Ok((headers, map.json().to_owned()).into_response())
 }
 
 /// `GET /console/concerts/{concert}/free-seats`, with hidden tiers.
 pub(super) async fn get_free_seats(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
-    let seats = read_free_seats(&context, path.get(0, "concert")?).await?;
+    let seats = read_free_seats(&*context.arbiter, path.get(0, "concert")?).await?;
     let tiers = seats.tiers.into_iter().map(|(name, tier)| {
         (name.to_string(), TierSeats { open: !tier.awaits_winners, free: tier.free })
     });

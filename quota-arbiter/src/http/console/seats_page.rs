@@ -14,11 +14,12 @@ use super::{
         layout::{list_text, page, second_text},
         seat_chart::{RegionSeats, SeatChart, SeatState, SeatStates},
     },
+    context::ConsoleContext,
     roles::ConsoleRole,
     sessions::ConsoleOperator,
 };
 use crate::{
-    http::{ApiContext, Refusal, body::PathSegments},
+    http::{Refusal, body::PathSegments},
     limits::TAKEN_SEATS_TIMEOUT,
     node::{NodeView, ReadConsistency},
 };
@@ -64,7 +65,7 @@ impl SeatedConcert {
 
 /// `GET /console/concerts/{concert}/seats`
 pub(super) async fn show_seats(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     role: ConsoleRole,
     path: PathSegments,
@@ -72,16 +73,16 @@ pub(super) async fn show_seats(
     let concert: ConcertId = path.get(0, "concert")?;
     let head = ConcertHead::read(&context, concert, role, "seats").await?;
     let read =
-        context.node.read(ReadConsistency::Leader, move |view| SeatedConcert::of(view, concert));
+        context.arbiter.read(ReadConsistency::Leader, move |view| SeatedConcert::of(view, concert));
     let SeatedConcert { definition, map, mut slices, as_of } =
         read.await?.ok_or_else(|| Refusal::not_found("concert with seats"))?;
 
-    let reporting = context.console.nodes.recent();
+    let reporting = context.arbiter.vitals();
     let is_awaited = |(region, slice): &(&RegionId, &RegionSeats)| {
         reporting.contains_key(region) && !slice.is_written_off
     };
     let awaited = slices.iter().filter(is_awaited).map(|(region, _)| *region).collect();
-    let answers = context.console.taken_seats.ask(concert, &awaited, TAKEN_SEATS_TIMEOUT).await;
+    let answers = context.memory.taken_seats.ask(concert, &awaited, TAKEN_SEATS_TIMEOUT).await;
 
     // Drawing a stadium takes a tenth of a second.
     let draw = move || {

@@ -27,9 +27,9 @@ use sha2::{Digest as _, Sha256};
 use tokio::time::timeout;
 use uuid::Uuid;
 
-use super::contents::layout::page;
+use super::{contents::layout::page, context::ConsoleContext};
 use crate::{
-    http::{ApiContext, Refusal, body, connection::ClientConnection},
+    http::{Refusal, body, connection::ClientConnection},
     limits::{
         CONSOLE_FORM_MAX_BYTES, CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX,
         CONSOLE_UPLOAD_MAX_BYTES, CONSOLE_UPLOAD_TIMEOUT,
@@ -37,12 +37,15 @@ use crate::{
     operator_tokens::TokenOwner,
 };
 
+/// The released name, which a `log.filter` may contain.
+const LOG_TARGET: &str = "quota_arbiter::http::console::sessions";
+
 /// The prefix makes browsers accept the cookie only over HTTPS and from this host.
 const COOKIE_NAME: &str = "__Host-console";
 
-/// The sessions of this arbiter.
-#[derive(Default)]
-pub struct ConsoleSessions(Mutex<BTreeMap<[u8; 32], ConsoleSession>>);
+/// The sessions of this arbiter. Clones share them.
+#[derive(Clone, Default)]
+pub struct ConsoleSessions(Arc<Mutex<BTreeMap<[u8; 32], ConsoleSession>>>);
 
 #[derive(Clone)]
 struct ConsoleSession {
@@ -97,18 +100,21 @@ fn session_secret(headers: &HeaderMap) -> Option<&str> {
 }
 
 /// The owner of a request's session, or else the way to the login page.
-pub(super) fn session_owner(parts: &Parts, context: &ApiContext) -> Result<TokenOwner, Redirect> {
+pub(super) fn session_owner(
+    parts: &Parts,
+    context: &ConsoleContext,
+) -> Result<TokenOwner, Redirect> {
     use_session(parts, context).map(|session| session.operator)
 }
 
 /// The token that began a request's session, or else the way to the login page.
-pub(super) fn session_token(parts: &Parts, context: &ApiContext) -> Result<Arc<str>, Redirect> {
+pub(super) fn session_token(parts: &Parts, context: &ConsoleContext) -> Result<Arc<str>, Redirect> {
     use_session(parts, context).map(|session| session.token)
 }
 
 /// Also protects the connection, because its client is known.
-fn use_session(parts: &Parts, context: &ApiContext) -> Result<ConsoleSession, Redirect> {
-    let session = context.console_sessions.find(&parts.headers, Instant::now());
+fn use_session(parts: &Parts, context: &ConsoleContext) -> Result<ConsoleSession, Redirect> {
+    let session = context.sessions.find(&parts.headers, Instant::now());
     let session = session.ok_or_else(|| Redirect::to("/console/login"))?;
     if let Some(client) = parts.extensions.get::<ClientConnection>() {
         client.protect();
@@ -119,12 +125,12 @@ fn use_session(parts: &Parts, context: &ApiContext) -> Result<ConsoleSession, Re
 /// The operator who uses the console. Others are sent to the login page.
 pub(super) struct ConsoleOperator(pub(super) String);
 
-impl FromRequestParts<Arc<ApiContext>> for ConsoleOperator {
+impl FromRequestParts<Arc<ConsoleContext>> for ConsoleOperator {
     type Rejection = Redirect;
 
     async fn from_request_parts(
         parts: &mut Parts,
-        context: &Arc<ApiContext>,
+        context: &Arc<ConsoleContext>,
     ) -> Result<Self, Redirect> {
         session_owner(parts, context).map(|operator| Self(operator.name))
     }
@@ -192,15 +198,18 @@ impl ConsoleForm {
     }
 }
 
-impl FromRequest<Arc<ApiContext>> for ConsoleForm {
+impl FromRequest<Arc<ConsoleContext>> for ConsoleForm {
     type Rejection = Refusal;
 
-    async fn from_request(request: Request, context: &Arc<ApiContext>) -> Result<Self, Refusal> {
+    async fn from_request(
+        request: Request,
+        context: &Arc<ConsoleContext>,
+    ) -> Result<Self, Refusal> {
         if !is_from_own_page(request.headers()) {
             let detail = "the form was not sent by a page of this console: open /console again";
             return Err(Refusal::new(Code::Forbidden, detail));
         }
-        let operator = context.console_sessions.operator(request.headers(), Instant::now());
+        let operator = context.sessions.operator(request.headers(), Instant::now());
         let size_max_bytes = match operator.map(|operator| operator.role) {
             Some(OperatorRole::Admin | OperatorRole::Programme) if has_files(request.headers()) => {
                 let form = timeout(CONSOLE_UPLOAD_TIMEOUT, Self::read_multipart(request)).await;
@@ -236,11 +245,11 @@ struct LoginPage {
 
 /// `GET /console/login`
 pub(super) async fn show_login(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Response {
-    if context.console_sessions.operator(&headers, Instant::now()).is_some() {
+    if context.sessions.operator(&headers, Instant::now()).is_some() {
         return Redirect::to("/console/concerts").into_response();
     }
     // Browsers keep the cookie back when another arbiter has sent them here. They send it when this
@@ -251,15 +260,19 @@ pub(super) async fn show_login(
 }
 
 /// `POST /console/login`
-pub(super) async fn log_in(State(context): State<Arc<ApiContext>>, form: ConsoleForm) -> Response {
+pub(super) async fn log_in(
+    State(context): State<Arc<ConsoleContext>>,
+    form: ConsoleForm,
+) -> Response {
     let token = form.text("token");
-    let Some(operator) = context.operator_tokens.operator(token.as_bytes()) else {
-        tracing::warn!("console.login_refused");
+    let Some(operator) = context.arbiter.token_owner(token) else {
+        tracing::warn!(target: LOG_TARGET, "console.login_refused");
         let refused = LoginPage { is_refused: true, must_retry: false };
         return page(StatusCode::FORBIDDEN, &refused);
     };
-    tracing::info!(operator = operator.name, role = %operator.role, "console.login_accepted");
-    let secret = context.console_sessions.begin(operator.clone(), token, Instant::now());
+    let TokenOwner { name, role } = operator;
+    tracing::info!(target: LOG_TARGET, operator = name, %role, "console.login_accepted");
+    let secret = context.sessions.begin(operator.clone(), token, Instant::now());
     let lifetime_s = CONSOLE_SESSION_TIME.as_secs();
     let cookie = session_cookie(&secret, lifetime_s);
     ([(SET_COOKIE, cookie)], Redirect::to("/console/concerts")).into_response()
@@ -267,11 +280,11 @@ pub(super) async fn log_in(State(context): State<Arc<ApiContext>>, form: Console
 
 /// `POST /console/logout`
 pub(super) async fn log_out(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     headers: HeaderMap,
     _: ConsoleForm,
 ) -> Response {
-    context.console_sessions.end(&headers);
+    context.sessions.end(&headers);
     ([(SET_COOKIE, session_cookie("", 0))], Redirect::to("/console/login")).into_response()
 }
 

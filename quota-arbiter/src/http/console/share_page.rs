@@ -7,10 +7,10 @@ use http::StatusCode;
 use quota_protocol::ConcertId;
 
 use super::{
-    concert_head::ConcertHead, contents::layout::page, drafts::fetch_links, relay::Relay,
-    roles::ConsoleRole,
+    concert_head::ConcertHead, contents::layout::page, context::ConsoleContext,
+    drafts::fetch_links, relay::Relay, roles::ConsoleRole,
 };
-use crate::http::{ApiContext, Refusal, body::PathSegments};
+use crate::http::{Refusal, body::PathSegments};
 
 #[derive(askama::Template)]
 #[template(path = "share.html")]
@@ -23,7 +23,7 @@ struct ShareConcertPage {
 
 /// `GET /console/concerts/{concert}/share`
 pub(super) async fn show(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,

@@ -47,43 +47,43 @@ pub(in crate::http) async fn receive_vitals(
     if !drawn.is_empty() {
         context.node.report_drawn(region, drawn);
     }
-    let console = &context.console;
+    let (console, memory) = (&context.console, &context.console.memory);
     let answers_exports = vitals.answers_exports;
     console.nodes.note(region, vitals, arrived);
     for OrderAnswer { id, mut orders } in answers {
         orders.truncate(FOUND_ORDERS_MAX);
-        console.searches.note_answer(region, id, orders);
+        memory.searches.note_answer(region, id, orders);
     }
     if let Some(SeatAnswer { id, taken }) = seats {
-        console.taken_seats.note_answer(region, id, taken);
+        memory.taken_seats.note_answer(region, id, taken);
     }
     if let Some(DeletionAnswer { id, usage }) = deletion {
         console.deletions.note_answer(region, id, usage);
     }
     if let Some(answer) = export {
-        console.exports.note_answer(region, answer);
+        memory.exports.note_answer(region, answer);
     }
 
     tokio::select! {
-        () = console.searches.wait_for_question(region) => {}
-        () = console.taken_seats.wait_for_question(region) => {}
+        () = memory.searches.wait_for_question(region) => {}
+        () = memory.taken_seats.wait_for_question(region) => {}
         () = console.deletions.wait_for_question(region) => {}
-        () = console.exports.wait_for_question(region), if answers_exports => {}
+        () = memory.exports.wait_for_question(region), if answers_exports => {}
         () = tokio::time::sleep(Duration::from_millis(VITALS_WAIT_MS)) => {}
     }
-    let questions = console.searches.open_for(region).into_iter();
-    let seats = console.taken_seats.open_for(region).pop();
+    let questions = memory.searches.open_for(region).into_iter();
+    let seats = memory.taken_seats.open_for(region).pop();
     let deletion = console.deletions.open_for(region).pop();
     Ok(Json(VitalsReply {
         received_at: Timestamp::from_datetime(received_at.into()),
         waited_ms: arrived.elapsed().as_millis() as u64,
-        check_provider: console.checks.is_watched(),
-        check_beacon: console.checks.is_draw_watched(),
-        characters_to_print: console.checks.characters.recent(),
+        check_provider: memory.checks.is_watched(),
+        check_beacon: memory.checks.is_draw_watched(),
+        characters_to_print: memory.checks.characters.recent(),
         questions: questions.map(|(id, text)| OrderQuestion { id, text }).collect(),
         seats: seats.map(|(id, concert)| SeatQuestion { id, concert }),
         deletion: deletion.map(|(id, concert)| DeletionQuestion { id, concert }),
-        export: answers_exports.then(|| console.exports.take_question(region)).flatten(),
+        export: answers_exports.then(|| memory.exports.take_question(region)).flatten(),
         revoked_keys: context.node.status().revoked_keys.clone(),
     }))
 }

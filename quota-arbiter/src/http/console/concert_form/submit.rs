@@ -22,13 +22,14 @@ use super::{
     reader::FormReader,
     values::FormValues,
 };
-use crate::http::console::contents::layout::page;
 use crate::{
     http::{
-        ApiContext, Refusal,
+        Refusal,
         body::PathSegments,
-        command_request::{execute, new_id},
+        command_request::new_id,
         console::{
+            contents::layout::page,
+            context::ConsoleContext,
             mail_notice::MailNotice,
             pictures,
             relay::Relay,
@@ -48,7 +49,7 @@ const HAS_CHANNELS: &str = "The numbers of tickets include those that the origin
 
 /// The person who saves a form, and the means to do it.
 struct FormSaver<'a> {
-    context: &'a ApiContext,
+    context: &'a ConsoleContext,
     operator: String,
     relay: Relay,
     now: Timestamp,
@@ -60,11 +61,11 @@ type LeaderRelay = Result<Relay, Response>;
 /// `GET /console/new-concert`, with `?hall=ID` for a concert in that hall. Zone and currency are
 /// those of the concert that was changed last.
 pub(in crate::http::console) async fn show_new(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     uri: Uri,
 ) -> Result<Response, Refusal> {
-    let read = context.node.read(ReadConsistency::Leader, |view| {
+    let read = context.arbiter.read(ReadConsistency::Leader, |view| {
         let mut form = ConcertForm::create();
         let version = view.state().concerts_version().saturating_sub(1);
         if let Some(last) = view.state().concerts_after(version).next() {
@@ -85,12 +86,12 @@ pub(in crate::http::console) async fn show_new(
 
 /// `GET /console/concerts/{concert}/copy`
 pub(in crate::http::console) async fn show_copy(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
-    let read = context.node.read(ReadConsistency::Linearizable, move |view| {
+    let read = context.arbiter.read(ReadConsistency::Linearizable, move |view| {
         view.state().concert(&concert).map(|order| {
             let base = with_whole_hall(order.definition.clone(), concert, view.state().channels());
             (base != order.definition, base.without_limit_stock())
@@ -108,7 +109,7 @@ pub(in crate::http::console) async fn show_copy(
 
 /// `GET /console/concerts/{concert}/edit`
 pub(in crate::http::console) async fn show_edit(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
@@ -122,7 +123,7 @@ pub(in crate::http::console) async fn show_edit(
 
 /// `POST /console/new-concert`
 pub(in crate::http::console) async fn save_new(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     operator: ConsoleOperator,
     relay: LeaderRelay,
     sent: ConsoleForm,
@@ -132,7 +133,7 @@ pub(in crate::http::console) async fn save_new(
 
 /// `POST /console/concerts/{concert}/copy`
 pub(in crate::http::console) async fn save_copy(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     operator: ConsoleOperator,
     relay: LeaderRelay,
     sent: ConsoleForm,
@@ -142,7 +143,7 @@ pub(in crate::http::console) async fn save_copy(
 
 /// `POST /console/concerts/{concert}/edit`
 pub(in crate::http::console) async fn save_edit(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     operator: ConsoleOperator,
     relay: LeaderRelay,
     path: PathSegments,
@@ -153,7 +154,7 @@ pub(in crate::http::console) async fn save_edit(
 }
 
 async fn submit(
-    context: &ApiContext,
+    context: &ConsoleContext,
     ConsoleOperator(operator): ConsoleOperator,
     relay: Option<Relay>,
     purpose: FormPurpose,
@@ -264,7 +265,7 @@ async fn create(saver: &FormSaver<'_>, form: &ConcertForm) -> Result<Response, R
 
     let (definitions, replaces) = (vec![definition.with_limit_stock(None)], Vec::new());
     let command = OperatorCommand::ImportConcerts { definitions, replaces };
-    execute(context, saver.operator.clone(), new_id(), command).await?;
+    context.execute(saver.operator.clone(), new_id(), command).await?;
     Ok(to_overview(concert))
 }
 
@@ -292,7 +293,7 @@ async fn change(
             return Ok(question);
         }
         let command = change_command(concert, stored.clone(), typed.clone())?;
-        let Err(refusal) = execute(context, saver.operator.clone(), new_id(), command).await else {
+        let Err(refusal) = context.execute(saver.operator.clone(), new_id(), command).await else {
             return Ok(to_overview(concert));
         };
         match read_saved(context, concert).await {
@@ -323,10 +324,13 @@ fn id_of(definition: &ConcertDefinition) -> Option<ConcertId> {
 }
 
 /// Gives a form its facts and its seed. Returns the time on the leader's clock.
-async fn read_facts(context: &ApiContext, form: &mut ConcertForm) -> Result<Timestamp, Refusal> {
+async fn read_facts(
+    context: &ConsoleContext,
+    form: &mut ConcertForm,
+) -> Result<Timestamp, Refusal> {
     form.ensure_secret_seed();
     let (hall, edited) = (form.hall(), id_of(&form.base).filter(|_| form.is_edit()));
-    let read = context.node.read(ReadConsistency::Leader, move |view| {
+    let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
         let (state, now) = (view.state(), view.meta().as_of);
         let order = edited.and_then(|concert| state.concert(&concert));
         let facts = FormFacts {
@@ -340,24 +344,24 @@ async fn read_facts(context: &ApiContext, form: &mut ConcertForm) -> Result<Time
 
     facts.seat_choices = map.as_ref().map(SeatChoice::all_in).unwrap_or_default();
     if !facts.has_pools {
-        facts.halls = list_maps(context).await?.seat_maps;
+        facts.halls = list_maps(&*context.arbiter).await?.seat_maps;
     }
     form.facts = facts;
     Ok(now)
 }
 
 async fn read_saved(
-    context: &ApiContext,
+    context: &ConsoleContext,
     concert: ConcertId,
 ) -> Result<Option<ConcertDefinition>, Refusal> {
-    let read = context.node.read(ReadConsistency::Linearizable, move |view| {
+    let read = context.arbiter.read(ReadConsistency::Linearizable, move |view| {
         view.state().concert(&concert).map(|order| order.definition.clone())
     });
     Ok(read.await?)
 }
 
 async fn read_existing(
-    context: &ApiContext,
+    context: &ConsoleContext,
     concert: ConcertId,
 ) -> Result<ConcertDefinition, Refusal> {
     read_saved(context, concert).await?.ok_or_else(|| Refusal::not_found("concert"))

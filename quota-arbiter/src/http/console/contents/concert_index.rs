@@ -11,8 +11,9 @@ use region_api::{
 };
 
 use crate::{
+    http::backend::ConsoleBackend,
     limits::{CONCERT_LENGTH_ASSUMED_MS, CONCERTS_PER_CONSOLE_PAGE, INDEXED_PER_READ_MAX},
-    node::{NodeHandle, NodeUnavailable, ReadConsistency},
+    node::{NodeUnavailable, ReadConsistency},
 };
 
 /// A tab of the list of concerts.
@@ -86,10 +87,13 @@ pub(crate) struct ConcertIndex {
 
 impl ConcertIndex {
     /// Reads the latest changes, and returns the leader's time.
-    pub(crate) async fn update(&mut self, node: &NodeHandle) -> Result<Timestamp, NodeUnavailable> {
+    pub(crate) async fn update(
+        &mut self,
+        arbiter: &dyn ConsoleBackend,
+    ) -> Result<Timestamp, NodeUnavailable> {
         loop {
             let known = self.version;
-            let read = node.read(ReadConsistency::Leader, move |view| {
+            let read = arbiter.read(ReadConsistency::Leader, move |view| {
                 let changed = view.state().concerts_after(known).take(INDEXED_PER_READ_MAX);
                 let changed = changed.map(|it| (it.version, it.concert, IndexedConcert::of(it)));
                 (changed.collect::<Vec<_>>(), view.meta().as_of)

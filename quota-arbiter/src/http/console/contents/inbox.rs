@@ -12,19 +12,27 @@ use super::{
     region_questions::RegionQuestions, reported_checks, sale_facts,
 };
 
-/// Everything that reaches the console beside the log and the heartbeats. Only in memory.
+/// The open questions, reported results and caches of the pages. A restart loses them.
 #[derive(Default)]
-pub struct ConsoleInbox {
-    pub(crate) nodes: node_reports::NodeReports,
+pub(crate) struct ConsoleMemory {
     pub(crate) searches: RegionQuestions<String, Vec<OrderHistory>>,
     pub(crate) taken_seats: RegionQuestions<ConcertId, TakenSeats>,
-    pub(crate) deletions: RegionQuestions<ConcertId, ConcertUsage>,
     pub(crate) exports: export_pages::ExportPages,
-    pub(crate) calls: open_calls::OpenCalls,
     pub(crate) file_thread: file_thread::FileThread,
     pub(crate) checks: reported_checks::ReportedChecks,
     pub(crate) plans: plan_check::ReportedPlans,
     pub(crate) concert_index: Arc<tokio::sync::Mutex<ConcertIndex>>,
+    /// The latest facts about all concerts on sale, and when they were read.
+    pub(crate) whole_sale: tokio::sync::Mutex<Option<(Instant, Arc<sale_facts::SaleFacts>)>>,
+}
+
+/// Everything that reaches an arbiter beside the log and the heartbeats. Only in memory.
+#[derive(Default)]
+pub struct ConsoleInbox {
+    pub(crate) memory: Arc<ConsoleMemory>,
+    pub(crate) nodes: node_reports::NodeReports,
+    pub(crate) deletions: RegionQuestions<ConcertId, ConcertUsage>,
+    pub(crate) calls: open_calls::OpenCalls,
     /// The latest version of log entries that each other arbiter reads.
     pub(crate) log_versions: parking_lot::Mutex<BTreeMap<u64, u32>>,
     /// The latest format of definitions that all servers have shown this leader.
@@ -33,8 +41,6 @@ pub struct ConsoleInbox {
     pub(crate) draw_commands: tokio::sync::Mutex<()>,
     /// Held by the one call of a channel that holds or waits for `draw_commands`.
     channel_calls: tokio::sync::Mutex<()>,
-    /// The latest facts about all concerts on sale, and when they were read.
-    pub(crate) whole_sale: tokio::sync::Mutex<Option<(Instant, Arc<sale_facts::SaleFacts>)>>,
 }
 
 impl ConsoleInbox {

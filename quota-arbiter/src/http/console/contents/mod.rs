@@ -13,7 +13,7 @@ pub(crate) mod export_pages;
 mod file_thread;
 mod font_check;
 pub(crate) mod gate_facts;
-mod inbox;
+pub(crate) mod inbox;
 pub(crate) mod layout;
 pub(crate) mod node_reports;
 pub(crate) mod open_calls;

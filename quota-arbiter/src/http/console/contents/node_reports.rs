@@ -53,9 +53,7 @@ impl NodeReports {
         });
         recent.filter(|(_, vitals)| !vitals.0.is_empty()).collect()
     }
-}
 
-impl super::ConsoleInbox {
     /// Refuses to define a concert with a price while a running node has no payment provider.
     pub(crate) fn check_nodes_charge(&self, command: &OperatorCommand) -> Result<(), Refusal> {
         let has_price = match command {
@@ -73,7 +71,7 @@ impl super::ConsoleInbox {
             return Ok(());
         }
 
-        for (region, vitals) in self.nodes.recent() {
+        for (region, vitals) in self.recent() {
             if let Some(NodeVitals { node, .. }) = vitals.0.iter().find(|it| it.provider.is_absent)
             {
                 let detail = format!(
@@ -90,7 +88,7 @@ impl super::ConsoleInbox {
     /// no answer to its heartbeats any more.
     pub(crate) fn check_nodes_read(&self, format: u32) -> Result<(), Refusal> {
         let is_older = |node: &&NodeVitals| node.definition_format.unwrap_or(1) < format;
-        for (region, vitals) in self.nodes.recent() {
+        for (region, vitals) in self.recent() {
             if let Some(NodeVitals { node, .. }) = vitals.0.iter().find(is_older) {
                 let unknown = if let Some(feature) = LogFeature::of_format(format) {
                     &format!("{}s: upgrade it first{}", feature.name(), feature.explanation())
@@ -153,25 +151,25 @@ mod tests {
 
     #[test]
     fn a_concert_with_a_zone_is_refused_until_all_nodes_can_read_it() {
-        let inbox = super::super::ConsoleInbox::default();
+        let nodes = NodeReports::default();
         let is_accepted = |zone: Option<&str>| {
             let fields = serde_json::json!({
                 "title": "T", "sale_opens_at": Timestamp::MAX, "tiers": [], "time_zone": zone,
             });
             let definition: region_api::wire::ConcertDefinition =
                 serde_json::from_value(fields).unwrap();
-            inbox.check_nodes_read(definition.format_version()).is_ok()
+            nodes.check_nodes_read(definition.format_version()).is_ok()
         };
         for (definition_format, expected) in [(None, [true, false]), (Some(2), [true, true])] {
             let vitals = NodeVitals { definition_format, ..NodeVitals::default() };
-            inbox.nodes.note("east".parse().unwrap(), vitals, Instant::now());
+            nodes.note("east".parse().unwrap(), vitals, Instant::now());
             assert_eq!([None, Some("Asia/Seoul")].map(is_accepted), expected);
         }
     }
 
     #[test]
     fn a_concert_with_a_price_is_refused_until_all_nodes_have_a_provider() {
-        let inbox = super::super::ConsoleInbox::default();
+        let nodes = NodeReports::default();
         let concert: ConcertId = "demo".parse().unwrap();
         let priced = |amount: i64| -> Box<region_api::wire::ConcertDefinition> {
             let fields = serde_json::json!({
@@ -182,17 +180,17 @@ mod tests {
         };
         let is_accepted = |amount: i64| {
             let put = OperatorCommand::PutConcert { concert, definition: priced(amount) };
-            inbox.check_nodes_charge(&put).is_ok()
+            nodes.check_nodes_charge(&put).is_ok()
         };
         let may_change_from = |amount: i64| {
             let (replaces, definition) = (priced(amount), priced(500));
             let change = OperatorCommand::ChangeConcert { concert, replaces, definition };
-            inbox.check_nodes_charge(&change).is_ok()
+            nodes.check_nodes_charge(&change).is_ok()
         };
         for (is_absent, expected) in [(true, [true, false]), (false, [true, true])] {
             let mut vitals = NodeVitals::default();
             vitals.provider.is_absent = is_absent;
-            inbox.nodes.note("east".parse().unwrap(), vitals, Instant::now());
+            nodes.note("east".parse().unwrap(), vitals, Instant::now());
             assert_eq!([0, 500].map(is_accepted), expected);
             assert_eq!([500, 0].map(may_change_from), expected);
         }

@@ -25,10 +25,11 @@ use super::{
 };
 use crate::{
     http::{
-        ApiContext, Refusal,
+        Refusal,
         body::PathSegments,
         console::{
             contents::layout::page,
+            context::ConsoleContext,
             export::{CSV_TYPE, attachment},
             relay::{RegionCall, Relay},
             sessions::ConsoleForm,
@@ -64,7 +65,7 @@ pub(in crate::http::console) async fn download_pdf(
 
 /// `POST /console/invoices`
 pub(in crate::http::console) async fn download_period(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     relay: Relay,
     form: ConsoleForm,
 ) -> Response {
@@ -78,7 +79,7 @@ pub(in crate::http::console) async fn download_period(
 }
 
 async fn make_file(
-    context: &ApiContext,
+    context: &ConsoleContext,
     relay: &Relay,
     period: &InvoicePeriod,
     form: &ConsoleForm,
@@ -86,18 +87,18 @@ async fn make_file(
     period.instants()?;
     let has_commas = form.text("semicolon").is_empty();
     let dialect = if has_commas { CsvDialect::Comma } else { CsvDialect::Semicolon };
-    let permit = context.console.exports.begin_download().ok_or_else(|| {
+    let permit = context.memory.exports.begin_download().ok_or_else(|| {
         Refusal::overloaded("other downloads are under way: try again when they have ended")
     })?;
 
-    let write_offs = context.node.read(ReadConsistency::Leader, write_off_times).await?;
+    let write_offs = context.arbiter.read(ReadConsistency::Leader, write_off_times).await?;
     let first = relay.ask_all::<ExportPage>(&page_call(period, None).slow()).await.complete()?;
     let all = PeriodDocuments::collect(relay, period, first, EXPORTED_DOCUMENTS_MAX, TOO_LARGE);
     let all = all.await?;
     let numbers: Vec<String> =
         all.documents.iter().filter(|it| it.is_original).map(|it| it.line.number.clone()).collect();
     let file = ExportFile::new(ExportKind::Invoices, dialect, write_offs);
-    let table = context.console.file_thread.run(move || write_table(file, all)).await??;
+    let table = context.memory.file_thread.run(move || write_table(file, all)).await??;
 
     let name = format!("invoices-{}-to-{}", period.from, period.to);
     let body = |content| Bytes::from_owner(PeriodDownload { content, _permit: permit });
@@ -106,7 +107,7 @@ async fn make_file(
     }
     let mut files = fetch_pdfs(relay, &numbers, table.len()).await?;
     files.push((format!("{name}.csv"), table.into()));
-    let packed = context.console.file_thread.run(move || pack(files)).await?;
+    let packed = context.memory.file_thread.run(move || pack(files)).await?;
     let packed = packed.map_err(Refusal::internal)?;
     Ok(attachment(&format!("{name}.zip"), "application/zip", body(packed)))
 }

@@ -15,11 +15,12 @@ use region_api::{
 use super::words::OrderTag;
 use crate::{
     http::{
-        ApiContext, Refusal,
+        Refusal,
         body::PathSegments,
         console::{
             concert_head::{ConcertHead, poster_path},
             contents::layout::{moment_text, page},
+            context::ConsoleContext,
             relay::{RegionCall, Relay},
             roles::ConsoleRole,
             sessions::ConsoleForm,
@@ -80,7 +81,7 @@ impl OrderListRow {
 
 /// `GET /console/orders` and `GET /console/concerts/{concert}/orders?only=`
 pub(in crate::http::console) async fn show_orders(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
@@ -93,7 +94,7 @@ pub(in crate::http::console) async fn show_orders(
 
 /// `POST` to the same addresses: a search, or the next page.
 pub(in crate::http::console) async fn find_orders(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
@@ -109,7 +110,7 @@ pub(in crate::http::console) async fn find_orders(
 }
 
 async fn list(
-    context: &ApiContext,
+    context: &ConsoleContext,
     role: ConsoleRole,
     relay: &Relay,
     path: &PathSegments,
@@ -145,12 +146,12 @@ async fn list(
 
 /// One address for each order; empty if the arbiters lack its concert.
 async fn read_posters(
-    context: &ApiContext,
+    context: &ConsoleContext,
     orders: &[ListedOrder],
 ) -> Result<Vec<String>, Refusal> {
     let concerts: Vec<Option<ConcertId>> =
         orders.iter().map(|order| order.concert.as_str().parse().ok()).collect();
-    let read = context.node.read(ReadConsistency::Leader, move |view| {
+    let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
         let known = concerts.iter().map(|id| view.state().concert(id.as_ref()?).map(poster_path));
         known.map(Option::unwrap_or_default).collect::<Vec<String>>()
     });

@@ -20,11 +20,12 @@ use super::{
     words::{OrderTag, action_text, mail_text, ticket_facts, ticket_title},
 };
 use crate::http::{
-    ApiContext, Refusal,
+    Refusal,
     body::PathSegments,
     console::{
         concert_head::{ConcertHead, poster_path},
         contents::layout::{moment_text, page},
+        context::ConsoleContext,
         export::attachment,
         relay::{RegionCall, Relay},
         roles::ConsoleRole,
@@ -38,12 +39,12 @@ pub(in crate::http::console) struct OrderInPath {
     number: OrderNumber,
 }
 
-impl FromRequestParts<Arc<ApiContext>> for OrderInPath {
+impl FromRequestParts<Arc<ConsoleContext>> for OrderInPath {
     type Rejection = Response;
 
     async fn from_request_parts(
         parts: &mut Parts,
-        context: &Arc<ApiContext>,
+        context: &Arc<ConsoleContext>,
     ) -> Result<Self, Response> {
         let relay = Relay::from_request_parts(parts, context).await?;
         let path = PathSegments::from_request_parts(parts, context).await;
@@ -203,7 +204,7 @@ fn done_text(query: &str) -> Option<&'static str> {
 
 /// `GET /console/concerts/{concert}/orders/{number}`
 pub(in crate::http::console) async fn show_order(
-    State(context): State<Arc<ApiContext>>,
+    State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     named: OrderInPath,
     path: PathSegments,

@@ -1,0 +1,81 @@
+//! The arbiter as the backend of its console.
+
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+
+use arbiter_api::{CommandReply, calls::RelayedCall};
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use quota_protocol::RegionId;
+use region_api::{RegionName, Timestamp};
+
+use super::{
+    ApiContext, Refusal,
+    backend::{ConsoleBackend, ConsoleCommand},
+    command_request::execute,
+    console::contents::{
+        node_reports::RegionVitals,
+        open_calls::{CallAnswer, CallFailure},
+    },
+    deletion::delete_concert,
+    operator_commands::write_off_command,
+};
+use crate::{
+    node::{KnownLeader, NodeUnavailable, ReadCallback, ReadConsistency},
+    operator_tokens::TokenOwner,
+};
+
+impl ConsoleBackend for ApiContext {
+    fn begin_read(
+        &self,
+        consistency: ReadConsistency,
+        read: ReadCallback,
+    ) -> Result<(), NodeUnavailable> {
+        self.node.begin_read(consistency, read)
+    }
+
+    fn propose(
+        self: Arc<Self>,
+        operator: String,
+        command: ConsoleCommand,
+    ) -> BoxFuture<'static, Result<CommandReply, Refusal>> {
+        Box::pin(async move {
+            match command {
+                ConsoleCommand::Single(id, command) => execute(&self, operator, id, *command).await,
+                ConsoleCommand::WriteOff(id, region, request) => {
+                    let command = write_off_command(&self, region, request).await?;
+                    execute(&self, operator, id, command).await
+                }
+                ConsoleCommand::DeleteConcert(name) => delete_concert(self, operator, name).await,
+            }
+        })
+    }
+
+    fn call_region<'a>(
+        &'a self,
+        region: &'a RegionName,
+        call: RelayedCall,
+        upload: Bytes,
+        patience: Duration,
+    ) -> BoxFuture<'a, Result<CallAnswer, CallFailure>> {
+        Box::pin(self.console.calls.send(region, call, upload, patience))
+    }
+
+    fn vitals(&self) -> BTreeMap<RegionId, RegionVitals> {
+        self.console.nodes.recent()
+    }
+
+    fn token_owner(&self, token: &str) -> Option<&TokenOwner> {
+        self.operator_tokens.operator(token.as_bytes())
+    }
+
+    fn other_leader(&self) -> Option<KnownLeader> {
+        let status = self.node.status();
+        status.leader.clone().filter(|leader| leader.id != status.id && leader.address.is_some())
+    }
+
+    fn certificate_expires_at(&self) -> Option<Timestamp> {
+        let identity = self.certificates.load_full();
+        let expiries = identity.key.cert.iter().filter_map(common::certificates::expires_at);
+        expiries.min().map(|at| Timestamp::from_datetime(at.into()))
+    }
+}
