@@ -37,7 +37,9 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tokio_util::sync::CancellationToken;
 
-pub use crate::http::connection::{ApiPort, ClientConnection};
+pub use arbiter_common::connection::ClientConnection;
+
+pub use crate::http::router::ApiPort;
 use crate::{
     http::{ApiContext, Refusal, identify_requests, router},
     limits::{

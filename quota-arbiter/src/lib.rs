@@ -7,7 +7,7 @@
 //! - [`raft`]: a pure driver around raft-rs, without disk, network or clock.
 //! - [`store`]: the durable log.
 //! - [`node`]: the thread that owns one of each.
-//! - [`http`], [`https_port`], [`tls`] and [`transport`]: the network, and the operators' console.
+//! - [`http`], [`https_port`], [`tls`] and [`transport`]: the network. It serves the console too.
 //! - [`server`]: starts and stops all of it.
 
 pub mod backup;
@@ -23,10 +23,10 @@ pub mod limits;
 pub mod metrics;
 pub mod node;
 pub mod operator_tokens;
-pub mod sales_history;
 pub mod server;
 pub mod tls;
 pub mod transport;
 
+pub use arbiter_common::sales_history;
 pub use arbiter_raft::{raft, store};
 pub use arbiter_state::{leader, log_entry, state};

@@ -5,6 +5,7 @@
 
 use anyhow::{Context as _, ensure};
 use arbiter_api::{CertificateRole, OperatorRole};
+pub use arbiter_common::route_roles::TokenOwner;
 use common::secrets::read_secret;
 use sha2::{Digest, Sha256};
 use subtle::{ConditionallySelectable as _, ConstantTimeEq as _};
@@ -16,15 +17,6 @@ use crate::{
 
 /// Name in the audit for users of the shared token.
 const SHARED_TOKEN_NAME: &str = "operator";
-
-/// The operator to whom a token belongs.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TokenOwner {
-    /// The name in the audit.
-    pub name: String,
-    /// What the operator may do.
-    pub role: OperatorRole,
-}
 
 /// The accepted tokens.
 #[derive(Clone)]

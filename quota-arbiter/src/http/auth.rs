@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arbiter_api::{CertificateRole, OperatorRole};
+use arbiter_common::{connection::ClientConnection, route_roles::check_role};
 use axum::{
     Extension,
     extract::{Request, State},
@@ -13,7 +14,7 @@ use common::http::bearer_token;
 use common_api::Code;
 use quota_protocol::ChannelId;
 
-use super::{ApiContext, Refusal, connection::ClientConnection, route_roles::check_role};
+use super::{ApiContext, Refusal};
 
 /// The client's role, as a request extension.
 #[derive(Clone, Debug)]

@@ -11,6 +11,10 @@ use arbiter_api::{
     channels::{ChannelCall, ChannelRefused, ChannelReply, ChannelRequest, ChannelsPage},
     limits::{CHANNEL_BODY_MAX_BYTES, CHANNEL_TIERS_LISTED_MAX},
 };
+use arbiter_common::{
+    body::{self, PathSegments},
+    commands::new_id,
+};
 use axum::{
     Extension, Json,
     body::Body,
@@ -23,8 +27,7 @@ use serde::Deserialize;
 use super::{
     ApiContext, Refusal,
     auth::ChannelCaller,
-    body::{self, PathSegments},
-    command_request::{CommandRequest, CommandResponse, new_id},
+    command_request::{CommandRequest, CommandResponse},
     draw_rules::{self, VitalsByRegion},
     server_support::wait_for_support,
 };

@@ -3,6 +3,10 @@
 use std::sync::Arc;
 
 use arbiter_api::{CertificateRole, CommandReply, limits::OPERATOR_BODY_MAX_BYTES};
+use arbiter_common::{
+    body::{self, PathSegments},
+    commands::{new_id, parse_id},
+};
 use axum::{
     Extension, Json, RequestPartsExt as _,
     body::Body,
@@ -14,14 +18,9 @@ use region_api::{
     Code, body::Checked, limits::SEATED_DEFINITION_MAX_BYTES, wire::ConcertDefinition,
 };
 use serde::de::DeserializeOwned;
-use uuid::Uuid;
 
 use super::{
-    ApiContext, Refusal,
-    auth::AuthenticatedRole,
-    body::{self, PathSegments},
-    draw_rules, lowered_limits,
-    region::meta,
+    ApiContext, Refusal, auth::AuthenticatedRole, draw_rules, lowered_limits, region::meta,
     server_support::wait_for_support,
 };
 use crate::{
@@ -193,13 +192,4 @@ fn log_request(request: &OperatorRequest) {
         }
         command => tracing::info!(operator, command = ?command, "operator.command_received"),
     }
-}
-
-pub(super) fn new_id() -> OperatorRequestId {
-    OperatorRequestId(Uuid::new_v4().as_u128())
-}
-
-pub(super) fn parse_id(field: &str, text: &str) -> Result<OperatorRequestId, Refusal> {
-    let id = Uuid::try_parse(text).map_err(|_| Refusal::invalid(field, "must be a UUID"))?;
-    Ok(OperatorRequestId(id.as_u128()))
 }

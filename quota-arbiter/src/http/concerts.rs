@@ -6,15 +6,15 @@ use arbiter_api::{
     ConcertOrder, ConcertQuery, ImportRequest, ImportSummary, OperatorRole, ReplicatedConcerts,
     limits::CONCERTS_LISTED_MAX, pools::page_admits,
 };
+use arbiter_common::body::PathSegments;
 use axum::{
     Extension, Json,
     extract::{Query, State, rejection::QueryRejection},
 };
 use quota_protocol::{ConcertId, page_size::PageSize};
-use region_api::wire::warnings::WarnedAnswer;
-use region_api::{Code, SearchText};
+use region_api::{Code, SearchText, wire::warnings::WarnedAnswer};
 
-use super::{ApiContext, Refusal, body::PathSegments, command_request::CommandRequest, draw_rules};
+use super::{ApiContext, Refusal, command_request::CommandRequest, draw_rules};
 use crate::{
     limits::CONCERTS_SEARCHED_MAX,
     log_entry::OperatorCommand,

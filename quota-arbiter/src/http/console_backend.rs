@@ -3,26 +3,22 @@
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use arbiter_api::{CommandReply, calls::RelayedCall};
+use arbiter_common::{
+    backend::{CallAnswer, CallFailure, ConsoleBackend, ConsoleCommand},
+    node_reports::RegionVitals,
+    route_roles::TokenOwner,
+    view::ReadCallback,
+};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use quota_protocol::RegionId;
 use region_api::{RegionName, Timestamp};
 
 use super::{
-    ApiContext, Refusal,
-    backend::{ConsoleBackend, ConsoleCommand},
-    command_request::execute,
-    console::contents::{
-        node_reports::RegionVitals,
-        open_calls::{CallAnswer, CallFailure},
-    },
-    deletion::delete_concert,
+    ApiContext, Refusal, command_request::execute, deletion::delete_concert,
     operator_commands::write_off_command,
 };
-use crate::{
-    node::{KnownLeader, NodeUnavailable, ReadCallback, ReadConsistency},
-    operator_tokens::TokenOwner,
-};
+use crate::node::{KnownLeader, NodeUnavailable, ReadConsistency};
 
 impl ConsoleBackend for ApiContext {
     fn begin_read(

@@ -9,6 +9,7 @@ use std::{
 };
 
 use arbiter_api::{CommandReply, ConcertOrder, ReplyMeta, deletion::ConcertUsage};
+use arbiter_common::{commands::new_id, view::living_regions};
 use axum::Json;
 use quota_protocol::{ConcertId, RegionId};
 use region_api::{
@@ -19,8 +20,7 @@ use tokio::time::{sleep, timeout};
 
 use super::{
     ApiContext, Refusal,
-    command_request::{CommandRequest, CommandResponse, execute, new_id},
-    console::relay::living_regions,
+    command_request::{CommandRequest, CommandResponse, execute},
 };
 use crate::{
     limits::{CONCERT_CHANGE_POLL, DELETION_STEP_TIMEOUT},

@@ -5,11 +5,12 @@
 use std::collections::BTreeMap;
 
 use arbiter_api::{ImportSummary, RefusedDefinition};
+use arbiter_common::node_reports::RegionVitals;
 use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::{Code, InvalidField, wire::ConcertDefinition};
 use tokio::sync::MutexGuard;
 
-use super::{ApiContext, Refusal, console::contents::node_reports::RegionVitals};
+use super::{ApiContext, Refusal};
 use crate::{
     log_entry::{LogFeature, OperatorCommand, OperatorRequest},
     node::{NodeView, ReadConsistency},

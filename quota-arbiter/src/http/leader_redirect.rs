@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use arbiter_common::problem::LeaderHint;
 use axum::{
     extract::{Request, State},
     middleware::Next,
@@ -9,7 +10,7 @@ use axum::{
 };
 use http::{HeaderValue, StatusCode, Uri, header::LOCATION};
 
-use super::{ApiContext, connection::ApiPort, problem::LeaderHint};
+use super::{ApiContext, router::ApiPort};
 
 /// Turns a refusal with a [`LeaderHint`] into a redirect to the same port of the leader.
 pub(super) async fn redirect_to_leader(

@@ -4,6 +4,7 @@ use arbiter_api::{
     ChangeConcertRequest, CommandReply, MoveRequest, SetTotalRequest, WriteOffRequest,
     continuation::ContinueRequest, limits::REGION_BODY_MAX_BYTES,
 };
+use arbiter_common::commands::change_command;
 use axum::Json;
 use quota_protocol::{ConcertId, QuotaCommand, RegionId, command::CountedSales};
 use region_api::{
@@ -60,21 +61,6 @@ pub(super) async fn change_concert(mut request: CommandRequest) -> WarnedRespons
     let warnings = to.likely_mistakes(Some(&from));
     let Json(reply) = request.execute(change_command(concert, from, to)?).await?;
     Ok(Json(WarnedAnswer::new(reply, &warnings)))
-}
-
-/// The command that replaces the definition `from`, if the concert still has it.
-pub(super) fn change_command(
-    concert: ConcertId,
-    from: ConcertDefinition,
-    to: ConcertDefinition,
-) -> Result<OperatorCommand, Refusal> {
-    let to = to.with_limit_stock(Some(&from));
-    let (replaces, definition) = (Box::new(from), Box::new(to));
-    definition.check_prices(Some(&replaces))?;
-    Ok(match replaces.with_corrected_currencies(&definition) {
-        Some(_) => OperatorCommand::CorrectCurrencies { concert, replaces, definition },
-        None => OperatorCommand::ChangeConcert { concert, replaces, definition },
-    })
 }
 
 /// `POST /v1/concerts/{concert}/close`

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use arbiter_api::CertificateRole;
+use arbiter_common::body;
 use axum::{Extension, body::Body, extract::State};
 use bytes::Buf as _;
 use http::{HeaderMap, StatusCode};
@@ -12,7 +13,7 @@ use prost::Message as _;
 use raft::eraftpb::MessageType;
 use region_api::Code;
 
-use super::{ApiContext, Refusal, auth::AuthenticatedRole, body, server_support::note_log_version};
+use super::{ApiContext, Refusal, auth::AuthenticatedRole, server_support::note_log_version};
 use crate::{
     limits::RAFT_MESSAGES_PER_REQUEST_MAX,
     node::PeerMessages,

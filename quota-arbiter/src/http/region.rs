@@ -11,6 +11,10 @@ use arbiter_api::{
     free_seats::FreeSeats,
     limits::{POOLS_PER_PAGE_MAX, REGION_BODY_MAX_BYTES},
 };
+use arbiter_common::{
+    body::{self, PathSegments},
+    seat_reads::read_free_seats,
+};
 use axum::{Extension, Json, body::Body, extract::State};
 use quota_protocol::{
     RegionId,
@@ -19,12 +23,7 @@ use quota_protocol::{
 use region_api::{Code, InvalidField, Timestamp, body::Checked};
 use serde::Deserialize;
 
-use super::{
-    ApiContext, Refusal,
-    auth::AuthenticatedRole,
-    body::{self, PathSegments},
-    seats::read_free_seats,
-};
+use super::{ApiContext, Refusal, auth::AuthenticatedRole};
 use crate::{
     log_entry::EntryPayload,
     node::{ReadConsistency, RegionHeartbeat, RegionKnowledge},

@@ -6,18 +6,16 @@ use arbiter_api::{
     calls::RelayedCall,
     limits::{CALLS_WAIT_MS, REGION_BODY_MAX_BYTES},
 };
+use arbiter_common::{
+    backend::CallAnswer,
+    body::{self, PathSegments},
+};
 use axum::{Extension, Json, body::Body, extract::State};
 use bytes::Bytes;
 use http::StatusCode;
 use region_api::RegionName;
 
-use super::{
-    ApiContext, Refusal,
-    auth::AuthenticatedRole,
-    body::{self, PathSegments},
-    console::contents::open_calls::CallAnswer,
-    region::authorized_region,
-};
+use super::{ApiContext, Refusal, auth::AuthenticatedRole, region::authorized_region};
 use crate::node::NodeUnavailable;
 
 /// `POST /v1/regions/{region}/calls`

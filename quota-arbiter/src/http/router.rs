@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use arbiter_console::ConsoleContext;
 use axum::{
     Json, Router,
     extract::State,
@@ -17,13 +18,9 @@ use region_api::{
 };
 
 use super::{
-    ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts,
-    connection::ApiPort,
-    console::{self, context::ConsoleContext},
-    deletion,
-    leader_redirect::redirect_to_leader,
-    log, members, operator_actions, operator_commands, raft, region, region_calls, revoked_keys,
-    seats, settlement, views,
+    ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts, deletion,
+    leader_redirect::redirect_to_leader, log, members, operator_actions, operator_commands, raft,
+    region, region_calls, revoked_keys, seats, settlement, views, vitals,
 };
 use crate::{
     channel_tokens::ChannelTokens, node::NodeHandle, operator_tokens::OperatorTokens,
@@ -70,7 +67,7 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
             .route("/v1/regions/{region}/register", post(region::register))
             .route("/v1/regions/{region}/sync", post(region::sync))
             .route("/v1/regions/{region}/free-seats/{concert}", get(region::show_free_seats))
-            .route("/v1/regions/{region}/vitals", post(console::receive_vitals))
+            .route("/v1/regions/{region}/vitals", post(vitals::receive_vitals))
             .route("/v1/regions/{region}/calls", post(region_calls::take_calls))
             .route("/v1/regions/{region}/calls/{id}", get(region_calls::get_upload))
             .route("/v1/regions/{region}/calls/{id}/{status}", put(region_calls::put_answer))
@@ -84,7 +81,7 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
     let redirect = middleware::from_fn_with_state((context.clone(), port), redirect_to_leader);
     // The console has sessions instead of tokens.
     let console = match port {
-        ApiPort::Operators => console::routes(console.clone()).with_state(console),
+        ApiPort::Operators => arbiter_console::routes(console.clone()).with_state(console),
         ApiPort::Peers => Router::new(),
     };
     router
@@ -147,8 +144,8 @@ fn command_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
         .route("/v1/cluster/members", post(members::add_member))
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))
-        .route("/v1/checks", post(console::receive_check).with_state(console.clone()))
-        .route("/v1/plans", post(console::receive_plan).with_state(console.clone()))
+        .route("/v1/checks", post(arbiter_console::receive_check).with_state(console.clone()))
+        .route("/v1/plans", post(arbiter_console::receive_plan).with_state(console.clone()))
         .route_layer(middleware::from_fn(auth::require_operator))
 }
 
@@ -160,8 +157,11 @@ fn read_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
         .route("/v1/channels", get(channels::list))
         .route("/v1/regions", get(views::regions))
         .route("/v1/seat-maps", get(seats::show_maps))
-        .route("/v1/overview", get(console::get_overview).with_state(console.clone()))
-        .route("/v1/plans/{concert}", get(console::compare_plan).with_state(console.clone()))
+        .route("/v1/overview", get(arbiter_console::get_overview).with_state(console.clone()))
+        .route(
+            "/v1/plans/{concert}",
+            get(arbiter_console::compare_plan).with_state(console.clone()),
+        )
         .route("/v1/cluster", get(views::cluster))
         .route("/v1/revoked-keys", get(revoked_keys::list))
         .route("/v1/log", get(log::page))
@@ -195,4 +195,13 @@ async fn unknown_route() -> Refusal {
 /// The router adds the `Allow` header.
 async fn unknown_method() -> Refusal {
     Refusal::new(Code::MethodNotAllowed, "this route has other methods; see Allow")
+}
+
+/// The two ports of an arbiter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ApiPort {
+    /// For other arbiters, regions and operators with a client certificate.
+    Peers,
+    /// For operators with a token.
+    Operators,
 }

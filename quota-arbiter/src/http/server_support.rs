@@ -5,12 +5,13 @@
 
 use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Instant};
 
+use arbiter_common::node_reports::RegionVitals;
 use http::HeaderMap;
 use parking_lot::Mutex;
 use quota_protocol::RegionId;
 use region_api::Code;
 
-use super::{ApiContext, Refusal, console::contents::node_reports::RegionVitals};
+use super::{ApiContext, Refusal};
 use crate::{
     limits::{NODES_FIND_LEADER_MS, SUPPORT_POLL, SUPPORT_WAIT},
     log_entry::LogFeature,

@@ -7,6 +7,7 @@ use arbiter_api::{
     AppliedMove, ClusterMember, ClusterView, MemberRole, QuotaView, RegionOverview, RegionQuota,
     RegionsView, TicketPlace, TierQuota, continuation::RegionRooms,
 };
+use arbiter_common::{body::PathSegments, view::unsold};
 use axum::{
     Json,
     extract::{Query, State, rejection::QueryRejection},
@@ -19,12 +20,12 @@ use quota_protocol::{
 use region_api::{Code, ConcertName};
 use serde::Deserialize;
 
-use super::{ApiContext, Refusal, body::PathSegments, server_support::wait_for_support};
+use super::{ApiContext, Refusal, server_support::wait_for_support};
 use crate::{
     backup::StateBackup,
     legacy,
     log_entry::{LogFeature, MemberAddress},
-    node::{KnownLeader, NodeView, ReadConsistency, unsold},
+    node::{KnownLeader, NodeView, ReadConsistency},
 };
 
 /// The query of all reads.

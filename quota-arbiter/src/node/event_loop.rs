@@ -10,6 +10,10 @@ use std::{
     time::Instant,
 };
 
+use arbiter_common::{
+    sales_history::SalesHistory,
+    view::{self, ReadCallback},
+};
 use parking_lot::RwLock;
 use quota_protocol::RegionId;
 
@@ -20,8 +24,7 @@ use super::{
     member_disks::HeardDisks,
     proposals::{PendingProposals, ProposalWaiter},
     reads::PendingReads,
-    request::{NodeRequest, ReadCallback, ReplySender},
-    view,
+    request::{NodeRequest, ReplySender},
 };
 use crate::{
     failpoints::fail_point,
@@ -31,7 +34,6 @@ use crate::{
     raft::{
         CommittedEntry, DriverOutput, LogPosition, Message, ProposalId, ProposalRefused, RaftDriver,
     },
-    sales_history::SalesHistory,
     state::{AppliedEntry, EntryOutcome, ReplicatedState},
     store::{LogStore, StoredRaftState},
 };

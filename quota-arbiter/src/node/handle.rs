@@ -5,17 +5,19 @@ use std::{
     time::Duration,
 };
 
+use arbiter_common::{
+    problem::NodeUnavailable,
+    view::{ArbiterNodeStatus, NodeView, ReadCallback, ReadConsistency},
+};
 use parking_lot::RwLock;
-use quota_protocol::policy::RebalancingPolicy;
-use quota_protocol::{ConcertId, PoolId, RegionId, Tickets};
+use quota_protocol::{ConcertId, PoolId, RegionId, Tickets, policy::RebalancingPolicy};
 use thiserror::Error;
 use tokio::sync::oneshot;
 
 use super::{
     event_loop::EventLoop,
     member_disks::PeerMessages,
-    request::{HeartbeatReply, NodeRequest, ReadCallback, RegionHeartbeat},
-    view::{ArbiterNodeStatus, NodeView},
+    request::{HeartbeatReply, NodeRequest, RegionHeartbeat},
 };
 use crate::{
     limits::REQUESTS_WAITING_MAX,
@@ -68,26 +70,6 @@ pub enum NodeFailure {
     Thread(#[from] std::io::Error),
 }
 
-/// Why a request was not carried out.
-#[derive(Clone, Debug, Error, PartialEq, Eq)]
-pub enum NodeUnavailable {
-    /// Another node leads, if one does.
-    #[error("this arbiter does not lead")]
-    NotLeader(Option<KnownLeader>),
-    /// Too many requests are waiting. Nothing was done.
-    #[error("too many requests are waiting")]
-    Busy,
-    /// Another leader took over before the request was committed. Nothing was done.
-    #[error("another arbiter took over; nothing was done")]
-    Displaced,
-    /// The outcome is unknown. The client should repeat the request with the same id.
-    #[error("it is not known whether this was done; ask again with the same request_id")]
-    Unknown,
-    /// The node is shutting down.
-    #[error("this arbiter is shutting down")]
-    ShuttingDown,
-}
-
 /// Why the members were not changed.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum ChangeMembersError {
@@ -97,26 +79,6 @@ pub enum ChangeMembersError {
     /// The leader refused the change.
     #[error(transparent)]
     Refused(#[from] MembershipRefused),
-}
-
-/// The leader as another node knows it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KnownLeader {
-    /// Its raft id.
-    pub id: u64,
-    /// Its addresses, if known.
-    pub address: Option<MemberAddress>,
-}
-
-/// How recent the state of a read must be.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ReadConsistency {
-    /// Includes everything committed before the read.
-    Linearizable,
-    /// The leader's present state. Another leader may have been elected without its knowledge.
-    Leader,
-    /// The present state of any node.
-    Stale,
 }
 
 /// A running node.

@@ -3,11 +3,12 @@
 use std::time::Instant;
 
 use arbiter_api::{ProviderCalls, SpanOrder};
+use arbiter_common::view;
 use quota_protocol::RegionId;
 
 use super::{
     HeartbeatReply, RegionHeartbeat, RegionKnowledge, event_loop::EventLoop, long_polls::LongPoll,
-    request::ReplySender, view,
+    request::ReplySender,
 };
 use crate::state::ConcertChangesPage;
 

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use arbiter_api::TicketPlace;
+use arbiter_common::view;
 use quota_protocol::{
     CommandOutcome, PoolId, QuotaCommand, Tickets, command::CommandRefused, issuer::RecoveryRefused,
 };
 use region_api::Timestamp;
 
-use super::{event_loop::EventLoop, proposals::ProposalWaiter, view};
+use super::{event_loop::EventLoop, proposals::ProposalWaiter};
 use crate::{
     limits::{BACKGROUND_ENTRIES_MAX, FINISH_RECOVERY_RETRY_MS, ROUND_MIN_MS},
     log_entry::{EntryPayload, OperatorCommand},

@@ -12,14 +12,14 @@ mod reads;
 mod request;
 #[cfg(test)]
 mod tests;
-mod view;
 
+pub use arbiter_common::{
+    problem::{KnownLeader, NodeUnavailable},
+    view::{ArbiterNodeStatus, NodeView, ReadConsistency},
+};
 pub use handle::{
-    ArbiterNodeConfig, ChangeMembersError, KnownLeader, MessageSender, NodeFailure, NodeHandle,
-    NodeUnavailable, ReadConsistency, RunningNode, start,
+    ArbiterNodeConfig, ChangeMembersError, MessageSender, NodeFailure, NodeHandle, RunningNode,
+    start,
 };
 pub use member_disks::PeerMessages;
-pub(crate) use request::ReadCallback;
 pub use request::{HeartbeatReply, RegionHeartbeat, RegionKnowledge};
-pub(crate) use view::unsold;
-pub use view::{ArbiterNodeStatus, NodeView};

@@ -4,7 +4,9 @@
 
 use std::time::{Duration, Instant};
 
-use super::{NodeUnavailable, request::ReadCallback};
+use arbiter_common::view::ReadCallback;
+
+use super::NodeUnavailable;
 use crate::{
     limits::{READ_RETRY_MS, READ_WAIT_MAX_MS},
     raft::ProposalId,

@@ -3,12 +3,13 @@
 use std::{collections::BTreeMap, time::Instant};
 
 use arbiter_api::{ChangeCursor, ChangeSpan, ConcertOrder, ProviderCalls, ReplyMeta};
+use arbiter_common::view::ReadCallback;
 use quota_protocol::{
     ConcertId, DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId, RegionReport, Tickets,
 };
 use tokio::sync::oneshot;
 
-use super::{NodeUnavailable, NodeView, PeerMessages, ReadConsistency};
+use super::{NodeUnavailable, PeerMessages, ReadConsistency};
 use crate::{
     leader::ChangedPools,
     log_entry::EntryPayload,
@@ -17,9 +18,6 @@ use crate::{
 };
 
 pub(super) type ReplySender<T> = oneshot::Sender<Result<T, NodeUnavailable>>;
-/// Gets the view, or the reason why there is none.
-pub(crate) type ReadCallback = Box<dyn FnOnce(Result<&NodeView<'_>, NodeUnavailable>) + Send>;
-
 pub(super) enum NodeRequest {
     Raft(PeerMessages),
     Unreachable(u64),

@@ -10,7 +10,7 @@ const OWN: &str = "/v1/quota/demo/A/channels/shop";
 
 /// The sources of all routes, so that a new one is tested too.
 const ROUTERS: [&str; 2] =
-    [include_str!("../../src/http/router.rs"), include_str!("../../src/http/console/mod.rs")];
+    [include_str!("../../src/http/router.rs"), include_str!("../../console/src/routes.rs")];
 
 /// The status and the text of the answer to a client with only a token. It follows redirects to
 /// the leader, and begins at another arbiter.

@@ -115,11 +115,37 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("arbiter-raft", &["common"]),
     ("arbiter-state", &["arbiter-raft", "common", "quota-protocol", "region-api", "arbiter-api"]),
     (
-        "quota-arbiter",
+        "arbiter-common",
         &[
             "arbiter-raft",
             "arbiter-state",
+            "common",
+            "common-api",
+            "quota-protocol",
+            "region-api",
+            "arbiter-api",
+        ],
+    ),
+    (
+        "arbiter-console",
+        &[
+            "arbiter-common",
             "table-files",
+            "arbiter-state",
+            "common",
+            "common-api",
+            "quota-protocol",
+            "region-api",
+            "arbiter-api",
+        ],
+    ),
+    (
+        "quota-arbiter",
+        &[
+            "arbiter-common",
+            "arbiter-console",
+            "arbiter-raft",
+            "arbiter-state",
             "common",
             "common-api",
             "quota-protocol",

@@ -22,7 +22,7 @@ const UNCHECKED: [&str; 20] = [
     "packages/ops.prerm",
     "packages/postinst",
     "packages/prerm",
-    "quota-arbiter/web/console.js",
+    "quota-arbiter/console/web/console.js",
     "region-node/web/door-worker.js",
     "region-node/web/door.js",
     "region-node/web/live.js",

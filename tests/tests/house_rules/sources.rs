@@ -145,7 +145,8 @@ fn findings_advise_only_commands_that_a_test_runs() {
         "ops/operator/src/alarms.rs",
         "ops/operator/src/status.rs",
         "quota-arbiter/api/src/findings.rs",
-        "quota-arbiter/src/http/console/contents",
+        "quota-arbiter/common/src/node_reports.rs",
+        "quota-arbiter/console/src/contents",
     ];
     assert!(places.iter().all(|place| root().join(place).exists()), "correct {places:?}");
     let command = r#"cargo ops|["`](ops|boxoffice|quota-arbiter|region-node) |program_name::name"#;

@@ -10,9 +10,11 @@ use std::path::{Path, PathBuf};
 
 /// Folders of the servers, and of the crates that are parts of one. Tests may use `queue` and
 /// `store` as clients of Redis and PostgreSQL.
-const SERVERS: [&str; 8] = [
+const SERVERS: [&str; 10] = [
     "edge",
     "quota-arbiter",
+    "quota-arbiter/common",
+    "quota-arbiter/console",
     "quota-arbiter/raft",
     "quota-arbiter/state",
     "region-node",

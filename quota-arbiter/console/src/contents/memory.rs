@@ -1,0 +1,27 @@
+//! The state of the console.
+
+use std::{sync::Arc, time::Instant};
+
+use arbiter_api::taken_seats::TakenSeats;
+use arbiter_common::region_questions::RegionQuestions;
+use quota_protocol::ConcertId;
+use region_api::wire::OrderHistory;
+
+use super::{
+    concert_index::ConcertIndex, export_pages, file_thread, plan_check, reported_checks, sale_facts,
+};
+
+/// The open questions, reported results and caches of the pages. A restart loses them.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct ConsoleMemory {
+    pub searches: RegionQuestions<String, Vec<OrderHistory>>,
+    pub taken_seats: RegionQuestions<ConcertId, TakenSeats>,
+    pub exports: export_pages::ExportPages,
+    pub(crate) file_thread: file_thread::FileThread,
+    pub checks: reported_checks::ReportedChecks,
+    pub(crate) plans: plan_check::ReportedPlans,
+    pub(crate) concert_index: Arc<tokio::sync::Mutex<ConcertIndex>>,
+    /// The latest facts about all concerts on sale, and when they were read.
+    pub(crate) whole_sale: tokio::sync::Mutex<Option<(Instant, Arc<sale_facts::SaleFacts>)>>,
+}

@@ -1,0 +1,46 @@
+//! Results that `ops` has reported for the readiness list.
+
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+
+use arbiter_api::checks::{CheckReport, OperatorCheck};
+use parking_lot::Mutex;
+
+use super::font_check::WatchedCharacters;
+use crate::limits::READINESS_WATCH_TIME;
+
+/// The latest result of each check.
+#[derive(Default)]
+pub struct ReportedChecks {
+    pub(crate) results: Mutex<BTreeMap<OperatorCheck, (Instant, CheckReport)>>,
+    /// When a readiness list was last shown.
+    shown_at: Mutex<Option<Instant>>,
+    /// When the list of a concert with a draw was last shown.
+    pub(crate) draw_shown_at: Mutex<Option<Instant>>,
+    /// The characters of the concerts whose lists were shown.
+    pub characters: WatchedCharacters,
+}
+
+impl ReportedChecks {
+    /// The results with their ages, for a readiness list.
+    pub(crate) fn show(&self) -> BTreeMap<OperatorCheck, (Duration, CheckReport)> {
+        *self.shown_at.lock() = Some(Instant::now());
+        let results = self.results.lock();
+        results
+            .iter()
+            .map(|(check, (at, report))| (*check, (at.elapsed(), report.clone())))
+            .collect()
+    }
+
+    /// Whether an operator has looked at the readiness list of a draw lately.
+    pub fn is_draw_watched(&self) -> bool {
+        self.draw_shown_at.lock().is_some_and(|at| at.elapsed() < READINESS_WATCH_TIME)
+    }
+
+    /// Whether an operator has looked at a readiness list lately.
+    pub fn is_watched(&self) -> bool {
+        self.shown_at.lock().is_some_and(|at| at.elapsed() < READINESS_WATCH_TIME)
+    }
+}

@@ -1,0 +1,31 @@
+//! The state that all handlers of the console share.
+
+use std::sync::Arc;
+
+use arbiter_api::CommandReply;
+use arbiter_common::backend::{ConsoleBackend, ConsoleCommand};
+use arbiter_state::log_entry::{OperatorCommand, OperatorRequestId};
+use common::http::Refusal;
+
+use crate::{contents::memory::ConsoleMemory, session_store::ConsoleSessions};
+
+#[doc(hidden)]
+pub struct ConsoleContext {
+    pub arbiter: Arc<dyn ConsoleBackend>,
+    pub sessions: ConsoleSessions,
+    pub memory: Arc<ConsoleMemory>,
+    /// Calls per second that the payment provider accepts.
+    pub provider_calls_per_s: Option<u32>,
+}
+
+impl ConsoleContext {
+    /// Executes an operator's command once for each id.
+    pub(crate) async fn execute(
+        &self,
+        operator: String,
+        id: OperatorRequestId,
+        command: OperatorCommand,
+    ) -> Result<CommandReply, Refusal> {
+        self.arbiter.clone().propose(operator, ConsoleCommand::Single(id, Box::new(command))).await
+    }
+}

@@ -1,0 +1,37 @@
+//! The operators' console: pages that the leader renders at its operators' port. They work without
+//! scripts and load nothing from other sites.
+//!
+//! Only the leader has the regions' reports, so other arbiters send browsers there. Each arbiter
+//! has its own sessions.
+//!
+//! Raft's thread owns the arbiters' state, so pages ask it for their rows with `arbiter.read`.
+//! Calls to regions, searches, templates and files never run there.
+//!
+//! `selling`, `orders` and `operations` have the pages. They build on `parts` and `contents`, and
+//! reach the server only through [`ConsoleBackend`](arbiter_common::backend::ConsoleBackend).
+
+mod contents;
+mod context;
+pub mod limits;
+mod navigation;
+mod operations;
+mod orders;
+mod parts;
+mod relay;
+mod roles;
+mod routes;
+mod selling;
+mod session_store;
+mod sessions;
+
+pub use contents::memory::ConsoleMemory;
+pub use context::ConsoleContext;
+#[doc(hidden)]
+pub use operations::{
+    checks::receive_check,
+    overview::get_overview,
+    plans::{compare_plan, receive_plan},
+};
+#[doc(hidden)]
+pub use routes::routes;
+pub use session_store::ConsoleSessions;

@@ -1,0 +1,240 @@
+//! Each check before a sale passes when all is well, and fails for its own reason alone.
+
+use std::time::Duration;
+
+use arbiter_api::{
+    ConcertOrder,
+    checks::{CheckReport, OperatorCheck},
+    plans::{PlanReport, RegionNeeds},
+    vitals::{
+        ClockOffset, FindingEffect, NodeCapacity, NodeVitals, ProviderCallResult, ProviderVitals,
+        RegionFault, SettingFinding,
+    },
+};
+use region_api::{Timestamp, wire::CodeSeries};
+use serde_json::json;
+
+use super::render_tests::selling;
+use crate::contents::{
+    readiness::{CheckOutcome, ReadinessFacts},
+    sale_facts::SaleFacts,
+};
+
+fn time(text: &str) -> Option<Timestamp> {
+    Some(text.parse().unwrap())
+}
+
+pub(crate) fn order(concert: &str, opens: &str) -> ConcertOrder {
+    let tier = json!({"tier": "A", "price": {"amount": 100, "currency": "EUR"}, "total": 8_000});
+    let definition = json!({"title": "The Night Ferries", "sale_opens_at": opens, "tiers": [tier]});
+    serde_json::from_value(json!({"concert": concert, "definition": definition})).unwrap()
+}
+
+fn ready_node() -> NodeVitals {
+    let last_call = Some(ProviderCallResult { age_ms: 0, took_ms: 180, succeeded: true });
+    NodeVitals {
+        provider: ProviderVitals { is_live: true, last_call, ..ProviderVitals::default() },
+        // An offset that the measurement's error explains is none.
+        clock: Some(ClockOffset { ahead_ms: 150, error_ms: 80 }),
+        certificate_expires_at: time("2027-03-02T00:00:00Z"),
+        ..NodeVitals::default()
+    }
+}
+
+pub(crate) fn fsync_off(effect: FindingEffect) -> Vec<SettingFinding> {
+    vec![SettingFinding { effect, setting: "fsync".to_owned(), text: "fsync is off".to_owned() }]
+}
+
+/// The checks that do not pass after these changes to a cluster that is ready.
+pub(crate) fn open_checks(
+    change_sale: impl Fn(&mut SaleFacts, &mut ConcertOrder),
+    change_facts: impl Fn(&mut ReadinessFacts<'_>),
+) -> Vec<&'static str> {
+    let (mut sale, mut order) = (selling(), order("ferries", "2027-01-15T10:00:00Z"));
+    for region in &mut sale.regions {
+        region.vitals.0 = vec![ready_node()];
+    }
+    change_sale(&mut sale, &mut order);
+    use OperatorCheck::{Backup, Books, Edges, LoadTest};
+    let report = |check| CheckReport { check, passed: true, summary: "Fine".to_owned() };
+    let reported = [Backup, Books, Edges, LoadTest].map(|one| (one, (Duration::ZERO, report(one))));
+    let mut facts = ReadinessFacts {
+        order: &order,
+        sale: &sale,
+        provider_calls_per_s: Some(25),
+        certificate_expires_at: time("2028-01-01T00:00:00Z"),
+        reported: reported.into(),
+        plan: None,
+    };
+    change_facts(&mut facts);
+    let checks = facts.checks().into_iter();
+    checks.filter(|(_, one)| matches!(one, CheckOutcome::Open(_))).map(|(name, _)| name).collect()
+}
+
+#[test]
+fn a_problem_of_one_node_fails_its_check() {
+    let check = |change: fn(&mut NodeVitals), expected: &[&str]| {
+        let open = open_checks(|sale, _| change(&mut sale.regions[1].vitals.0[0]), |_| {});
+        assert_eq!(open, expected);
+    };
+    check(|_| {}, &[]);
+    check(|node| node.provider.is_absent = true, &["Payments"]);
+    check(|node| node.provider.is_live = false, &["Payments"]);
+    check(|node| node.provider.last_call.as_mut().unwrap().succeeded = false, &["Payments"]);
+    check(|node| node.provider.last_call.as_mut().unwrap().age_ms = 600_000, &["Payments"]);
+    check(|node| node.faults.push(RegionFault::Redis), &["Regions"]);
+    check(|node| node.settings = fsync_off(FindingEffect::StopsSales), &["Regions", "Databases"]);
+    check(|node| node.settings = fsync_off(FindingEffect::Warning), &["Databases"]);
+    check(|node| node.settings = fsync_off(FindingEffect::Accepted), &[]);
+    check(|node| node.clock = Some(ClockOffset { ahead_ms: -340, error_ms: 5 }), &["Clocks"]);
+    check(|node| node.certificate_expires_at = time("2027-01-20T00:00:00Z"), &["Certificates"]);
+}
+
+#[test]
+fn a_waiting_list_needs_mails_and_a_series_needs_a_valid_code() {
+    let open = |sends_mails: bool, revoked: &str| {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            sale.regions.iter_mut().for_each(|region| region.vitals.0[0].sends_mails = true);
+            sale.regions[1].vitals.0[0].sends_mails = sends_mails;
+            order.definition.waiting_list_hold_ms = Some(3_600_000);
+            order.definition.personal_codes = vec![CodeSeries::new("fans", 9, [1; 32])];
+            order.definition.personal_codes[0].revoked = revoked.parse().unwrap();
+        };
+        open_checks(change, |_| {})
+    };
+    assert_eq!(open(true, "1-8"), [""; 0]);
+    assert_eq!(open(false, ""), ["Waiting list"]);
+    assert_eq!(open(true, "1-9"), ["Personal codes"]);
+}
+
+#[test]
+fn a_plan_passes_only_if_its_regions_report_enough_servers() {
+    let open = |region: &str, processors: Option<u32>| {
+        let capacity = processors.map(|processors| NodeCapacity {
+            takes_joins: true,
+            processors,
+            redis_shards: 1,
+            queue_shards: 8,
+        });
+        let needs = RegionNeeds {
+            nodes: 1,
+            node_processors: 4,
+            redis_shards: 1,
+            queue_shards: 1,
+            databases: 1,
+        };
+        let plan = PlanReport {
+            concert: "ferries".parse().unwrap(),
+            buyers: 9_000,
+            regions: [(region.parse().unwrap(), needs)].into(),
+        };
+        open_checks(
+            |sale, _| sale.regions[0].vitals.0[0].capacity = capacity,
+            |facts| facts.plan = Some(plan.clone()),
+        )
+    };
+    assert_eq!(open("east", Some(4)), [""; 0]);
+    assert_eq!(open("east", Some(3)), ["Capacity"]);
+    assert_eq!(open("east", None), ["Capacity"], "a node of an older release");
+    assert_eq!(open("nowhere", Some(4)), ["Capacity"]);
+}
+
+#[test]
+fn fonts_pass_only_if_every_node_has_found_every_character() {
+    let open = |checked: &str, missing: &str| {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            order.definition.venue = "봄밤 Hall".into();
+            let child = json!([{"name": "child", "title": "童", "amount": 60, "proof": "证"}]);
+            order.definition.tiers[0].prices = serde_json::from_value(child).unwrap();
+            for region in &mut sale.regions {
+                region.vitals.0[0].fonts.checked = checked.into();
+            }
+            sale.regions[1].vitals.0[0].fonts.missing = missing.into();
+        };
+        open_checks(change, |_| {})
+    };
+    assert_eq!(open("밤봄童证🎉", "🎉"), [""; 0], "the symbol is of another concert");
+    for missing in ["봄", "童", "证"] {
+        assert_eq!(open("밤봄童证", missing), ["Fonts"], "{missing}");
+    }
+    assert_eq!(open("밤童证", ""), ["Fonts"]);
+}
+
+#[test]
+fn a_concert_with_a_tax_rate_needs_the_seller_at_every_node() {
+    let open = |change: fn(&mut Vec<NodeVitals>)| {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            order.definition.vat_rate = "19".parse().ok();
+            for region in &mut sale.regions {
+                region.vitals.0[0].names_seller = true;
+            }
+            change(&mut sale.regions[1].vitals.0);
+        };
+        open_checks(change, |_| {})
+    };
+    assert_eq!(open(|_| {}), [""; 0]);
+    assert_eq!(open(|nodes| nodes.push(ready_node())), ["Invoices"]);
+    assert_eq!(open(|nodes| nodes[0].lacks_vat_id = true), ["Invoices"]);
+    assert!(open(Vec::clear).contains(&"Invoices"));
+}
+
+#[test]
+fn a_concert_that_could_not_sell_fails_its_check() {
+    let too_cheap = open_checks(|_, order| order.definition.tiers[0].price.amount = 45, |_| {});
+    assert_eq!(too_cheap, ["Payments"]);
+    assert_eq!(open_checks(|_, order| order.paused = true, |_| {}), ["Times"]);
+    let freeze =
+        |sale: &mut SaleFacts, order: &mut ConcertOrder| sale.frozen = [order.concert].into();
+    assert_eq!(open_checks(freeze, |_| {}), ["Tickets"]);
+}
+
+#[test]
+fn a_check_without_recent_knowledge_never_passes() {
+    let without_vitals = open_checks(|sale, _| sale.regions[0].vitals.0.clear(), |_| {});
+    assert_eq!(without_vitals, ["Payments", "Regions", "Databases", "Clocks", "Certificates"]);
+    let check = |change: fn(&mut ReadinessFacts<'_>), expected: &[&str]| {
+        assert_eq!(open_checks(|_, _| {}, change), expected);
+    };
+    check(|facts| facts.reported.clear(), &["Edges", "Backup", "Load test", "Books"]);
+    check(
+        |facts| facts.reported.values_mut().for_each(|(age, _)| *age = Duration::from_secs(7_200)),
+        &["Edges"],
+    );
+    check(
+        |facts| facts.reported.get_mut(&OperatorCheck::Books).unwrap().1.passed = false,
+        &["Books"],
+    );
+    check(|facts| facts.provider_calls_per_s = None, &["Provider's limit"]);
+    assert_eq!(open_checks(|sale, _| sale.arbiters.extend([(3, false)]), |_| {}), ["Arbiters"]);
+}
+
+#[test]
+fn one_arbiter_and_one_region_without_a_provider_are_ready_for_a_free_concert() {
+    let smallest = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+        sale.arbiters = [(1, true)].into();
+        sale.regions.truncate(1);
+        sale.regions[0].vitals.0[0].provider =
+            ProviderVitals { is_absent: true, ..ProviderVitals::default() };
+        order.definition.tiers[0].price.amount = 0;
+    };
+    let no_limit = |facts: &mut ReadinessFacts<'_>| facts.provider_calls_per_s = None;
+    assert_eq!(open_checks(smallest, no_limit), [""; 0]);
+    let open = open_checks(|sale, _| sale.arbiters = [(1, true)].into(), no_limit);
+    assert_eq!(open, ["Provider's limit", "Arbiters"]);
+}
+
+#[test]
+fn fonts_must_have_the_characters_in_the_names_of_seats() {
+    let plan = json!({"version": 1, "blocks": [{"section": "밤", "row": "1", "seats": ["证"]}]});
+    let map = region_api::SeatMap::from_json(plan.to_string().as_bytes()).unwrap();
+    for (missing, expected) in [("", &[][..]), ("밤", &["Fonts"]), ("证", &["Fonts"])] {
+        let change = |sale: &mut SaleFacts, _: &mut ConcertOrder| {
+            sale.seat_map = Some(map.clone());
+            for region in &mut sale.regions {
+                let fonts = &mut region.vitals.0[0].fonts;
+                (fonts.checked, fonts.missing) = ("밤证".to_owned(), missing.to_owned());
+            }
+        };
+        assert_eq!(open_checks(change, |_| {}), expected, "{missing}");
+    }
+}

@@ -1,0 +1,260 @@
+//! The actions on an order, and the page that says what one will do and asks for its details.
+
+use std::str::FromStr;
+
+use common::http::Refusal;
+use region_api::{
+    export::ExportedState,
+    wire::{Invoice, OrderDetails, OrderedTicket},
+};
+use uuid::Uuid;
+
+use super::words::{ticket_facts, ticket_title};
+use crate::sessions::ConsoleForm;
+
+/// The last segment of a form's address.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OrderAction {
+    Resend,
+    ChangeAddress,
+    Refund,
+    Void,
+    CorrectInvoice,
+}
+
+impl FromStr for OrderAction {
+    type Err = ();
+
+    fn from_str(name: &str) -> Result<Self, ()> {
+        match name {
+            "resend" => Ok(Self::Resend),
+            "contact" => Ok(Self::ChangeAddress),
+            "refund" => Ok(Self::Refund),
+            "void" => Ok(Self::Void),
+            "correct-invoice" => Ok(Self::CorrectInvoice),
+            _ => Err(()),
+        }
+    }
+}
+
+impl OrderAction {
+    /// Whether the action would send or change this ticket.
+    pub(super) fn applies_to(self, ticket: &OrderedTicket) -> bool {
+        use ExportedState::{Refunded, Used, Valid, Void};
+        match self {
+            Self::Resend => !ticket.transferred && matches!(ticket.state, Valid | Used),
+            Self::Refund => ticket.state != Refunded,
+            Self::Void => !matches!(ticket.state, Refunded | Void),
+            Self::ChangeAddress | Self::CorrectInvoice => false,
+        }
+    }
+
+    /// Whether the order's page offers it. The region decides.
+    pub(super) fn fits(self, order: &OrderDetails) -> bool {
+        let has_tickets = order.tickets.iter().any(|ticket| self.applies_to(ticket));
+        match self {
+            Self::Resend => has_tickets && order.can_mail && order.email.is_some(),
+            Self::ChangeAddress => !order.inherited,
+            Self::Refund => has_tickets,
+            Self::Void => has_tickets && !order.inherited,
+            Self::CorrectInvoice => !order.invoices.is_empty(),
+        }
+    }
+
+    /// The heading of the form, and its button.
+    fn title(self) -> &'static str {
+        match self {
+            Self::Resend => "Resend tickets",
+            Self::ChangeAddress => "Change address",
+            Self::Refund => "Refund tickets",
+            Self::Void => "Void tickets",
+            Self::CorrectInvoice => "Correct invoice",
+        }
+    }
+
+    /// Name and label of each field.
+    fn fields(self) -> &'static [(&'static str, &'static str)] {
+        match self {
+            Self::Resend => &[],
+            Self::ChangeAddress => &[("email", "E-mail address"), ("name", "Name")],
+            Self::Refund | Self::Void => &[("reason", "Reason")],
+            Self::CorrectInvoice => &[
+                ("name", "Name or business"),
+                ("address", "Postal address"),
+                ("country", "Country code"),
+                ("vat_id", "VAT number"),
+                ("vat_rate", "VAT rate in percent"),
+                ("reason", "Reason"),
+            ],
+        }
+    }
+
+    /// The consequences, with the mail that the buyer gets.
+    fn explain(self, order: &OrderDetails) -> Vec<String> {
+        let effect = match self {
+            Self::Resend => "The codes of the tickets stay the same.",
+            Self::ChangeAddress if !order.can_mail => {
+                "This shop sends no mails, so only the name can change."
+            }
+            Self::ChangeAddress if order.email.is_none() => {
+                "If you add an address, it gets the tickets by mail."
+            }
+            Self::ChangeAddress => {
+                "A new address gets the tickets by mail. The links in earlier mails stop working, \
+                 and so do the former codes of unused tickets, unless they need an identity \
+                 document. Make sure that you are talking to the buyer."
+            }
+            Self::Refund if order.paid_by.is_some() && order.total.amount > 0 => {
+                "The tickets stop working at once. The box office sold them, so no money is sent: \
+                 pay their price back yourself. This cannot be undone."
+            }
+            Self::Refund => {
+                "The tickets stop working at once, and their price goes back to the buyer. This \
+                 cannot be undone."
+            }
+            Self::Void => {
+                "The tickets stop working for good. No money goes back, and they are not sold \
+                 again. You can still refund them later."
+            }
+            Self::CorrectInvoice => {
+                "A credit note cancels the invoice, and a new invoice replaces it. No money moves."
+            }
+        };
+        let content = match self {
+            Self::Resend => Some("the tickets"),
+            Self::Refund => Some("the numbers of these tickets, and the amount that goes back"),
+            Self::CorrectInvoice => Some("both documents"),
+            Self::Void => Some("the numbers of these tickets, but not the reason"),
+            Self::ChangeAddress => None,
+        };
+        let mail = order.email.as_ref().filter(|_| order.can_mail).zip(content);
+        let mail = mail.map(|(to, content)| format!("This sends 1 mail to {to}, with {content}."));
+        [effect.to_owned()].into_iter().chain(mail).collect()
+    }
+}
+
+/// The form of one action.
+#[derive(askama::Template)]
+#[template(path = "order_action.html")]
+pub(super) struct OrderActionForm {
+    title: &'static str,
+    /// The address of the order's page.
+    back: String,
+    lines: Vec<String>,
+    tickets: Vec<TicketCheckbox>,
+    fields: Vec<OrderFormField>,
+    failure: Option<String>,
+    request_id: String,
+}
+
+struct TicketCheckbox {
+    number: u16,
+    label: String,
+    is_checked: bool,
+}
+
+struct OrderFormField {
+    name: &'static str,
+    label: &'static str,
+    value: String,
+    is_required: bool,
+    has_lines: bool,
+    is_wrong: bool,
+}
+
+/// The numbers of the tickets that are checked in a form.
+pub(super) fn checked_tickets(form: &ConsoleForm) -> Vec<u16> {
+    form.names().filter_map(|name| name.strip_prefix("ticket-")?.parse().ok()).collect()
+}
+
+/// The text with which a field begins.
+pub(super) fn present_value(action: OrderAction, order: &OrderDetails, field: &str) -> String {
+    let invoice = Invoice::valid_among(&order.invoices);
+    let billed = invoice.and_then(|invoice| invoice.buyer.clone()).unwrap_or_default();
+    match field {
+        "email" => order.email.clone().unwrap_or_default(),
+        "name" if action == OrderAction::ChangeAddress => order.name.clone().unwrap_or_default(),
+        "name" => billed.name,
+        "address" => billed.address,
+        "country" => billed.country,
+        "vat_id" => billed.vat_id,
+        "vat_rate" => invoice.map(|invoice| invoice.vat_rate.to_string()).unwrap_or_default(),
+        _ => String::new(),
+    }
+}
+
+impl OrderActionForm {
+    /// A form with one ticket checked, or all. `order` is `None` if its region does not answer.
+    pub(super) fn new(
+        action: OrderAction,
+        back: String,
+        order: Option<&OrderDetails>,
+        only_ticket: Option<u16>,
+    ) -> Self {
+        let fields = action.fields().iter().map(|&(name, label)| OrderFormField {
+            name,
+            label,
+            value: order.map(|order| present_value(action, order, name)).unwrap_or_default(),
+            is_required: name == "reason",
+            has_lines: name == "address",
+            is_wrong: false,
+        });
+        let mut form = Self {
+            title: action.title(),
+            back,
+            lines: Vec::new(),
+            tickets: Vec::new(),
+            fields: fields.collect(),
+            failure: None,
+            request_id: Uuid::new_v4().to_string(),
+        };
+        let Some(order) = order else { return form };
+
+        let buyer = order.name.as_ref().map(|name| format!(" · {name}")).unwrap_or_default();
+        form.lines.push(format!("Order {} · {}{buyer}", order.order, order.concert_title));
+        form.lines.extend(action.explain(order));
+        let has_choice = action != OrderAction::Resend;
+        for ticket in order.tickets.iter().filter(|it| has_choice && action.applies_to(it)) {
+            form.tickets.push(TicketCheckbox {
+                number: ticket.number,
+                label: format!(
+                    ": {} · {}",
+                    ticket_title(order, ticket),
+                    ticket_facts(order, ticket)
+                ),
+                is_checked: only_ticket.is_none_or(|only| only == ticket.number),
+            });
+        }
+        form
+    }
+
+    /// The form as it was sent, with the reason why it failed.
+    pub(super) fn refused(mut self, sent: &ConsoleForm, refusal: &Refusal) -> Self {
+        let (wrong, problem) = refusal.detail().split_once(": ").unwrap_or_default();
+        let mut cause = refusal.detail().to_owned();
+        for field in &mut self.fields {
+            field.value = sent.text(field.name).to_owned();
+            field.is_wrong = field.name == wrong;
+            if field.is_wrong {
+                cause = format!("{}: {problem}", field.label);
+            }
+        }
+        self.failure = Some(match refusal.has_unknown_side_effects() {
+            true => {
+                format!("The result is not known. It is safe to send the form again ({cause}).")
+            }
+            false => format!("Nothing was done – {cause}."),
+        });
+
+        let checked = checked_tickets(sent);
+        if self.tickets.is_empty() {
+            let unnamed =
+                |number| TicketCheckbox { number, label: String::new(), is_checked: true };
+            self.tickets.extend(checked.iter().copied().map(unnamed));
+        }
+        for ticket in &mut self.tickets {
+            ticket.is_checked = checked.contains(&ticket.number);
+        }
+        Self { request_id: sent.text("request_id").to_owned(), ..self }
+    }
+}

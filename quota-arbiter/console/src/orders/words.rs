@@ -1,0 +1,91 @@
+//! Orders, tickets and mails in the words of the console.
+
+use region_api::{
+    export::ExportedState,
+    wire::{OrderDetails, OrderMail, OrderedTicket, PaidOrderState, StaffAction},
+};
+
+use crate::contents::layout::moment_text;
+
+/// A state in words, with its `data-state`.
+pub(super) struct OrderTag {
+    pub(super) text: &'static str,
+    pub(super) colour: &'static str,
+}
+
+impl OrderTag {
+    pub(super) fn of(state: PaidOrderState, is_free: bool) -> Self {
+        let (text, colour) = match state {
+            PaidOrderState::Paid if is_free => ("Free", "sold"),
+            PaidOrderState::Paid => ("Paid", "sold"),
+            PaidOrderState::PartlyRefunded => ("Partly refunded", "waiting"),
+            PaidOrderState::Refunded => ("Refunded", "ended"),
+            PaidOrderState::Disputed => ("Disputed", "held"),
+        };
+        Self { text, colour }
+    }
+}
+
+/// Tier, category and price.
+pub(super) fn ticket_title(order: &OrderDetails, ticket: &OrderedTicket) -> String {
+    let category = ticket.category.as_ref().map(|title| format!(" · {title}"));
+    format!("{}{}, {}", order.tier_title, category.unwrap_or_default(), ticket.price)
+}
+
+/// Seat and state.
+pub(super) fn ticket_facts(order: &OrderDetails, ticket: &OrderedTicket) -> String {
+    let state = match ticket.state {
+        ExportedState::Valid => Some("Valid"),
+        ExportedState::Used | ExportedState::NoTicket => None,
+        ExportedState::Disputed => Some("Not valid while the payment is disputed"),
+        ExportedState::Void => Some("Void, not refunded"),
+        ExportedState::Refunded => Some("Refunded"),
+    };
+    let facts = [
+        ticket.seat.as_ref().map(ToString::to_string),
+        state.map(str::to_owned),
+        ticket.used_at.map(|at| format!("Used on {}", moment_text(order.time_zone.as_ref(), at))),
+        ticket.transferred.then(|| "Given to somebody else".to_owned()),
+    ];
+    facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
+}
+
+pub(super) fn mail_text(mail: &OrderMail) -> String {
+    let subject = match mail.event.as_str() {
+        "order.paid" => "The tickets",
+        "tickets.held" => "Tickets on hold",
+        "access.requested" => "Code for another browser",
+        "link.requested" => "Link from “Find my tickets”",
+        "concert.moved" => "New date or venue",
+        "order.refunded" | "tickets.refunded" | "payment.returned" => "Refund",
+        "tickets.voided" => "Tickets voided",
+        "ticket.given" | "owner.gave" => "To the giver: the ticket was accepted",
+        "owner.received" => "To the new owner: the ticket",
+        "owner.moved" => "To the new owner: new date or venue",
+        "owner.message" => "To the new owner: message or reminder",
+        "owner.voided" => "To the new owner: the ticket is void",
+        "invoice.issued" => "Invoice or credit note",
+        other => other,
+    };
+    let state = match mail.state.as_str() {
+        "delivered" => "Sent",
+        "waiting" => "Not sent yet",
+        _ => "Could not be sent",
+    };
+    format!("{} · {state}", subject.replace(['.', '_'], " "))
+}
+
+pub(super) fn action_text(action: &StaffAction) -> String {
+    let done = match action.action.as_str() {
+        "issue tickets" => "Tickets issued",
+        "resend tickets" => "Tickets sent again",
+        "print tickets" => "PDF downloaded",
+        "change contact" => "Name or address changed",
+        "refund order" => "Tickets refunded",
+        "correct invoice" => "Invoice corrected",
+        "void tickets" => "Tickets voided",
+        other => other,
+    };
+    let reason = action.reason.as_ref().map(|reason| format!(": {reason}"));
+    format!("{done} by {}{}", action.operator, reason.unwrap_or_default())
+}

@@ -1,0 +1,7 @@
+//! Parts that pages of several folders show.
+
+pub(crate) mod concert_head;
+pub(crate) mod controls;
+pub(crate) mod day_chart;
+pub(crate) mod mail_notice;
+pub(crate) mod takings;

@@ -1,0 +1,177 @@
+//! The routes of the console, and its static files.
+
+use std::sync::Arc;
+
+use arbiter_common::problem::NodeUnavailable;
+use axum::{
+    Router,
+    extract::{Request, State},
+    middleware::{self, Next},
+    response::{IntoResponse, Redirect, Response},
+    routing::{any, get, post},
+};
+use common::http::Refusal;
+use http::{
+    Method,
+    header::{CACHE_CONTROL, CONTENT_TYPE},
+};
+use region_api::Code;
+
+use crate::{
+    context::ConsoleContext,
+    navigation,
+    operations::{overview_page, readiness_page, region_page},
+    orders::{self, box_office_page, door_page, export, invoices, order_search, seat_picker},
+    parts::controls,
+    roles,
+    selling::{
+        cancellation_page, codes_page, concert_form, concert_page, concerts_page, drafts,
+        halls_page, messages_page, pictures, report_page, revenue_page, seats_page, share_page,
+    },
+    sessions,
+};
+
+/// The routes of the console.
+pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
+    Router::new()
+        .route("/console", get(overview_page::show_overview))
+        .route("/console/login", get(sessions::show_login).post(sessions::log_in))
+        .route("/console/logout", post(sessions::log_out))
+        .route("/console/concerts", get(concerts_page::show_concerts))
+        .route("/console/box-office", get(concerts_page::show_concerts))
+        .route("/console/concerts/{concert}/overview", get(concert_page::show_summary))
+        .route(
+            "/console/concerts/{concert}/cancellation",
+            get(cancellation_page::show_cancellation),
+        )
+        .route("/console/new-concert", get(concert_form::show_new).post(concert_form::save_new))
+        .route(
+            "/console/concerts/{concert}/copy",
+            get(concert_form::show_copy).post(concert_form::save_copy),
+        )
+        .route(
+            "/console/concerts/{concert}/edit",
+            get(concert_form::show_edit).post(concert_form::save_edit),
+        )
+        .route("/console/concerts/{concert}", get(overview_page::show_concert))
+        .route("/console/concerts/{concert}/shop", get(drafts::open_shop))
+        .route("/console/concerts/{concert}/share", get(share_page::show))
+        .route("/console/concerts/{concert}/publish", post(drafts::publish))
+        .route(
+            "/console/concerts/{concert}/delete",
+            get(drafts::ask_to_delete).post(drafts::delete),
+        )
+        .route(
+            "/console/concerts/{concert}/box-office",
+            get(box_office_page::show_box_office).post(box_office_page::sell_at_box_office),
+        )
+        .route(
+            "/console/concerts/{concert}/door",
+            get(door_page::show_door).post(door_page::submit_door),
+        )
+        .route(
+            "/console/concerts/{concert}/messages",
+            get(messages_page::show_messages).post(messages_page::send_message),
+        )
+        .route(
+            "/console/concerts/{concert}/codes",
+            get(codes_page::show_codes).post(codes_page::revoke_codes),
+        )
+        .route("/console/concerts/{concert}/code-file", post(codes_page::download_codes))
+        .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
+        .route("/console/concerts/{concert}/export", post(export::download_export))
+        .route("/console/concerts/{concert}/report", get(report_page::show_report))
+        .route("/console/concerts/{concert}/revenue", get(revenue_page::show_revenue))
+        .route("/console/invoices", get(invoices::show_period).post(invoices::download_period))
+        .route("/console/invoices/{number}/pdf", get(invoices::download_pdf))
+        .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
+        .route("/console/concerts/{concert}/{action}", post(controls::run_control))
+        .route("/console/orders", get(orders::show_orders).post(orders::find_orders))
+        .route(
+            "/console/concerts/{concert}/orders",
+            get(orders::show_orders).post(orders::find_orders),
+        )
+        .route("/console/concerts/{concert}/orders/{number}", get(orders::show_order))
+        .route("/console/concerts/{concert}/orders/{number}/pdf", get(orders::download_tickets))
+        .route(
+            "/console/concerts/{concert}/orders/{number}/{action}",
+            get(orders::show_action).post(orders::run_action),
+        )
+        .route("/console/order", get(order_search::show_form).post(order_search::find_order))
+        .route("/console/halls", get(halls_page::show_halls).post(halls_page::receive_hall))
+        .route("/console/halls/{map}", get(halls_page::show_hall))
+        .route("/console/halls/{map}/plan", get(seat_picker::get_plan))
+        .route("/console/concerts/{concert}/free-seats", get(seat_picker::get_free_seats))
+        .route("/console/pictures/{file}", get(pictures::show_picture))
+        .route("/console/regions/{region}", get(region_page::show_region))
+        .route("/console/regions/{region}/drain", post(region_page::drain_region))
+        .route("/console/regions/{region}/resume", post(region_page::resume_region))
+        .route("/console/regions/{region}/write-off", post(region_page::write_off_region))
+        .route_layer(middleware::from_fn_with_state(context.clone(), roles::require_role))
+        .method_not_allowed_fallback(refuse_method)
+        .route("/console/", any(to_console))
+        .route("/console/{*rest}", any(refuse_path))
+        .route_layer(middleware::from_fn_with_state(context.clone(), navigation::complete_page))
+        .route_layer(middleware::from_fn_with_state(context, refer_to_leader))
+        .route("/console/console.css", get(get_style))
+        .route("/console/console.js", get(get_script))
+        .route("/console/seat-picker.css", get(seat_picker::get_style))
+        .route("/console/seat-picker.js", get(seat_picker::get_script))
+        .route("/console/cover.svg", get(get_cover))
+        .route("/console/icon.svg", get(get_icon))
+}
+
+/// Sends browsers to the leader before they log in. Forms stay here: their fields are for nobody
+/// else.
+async fn refer_to_leader(
+    State(context): State<Arc<ConsoleContext>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    match context.arbiter.other_leader() {
+        Some(leader) if request.method() == Method::GET => {
+            Refusal::from(NodeUnavailable::NotLeader(Some(leader))).into_response()
+        }
+        _ => next.run(request).await,
+    }
+}
+
+async fn to_console() -> Redirect {
+    Redirect::to("/console")
+}
+
+async fn refuse_path() -> Refusal {
+    Refusal::new(Code::NotFound, "the console has no page with this address")
+}
+
+/// A browser gets here with the address of a form, or with a mistyped tab of a concert.
+async fn refuse_method(method: Method) -> Refusal {
+    if method == Method::GET {
+        return refuse_path().await;
+    }
+    Refusal::new(Code::MethodNotAllowed, "this page does not take such a request")
+}
+
+/// Browsers load the style sheet again after five minutes, in case the arbiter was upgraded.
+async fn get_style() -> Response {
+    let headers =
+        [(CONTENT_TYPE, "text/css; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
+    (headers, include_str!("../web/console.css")).into_response()
+}
+
+async fn get_script() -> Response {
+    let headers =
+        [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
+    (headers, include_str!("../web/console.js")).into_response()
+}
+
+/// The poster of concerts that have no picture.
+async fn get_cover() -> Response {
+    let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, max-age=86400")];
+    (headers, include_str!("../web/cover.svg")).into_response()
+}
+
+async fn get_icon() -> Response {
+    let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, max-age=86400")];
+    (headers, include_str!("../web/icon.svg")).into_response()
+}

@@ -1,0 +1,105 @@
+//! The consequences that an editor confirms before a valid form is saved: mails to buyers, and
+//! values that are likely a mistake.
+
+use jiff::tz::TimeZone;
+use region_api::{
+    InvalidField, Timestamp,
+    venue_zone::venue_time,
+    wire::{ConcertDefinition, messages::MailedChange},
+};
+use serde_json::json;
+use sha2::{Digest as _, Sha256};
+
+use super::{form::ConcertForm, values::form_settings};
+use crate::parts::mail_notice::MailNotice;
+
+/// The question on the page.
+pub(super) struct SaveQuestion {
+    /// The page sends it back, so that a confirmation holds only for what was shown.
+    pub(super) digest: String,
+    pub(super) warnings: Vec<String>,
+    pub(super) mails: Option<MailNotice>,
+}
+
+pub(super) fn digest_of(definition: &ConcertDefinition) -> String {
+    let digest = Sha256::digest(json!(definition).to_string());
+    digest.iter().take(8).fold(0_u64, |number, byte| number << 8 | u64::from(*byte)).to_string()
+}
+
+/// The warnings of `concert change`, each after the label of its field.
+pub(super) fn warnings(form: &ConcertForm, new: &ConcertDefinition, now: Timestamp) -> Vec<String> {
+    let before = form.is_edit().then_some(&form.base);
+    let mut found = new.likely_mistakes(before);
+    // The reader has refused those that can be corrected.
+    let doubtful = new.doubtful_dates(before);
+    found.retain(|it| !doubtful.contains(it) && it.field != "translations");
+    // A copy too can keep the translations of another title.
+    found.extend(new.doubtful_translations(Some(&form.base)));
+    found.extend(before.and_then(|before| new.move_into_past(before, now)));
+    if new.picture_url.is_some() && new.picture_url != form.base.picture_url {
+        let message = match new.picture {
+            Some(_) => "is not shown while the concert has a poster",
+            None => "is shown only if an engineer has allowed its host. A poster always works",
+        };
+        found.push(InvalidField::new("picture_url", message));
+    }
+
+    let text = |InvalidField { field, message }: InvalidField| {
+        let label = form_settings().find(|it| it.name == field).map(|it| it.label);
+        let label = label.or((field == "personal_codes").then_some("Personal codes"));
+        format!("“{}” {message}.", label.unwrap_or(&field))
+    };
+    found.into_iter().map(text).collect()
+}
+
+/// The mail that a change sends at once. Follows the regions' trigger `note_concert_move`: adding
+/// or removing a detail moves nothing.
+pub(super) fn mailed_change(
+    old: &ConcertDefinition,
+    new: &ConcertDefinition,
+    now: Timestamp,
+) -> Option<MailedChange> {
+    let address = |it: &ConcertDefinition| (!it.address.is_empty()).then(|| plain(&it.address));
+    let clock = |it: &ConcertDefinition| {
+        let local = venue_time(Some(it.time_zone.as_ref()?), &TimeZone::UTC, it.starts_at?);
+        Some(local.strftime("%Y-%m-%d %H:%M").to_string())
+    };
+    let is_reminder_due = |it: &ConcertDefinition| {
+        let times = it.starts_at.zip(it.remind_before_ms);
+        times.is_some_and(|(start, before_ms)| now < start && start <= now.plus_ms(before_ms))
+    };
+
+    if plain(&old.venue) != plain(&new.venue) || differ(address(old), address(new)) {
+        Some(MailedChange::NewPlace(new.into()))
+    } else if old.starts_at != new.starts_at
+        || differ(old.ends_at, new.ends_at)
+        || differ(old.doors_open_at, new.doors_open_at)
+        || differ(clock(old), clock(new))
+    {
+        Some(MailedChange::NewTime(new.into()))
+    } else {
+        (is_reminder_due(new) && !is_reminder_due(old)).then_some(MailedChange::Reminder)
+    }
+}
+
+fn differ<T: PartialEq>(old: Option<T>, new: Option<T>) -> bool {
+    old.zip(new).is_some_and(|(old, new)| old != new)
+}
+
+/// A place without case, spaces and punctuation, like `plain_place` in SQL. Numbers stay apart.
+fn plain(place: &str) -> String {
+    let is_gap = |it: char| {
+        it.is_whitespace()
+            || "-.,;:!/()\"'\u{60c}、。（），".contains(it)
+            || ('\u{2010}'..='\u{201f}').contains(&it)
+    };
+    let is_digit = |it: char| it.is_ascii_digit();
+    let mut plain = String::new();
+    for word in place.to_lowercase().split(is_gap) {
+        if plain.ends_with(is_digit) && word.starts_with(is_digit) {
+            plain.push(' ');
+        }
+        plain.push_str(word);
+    }
+    plain
+}

@@ -1,8 +1,0 @@
-//! `/console/invoices`: the invoices and credit notes of a period, from all concerts and regions.
-
-mod download;
-mod page;
-mod period;
-
-pub(super) use download::{download_pdf, download_period};
-pub(super) use page::show_period;
