@@ -8,9 +8,9 @@ use axum::{
     extract::{Request, State},
     middleware::{self, Next},
     response::{IntoResponse, Redirect, Response},
-    routing::{any, get, post},
 };
 use common::http::Refusal;
+use common::routing::{any, get, post};
 use http::{
     Method,
     header::{CACHE_CONTROL, CONTENT_TYPE},
@@ -35,7 +35,7 @@ use crate::{
 pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
     Router::new()
         .route("/console", get(overview_page::show_overview))
-        .route("/console/login", get(sessions::show_login).post(sessions::log_in))
+        .route("/console/login", get(sessions::show_login).merge(post(sessions::log_in)))
         .route("/console/logout", post(sessions::log_out))
         .route("/console/concerts", get(concerts_page::show_concerts))
         .route("/console/box-office", get(concerts_page::show_concerts))
@@ -44,14 +44,17 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
             "/console/concerts/{concert}/cancellation",
             get(cancellation_page::show_cancellation),
         )
-        .route("/console/new-concert", get(concert_form::show_new).post(concert_form::save_new))
+        .route(
+            "/console/new-concert",
+            get(concert_form::show_new).merge(post(concert_form::save_new)),
+        )
         .route(
             "/console/concerts/{concert}/copy",
-            get(concert_form::show_copy).post(concert_form::save_copy),
+            get(concert_form::show_copy).merge(post(concert_form::save_copy)),
         )
         .route(
             "/console/concerts/{concert}/edit",
-            get(concert_form::show_edit).post(concert_form::save_edit),
+            get(concert_form::show_edit).merge(post(concert_form::save_edit)),
         )
         .route("/console/concerts/{concert}", get(overview_page::show_concert))
         .route("/console/concerts/{concert}/shop", get(drafts::open_shop))
@@ -59,46 +62,49 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
         .route("/console/concerts/{concert}/publish", post(drafts::publish))
         .route(
             "/console/concerts/{concert}/delete",
-            get(drafts::ask_to_delete).post(drafts::delete),
+            get(drafts::ask_to_delete).merge(post(drafts::delete)),
         )
         .route(
             "/console/concerts/{concert}/box-office",
-            get(box_office_page::show_box_office).post(box_office_page::sell_at_box_office),
+            get(box_office_page::show_box_office).merge(post(box_office_page::sell_at_box_office)),
         )
         .route(
             "/console/concerts/{concert}/door",
-            get(door_page::show_door).post(door_page::submit_door),
+            get(door_page::show_door).merge(post(door_page::submit_door)),
         )
         .route(
             "/console/concerts/{concert}/messages",
-            get(messages_page::show_messages).post(messages_page::send_message),
+            get(messages_page::show_messages).merge(post(messages_page::send_message)),
         )
         .route(
             "/console/concerts/{concert}/codes",
-            get(codes_page::show_codes).post(codes_page::revoke_codes),
+            get(codes_page::show_codes).merge(post(codes_page::revoke_codes)),
         )
         .route("/console/concerts/{concert}/code-file", post(codes_page::download_codes))
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
         .route("/console/concerts/{concert}/export", post(export::download_export))
         .route("/console/concerts/{concert}/report", get(report_page::show_report))
         .route("/console/concerts/{concert}/revenue", get(revenue_page::show_revenue))
-        .route("/console/invoices", get(invoices::show_period).post(invoices::download_period))
+        .route(
+            "/console/invoices",
+            get(invoices::show_period).merge(post(invoices::download_period)),
+        )
         .route("/console/invoices/{number}/pdf", get(invoices::download_pdf))
         .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
-        .route("/console/orders", get(orders::show_orders).post(orders::find_orders))
+        .route("/console/orders", get(orders::show_orders).merge(post(orders::find_orders)))
         .route(
             "/console/concerts/{concert}/orders",
-            get(orders::show_orders).post(orders::find_orders),
+            get(orders::show_orders).merge(post(orders::find_orders)),
         )
         .route("/console/concerts/{concert}/orders/{number}", get(orders::show_order))
         .route("/console/concerts/{concert}/orders/{number}/pdf", get(orders::download_tickets))
         .route(
             "/console/concerts/{concert}/orders/{number}/{action}",
-            get(orders::show_action).post(orders::run_action),
+            get(orders::show_action).merge(post(orders::run_action)),
         )
-        .route("/console/order", get(order_search::show_form).post(order_search::find_order))
-        .route("/console/halls", get(halls_page::show_halls).post(halls_page::receive_hall))
+        .route("/console/order", get(order_search::show_form).merge(post(order_search::find_order)))
+        .route("/console/halls", get(halls_page::show_halls).merge(post(halls_page::receive_hall)))
         .route("/console/halls/{map}", get(halls_page::show_hall))
         .route("/console/halls/{map}/plan", get(seat_picker::get_plan))
         .route("/console/concerts/{concert}/free-seats", get(seat_picker::get_free_seats))
