@@ -83,6 +83,8 @@ pub struct Drill {
     pub(super) needs_processes: bool,
     /// See [`Self::shortened`].
     pub(super) is_short: bool,
+    /// See [`Self::after`].
+    pub(super) earlier: Vec<Self>,
 }
 
 impl Drill {
@@ -132,6 +134,13 @@ impl Drill {
         Self { is_short: true, ..self }
     }
 
+    /// Lets the faults of other drills strike first, in the same sale. They must need no
+    /// preparation, and leave the scarce concert paused.
+    #[doc(hidden)]
+    pub fn after(self, earlier: Vec<Self>) -> Self {
+        Self { earlier, ..self }
+    }
+
     pub(super) fn new(name: &str, sabotage: Sabotage) -> Self {
         Self {
             claims: DrillClaims { name: name.to_owned(), ..DrillClaims::default() },
@@ -144,6 +153,7 @@ impl Drill {
             uses_dns: false,
             needs_processes: false,
             is_short: false,
+            earlier: Vec::new(),
         }
     }
 

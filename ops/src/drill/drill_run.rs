@@ -109,7 +109,7 @@ pub(super) struct DrillRun<'a> {
     /// Time of the latest kill.
     pub(super) killed_ms: i64,
     /// See [`DrillRecord::sold_while_stopped`].
-    sold_while_stopped: Option<u64>,
+    pub(super) sold_while_stopped: Option<u64>,
     /// See [`DrillRecord::violations`].
     violations: Vec<String>,
     /// Returns and scans of the steady buyers.
@@ -189,6 +189,7 @@ impl<'a> DrillRun<'a> {
             self.timeline.watch(&self.http, &self.cluster.description, &self.nodes[0])?;
         self.send_crowds();
         let waiting_at_fault = self.warm_up().await?;
+        self.survive_earlier_faults().await?;
         self.sabotage_at(SabotageTime::BeforeFault).await?;
         let fault = self.break_and_repair().await?;
         self.finish_arrivals().await?;
@@ -427,7 +428,7 @@ impl<'a> DrillRun<'a> {
         }
     }
 
-    async fn break_and_repair(&mut self) -> Result<FaultTimes> {
+    pub(super) async fn break_and_repair(&mut self) -> Result<FaultTimes> {
         self.phases.begin(DrillPhase::Fault);
         let begun_ms = self.timeline.now_ms();
         self.perform(&self.drill.fault).await?;
@@ -450,7 +451,7 @@ impl<'a> DrillRun<'a> {
     }
 
     /// Waits until each region has sold tickets to a buyer who arrives from now on.
-    async fn wait_for_recovery(&self) -> Result<()> {
+    pub(super) async fn wait_for_recovery(&self) -> Result<()> {
         let now_ms = self.timeline.start_ms + self.timeline.now_ms();
         let sold = "SELECT FROM reservation WHERE state = 'sold' AND arrival_ms >= $1 LIMIT 1";
         for region in &self.cluster.description.regions {

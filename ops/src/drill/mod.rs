@@ -7,6 +7,7 @@
 
 mod books;
 pub mod catalogue;
+mod chain;
 mod command;
 mod door_check;
 mod drill_run;

@@ -43,7 +43,7 @@ impl DrillRun<'_> {
     }
 
     /// Waits until the regions count all buyers of the scarce concert. Returns their count.
-    async fn wait_for_queue(&self) -> Result<u64> {
+    pub(super) async fn wait_for_queue(&self) -> Result<u64> {
         wait_while_progressing("buyers wait in the queue", async || {
             let mut queued = 0;
             for nodes in &self.nodes {

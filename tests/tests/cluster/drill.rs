@@ -9,8 +9,13 @@ use ops::drill::{DrillOptions, judge_again, report, run_drill};
 use ops::full_cluster::RunMode;
 use test_size::small_or_full;
 
+fn find(name: &str) -> Drill {
+    let drill = Drill::find(name, 1).unwrap();
+    small_or_full(drill.clone().shortened(), drill)
+}
+
 /// Runs a drill, after which every region must sell again. Its files stay below `target/drills`.
-async fn run(name: &str, has_sabotage: bool) -> DrillReport {
+async fn run(drill: &Drill, has_sabotage: bool) -> DrillReport {
     let options = DrillOptions {
         mode: RunMode::Processes,
         buyers: 300,
@@ -19,10 +24,8 @@ async fn run(name: &str, has_sabotage: bool) -> DrillReport {
         has_sabotage,
         old_programs: None,
     };
-    let folder = source_root().join(format!("target/drills/test-{name}"));
-    let drill = Drill::find(name, 1).unwrap();
-    let drill = small_or_full(drill.clone().shortened(), drill);
-    let judged = run_drill(&drill, &options, &folder).await.unwrap();
+    let folder = source_root().join(format!("target/drills/test-{}", drill.claims.name));
+    let judged = run_drill(drill, &options, &folder).await.unwrap();
     let (text, figures) = (report::text(&judged), &judged.figures);
     assert!(figures.recovery_ms.is_some(), "{text}");
     for region in &judged.record.regions {
@@ -38,51 +41,42 @@ fn failed_checks(judged: &DrillReport) -> Vec<&'static str> {
     failed.map(|check| check.what).collect()
 }
 
-async fn drill_passes(name: &str) -> DrillReport {
-    let judged = run(name, false).await;
-    assert!(failed_checks(&judged).is_empty(), "{}", report::text(&judged));
-    judged
+/// Runs the drills in one sale, or with `--long` each on its own cluster. Returns the report that
+/// covers the first.
+async fn drills_pass(earlier: &[&str], last: &str) -> DrillReport {
+    let earlier = Vec::from_iter(earlier.iter().copied().map(find));
+    let chained = vec![find(last).after(earlier.clone())];
+    let separate = [earlier, vec![find(last)]].concat();
+
+    let mut reports = Vec::new();
+    for drill in small_or_full(chained, separate) {
+        let judged = run(&drill, false).await;
+        let text = report::text(&judged);
+        assert!(failed_checks(&judged).is_empty(), "{text}");
+        let must_show = drill.claims.name != last && drill.claims.symptom.is_some();
+        assert!(!must_show || judged.figures.detection_ms.is_some(), "{text}");
+        reports.push(judged);
+    }
+    reports.remove(0)
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_is_killed_in_a_batch_loses_no_request() {
-    assert!(drill_passes("node-kill-mid-batch").await.figures.detection_ms.is_some());
+async fn kills_failovers_and_a_cut_lose_nothing_and_oversell_nothing() {
+    // The standby is killed before the failover, which swaps the servers' roles.
+    let earlier = ["node-kill-mid-batch", "standby-kill", "postgres-failover", "redis-failover"];
+    drills_pass(&earlier, "region-cut").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_promoted_redis_has_the_whole_queue() {
-    drill_passes("redis-failover").await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_region_without_its_redis_replica_says_that_it_takes_no_joins() {
-    let judged = drill_passes("redis-replica-kill").await;
-    assert!(judged.figures.detection_ms.is_some() && judged.record.buyers.repeated > 0);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_promoted_postgres_has_all_sales() {
-    drill_passes("postgres-failover").await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_region_without_its_standby_waits_and_loses_nothing() {
-    assert!(drill_passes("standby-kill").await.figures.detection_ms.is_some());
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn restored_arbiters_grant_nothing_twice() {
-    drill_passes("arbiter-restore").await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_region_that_is_cut_off_oversells_nothing() {
-    drill_passes("region-cut").await;
+async fn joins_wait_for_the_redis_replica_and_restored_arbiters_grant_nothing_twice() {
+    // Only the first of these faults makes buyers repeat a request.
+    let judged = drills_pass(&["redis-replica-kill"], "arbiter-restore").await;
+    assert!(judged.record.buyers.repeated > 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drill_notices_joins_that_were_confirmed_without_a_write() {
-    let judged = run("redis-kill", true).await;
+    let judged = run(&find("redis-kill"), true).await;
     let mut failed = failed_checks(&judged);
     // The books are wrong too if the number of a lost entry was assigned again.
     failed.retain(|check| *check != "errors in the books");
