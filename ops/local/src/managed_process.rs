@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
-/// A program with its configuration file, running or not.
+/// A program with its configuration file, running or not. It ends with this value.
 pub struct ManagedProcess {
     program: &'static str,
     record: &'static str,
@@ -123,6 +123,12 @@ impl ManagedProcess {
     /// running after `most`.
     pub async fn exits_within(&mut self, most: Duration) -> Option<ExitStatus> {
         self.started.as_mut()?.exits_within(most).await
+    }
+}
+
+impl Drop for ManagedProcess {
+    fn drop(&mut self) {
+        self.kill();
     }
 }
 
