@@ -337,7 +337,7 @@ fn assert_every_parser_refuses(text: &str) -> Result<(), TestCaseError> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(20_000))]
+    #![proptest_config(ProptestConfig::with_cases(test_size::small_or_full(2_000, 20_000)))]
 
     #[test]
     fn arbitrary_text_is_refused(text in "\\PC{0,400}") {

@@ -1,12 +1,13 @@
 //! Many concerts from a file: import, list and change, with the operator's commands.
 
-use crate::support::{hold, run_ops, run_ops_json, run_ops_text, start_cluster, verify_books};
+use crate::support::{hold, run_ops, run_ops_json, run_ops_text, start_cluster, verify_books_of};
 use arbiter_api::limits::IMPORT_CONCERTS_MAX;
 use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
 use harness::cluster::home::ClusterHome;
 use harness::{TestCluster, TestClusterSpec, program};
 use serde_json::{Value, json};
 use std::fmt::Write as _;
+use test_size::small_or_full;
 use tests::wait_until;
 
 /// More than two requests, and more than one page of the arbiters' list.
@@ -118,7 +119,11 @@ async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     let message = String::from_utf8_lossy(&refused.stderr);
     assert!(message.contains("c1099: line 1101: currency: must stay EUR"), "{message}");
     assert!(!refused.status.success() && listed(test_cluster, &["night"]).await.0.is_empty());
-    verify_books(test_cluster).await;
+
+    // All concerts but the one on sale have the same history as the last.
+    for concert in small_or_full(vec![Some("c0007"), Some("c1099")], vec![None]) {
+        verify_books_of(test_cluster, concert).await;
+    }
 }
 
 /// Gives the arbiters the tokens `the-token-for-the-role-…`.

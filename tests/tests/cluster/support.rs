@@ -6,6 +6,7 @@ use load::LoadOptions;
 use load::crowd_tally::{BuyerOutcome, CrowdReport};
 use ops::test_sale::TestSale as _;
 use ops::verify::AuditVerdict;
+use ops::verify::command::audit_cluster;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::process::{Command, Output, Stdio};
@@ -82,12 +83,13 @@ pub(crate) async fn wait_until_settled(test_cluster: &TestCluster, done: &load::
 
 /// Checks the books once nothing moves. Tickets may still be moving when the last buyer has an
 /// answer.
-async fn verify_books_at_rest(test_cluster: &TestCluster) -> AuditVerdict {
+async fn verify_books_at_rest(test_cluster: &TestCluster, concert: Option<&str>) -> AuditVerdict {
     // On a slow machine, a single audit of a thousand concerts can last until the deadline.
     const AUDITS_MIN: u32 = 3;
     let (deadline, mut audits) = (Instant::now() + Duration::from_secs(30), 0);
     loop {
-        let verdict = test_cluster.verify().await.unwrap();
+        let (servers, only) = (test_cluster.servers(), concert.map(|name| name.parse().unwrap()));
+        let verdict = audit_cluster(&servers, only, Vec::new()).await.unwrap();
         audits += 1;
         assert!(verdict.ok, "{:#?}", verdict.problems);
         // A grant can be on its way although no region's books changed during the audit.
@@ -106,7 +108,7 @@ pub(crate) async fn verify_books_except(
     test_cluster: &TestCluster,
     not_proven: &[&str],
 ) -> AuditVerdict {
-    let verdict = verify_books_at_rest(test_cluster).await;
+    let verdict = verify_books_at_rest(test_cluster, None).await;
     let said = &verdict.not_proven;
     assert_eq!(said.len(), not_proven.len(), "{said:#?}");
     for (line, words) in said.iter().zip(not_proven) {
@@ -117,7 +119,15 @@ pub(crate) async fn verify_books_except(
 
 /// Checks the books.
 pub(crate) async fn verify_books(test_cluster: &TestCluster) -> AuditVerdict {
-    let verdict = verify_books_at_rest(test_cluster).await;
+    verify_books_of(test_cluster, None).await
+}
+
+/// Checks the books of one concert, or of all.
+pub(crate) async fn verify_books_of(
+    test_cluster: &TestCluster,
+    concert: Option<&str>,
+) -> AuditVerdict {
+    let verdict = verify_books_at_rest(test_cluster, concert).await;
     assert_eq!(verdict.looked_at.arbiters, Some(test_cluster.arbiters.len()));
     assert!(verdict.looked_at.log_entries > 0, "{:?}", verdict.looked_at);
     verdict
