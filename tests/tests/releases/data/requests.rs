@@ -5,12 +5,13 @@ use super::programme::SavedProgramme;
 use super::sale::{EAST, SavedOrders, text};
 use super::stored_cluster::{StoredCluster, redis_timeout_ms, run_shell};
 use crate::release::Release;
+use harness::cluster::client::AdminClient;
 use harness::cluster::edge_config::EdgeRegion;
 use harness::cluster::home::ClusterHome;
 use harness::cluster::secrets::{SecretFiles, write_once};
 use harness::cluster::{ClusterFile, read_secret};
 use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::time::Duration;
 
 /// The required fields of a concert.
@@ -77,11 +78,27 @@ impl RequestTargets {
         Self { _edge: edge, standalone, cluster, addresses, http, placeholders }
     }
 
+    /// The recorded `concert archive` has `--wait 0s`, and `concert settle` waits for no mail.
+    async fn wait_for_open_work(&self, concert: &str) {
+        let question = json!({ "concerts": [concert] });
+        for region in &self.addresses.regions {
+            let node = AdminClient::of(region).unwrap();
+            tests::wait_until("the settled concert has no open work", async || {
+                let status: Value = node.post("/v1/settlement/status", &question).await.unwrap();
+                status["concerts"][0]["waits_for"][0].is_null()
+            })
+            .await;
+        }
+    }
+
     /// Sends one request, which must succeed, and returns the answer.
     pub(super) async fn send(&self, request: &str) -> Value {
         let fill = |text: String, (name, value): &(&str, String)| text.replace(name, value);
         let request = self.placeholders.iter().fold(request.to_owned(), fill);
         let (target, rest) = request.split_once(' ').unwrap();
+        if let Some(arguments) = rest.strip_prefix("concert archive ") {
+            self.wait_for_open_work(arguments.split(' ').next().unwrap()).await;
+        }
 
         let ClusterFile { regions, edges, arbiters, arbiter_token_file, .. } = &self.addresses;
         let sandbox = self.addresses.sandbox.as_ref().unwrap();
