@@ -43,7 +43,9 @@ const LAST_RESORT: BackendCheck = BackendCheck { timeout_s: HAPROXY_LAST_RESORT_
 
 /// All requests about one reservation go to the same node, which counts its polls and caches its
 /// state. Requests about nothing in particular are spread, and so are those from other regions.
-const BY_RESERVATION: &str = "balance hash var(txn.reservation)\n    hash-type consistent";
+/// With the default weight, a node has only 16 points on the ring, and the shares are uneven.
+const BY_RESERVATION: &str =
+    "balance hash var(txn.reservation)\n    hash-type consistent\n    default-server weight 100";
 
 /// `nodes` gets joins, and all requests that no other group gets; `living` gets them when no node
 /// is ready, and explains what is missing. Pages and requests about a reservation need only a
