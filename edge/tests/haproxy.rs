@@ -51,8 +51,19 @@ async fn a_request_is_cut_when_its_node_is_dead_but_not_when_it_is_unready() {
             // Closes only the port: the connection of the request stays open.
             node.server = None;
         }
-        assert_eq!(request.await.unwrap().unwrap().status().as_u16(), expected);
+        match request.await.unwrap() {
+            Ok(answer) => assert_eq!(answer.status().as_u16(), expected),
+            Err(error) => {
+                assert!(!recovers && !error.is_timeout() && !answers_cut_requests(), "{error:?}");
+            }
+        }
     }
+}
+
+/// HAProxy 2.6 answers a request that it cuts. Version 3.0 only closes the connection.
+fn answers_cut_requests() -> bool {
+    let version = Command::new("haproxy").arg("-v").output().unwrap();
+    version.stdout.starts_with(b"HAProxy version 2.6.")
 }
 
 #[tokio::test(flavor = "multi_thread")]
