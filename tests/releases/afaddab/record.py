@@ -318,7 +318,7 @@ def main() -> None:
         scratch.chmod(0o755)  # The databases may run under another account.
         clock, offset_s = scratch / "clock.so", WRITTEN_AT_S - int(time.time())
         run("cc", "-shared", "-fPIC", f"-DOFFSET_S={offset_s}", "-o", clock, CLOCK_SOURCE)
-        cluster = Cluster(args.programs, scratch / "cluster", f"{clock} libc.so.6")
+        cluster = Cluster(args.programs, scratch / "cluster", str(clock))
         record(cluster, scratch, args.folder)
         if time.time() + offset_s > WRITTEN_AT_S + 300:
             raise TimeoutError("the recording took too long: repeat it on an idle machine")

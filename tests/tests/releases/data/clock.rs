@@ -65,8 +65,7 @@ fn run_in(mut child: Command, unix_s: i64, test: &str, step: &str, work: impl Fu
     let output = child
         .args([test, "--exact", "--include-ignored", "--nocapture"])
         .env(STEP_VARIABLE, step)
-        // Redis gets the allocator of libc: jemalloc's threads would wait for times in the past.
-        .env("LD_PRELOAD", format!("{} libc.so.6", library.display()))
+        .env("LD_PRELOAD", library.as_os_str())
         .stderr(Stdio::inherit())
         .output()
         .unwrap();

@@ -3,6 +3,8 @@
 // libfaketime does not suit PostgreSQL: it gives signal handlers the real time, so time limits of
 // sessions and statements end early.
 
+#define _GNU_SOURCE
+#include <pthread.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -31,4 +33,15 @@ time_t time(time_t *copy) {
         *copy = now.tv_sec;
     }
     return now.tv_sec;
+}
+
+// The kernel compares a deadline with the real clock, so the threads of Redis's allocator would
+// never sleep. A deadline before 2001 is one of the monotonic clock.
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
+                           const struct timespec *deadline) {
+    if (deadline->tv_sec < 1000000000) {
+        return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, deadline);
+    }
+    struct timespec real = {deadline->tv_sec - (OFFSET_S), deadline->tv_nsec};
+    return pthread_cond_clockwait(condition, mutex, CLOCK_REALTIME, &real);
 }
