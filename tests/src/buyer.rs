@@ -5,6 +5,7 @@ use harness::cluster::{ClusterFile, read_secret};
 use harness::{StateWait, TestRegion};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
+use std::time::Duration;
 use uuid::Uuid;
 
 /// A buyer with a session.
@@ -46,6 +47,8 @@ impl Buyer {
         quantity: u32,
     ) -> RawAnswer {
         let body = json!({ "request_id": request, "quantity": quantity, "tiers": [tier] });
+        // Entries of the same millisecond would be ordered by their shards.
+        tokio::time::sleep(Duration::from_millis(1)).await;
         self.call("POST", &format!("/v1/concerts/{concert}/reservations"), &body).await
     }
 
