@@ -24,6 +24,10 @@ pub fn cargo_plugin(
     {
         command.env_remove(name);
     }
+    // The caller's relative folder would mean another one at the root.
+    if let Some(Ok(folder)) = std::env::var_os("CARGO_TARGET_DIR").map(std::path::absolute) {
+        command.env("CARGO_TARGET_DIR", folder);
+    }
     command
         .args(arguments)
         .current_dir(source_root())
