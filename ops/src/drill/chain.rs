@@ -4,9 +4,9 @@
 //! Each earlier fault is repaired and checked before the next one strikes. The report is that of
 //! the last drill, and its checks of buyers, doors and books cover the whole sale.
 
-use super::books;
-use super::drill_run::DrillRun;
+use super::drill_run::{DrillRun, SCARCE};
 use super::progress::{WaitProgress, wait_while_progressing};
+use super::{books, shown_figures};
 use anyhow::{Context as _, Result, ensure};
 
 impl DrillRun<'_> {
@@ -51,9 +51,16 @@ impl DrillRun<'_> {
         })
         .await?;
 
-        let (books, _) = books::audit(&self.cluster.description, &[]).await?;
+        let cluster = &self.cluster.description;
+        let (books, tiers) = books::audit(cluster, &[]).await?;
         let counts = (books.lost, books.oversold, books.paid_for_nothing);
         ensure!(counts == (0, 0, 0) && books.problems.is_empty(), "wrong books: {books:#?}");
+        // A later restart or restore could clear a wrong figure.
+        let paused: &[&str] = if self.is_scarce_sale_open { &[] } else { &[SCARCE] };
+        let wrong =
+            shown_figures::find_differences(cluster, &self.nodes, &[], paused, tiers).await?;
+        ensure!(wrong.is_empty(), "wrong figures: {wrong:#?}");
+
         self.steady.set_rate(self.full_rate());
         Ok(())
     }

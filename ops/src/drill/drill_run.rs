@@ -207,7 +207,8 @@ impl<'a> DrillRun<'a> {
         self.phases.begin(DrillPhase::Metrics);
         let wrong_figures = match books.problems.is_empty() {
             true => {
-                shown_figures::find_differences(cluster, &self.nodes, written_off, tiers).await?
+                shown_figures::find_differences(cluster, &self.nodes, written_off, &[], tiers)
+                    .await?
             }
             // Broken books are nothing to compare with, and fail the drill anyway.
             false => Vec::new(),

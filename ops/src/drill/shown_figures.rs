@@ -18,10 +18,12 @@ use verify::{AuditSources, RegionTickets, TierTickets};
 type BookTotals = BTreeMap<String, BTreeMap<String, RegionTickets>>;
 
 /// Returns the figures that still differ after a generous wait. `nodes`: those of each region.
+/// `paused`: the concerts whose metrics must show no available tickets.
 pub(super) async fn find_differences(
     cluster: &ClusterFile,
     nodes: &[Vec<NodeAccess>],
     written_off: &[&str],
+    paused: &[&str],
     audited: Vec<TierTickets>,
 ) -> Result<Vec<String>> {
     // The payments were audited before, and take long to read.
@@ -44,7 +46,7 @@ pub(super) async fn find_differences(
                 let request = http.get(format!("{}/metrics", node.admin_url));
                 let request = request.bearer_auth(&node.token);
                 let metrics = request.send().await?.error_for_status()?.text().await?;
-                let found = compare_metrics(&books, region, &metrics);
+                let found = compare_metrics(&books, region, paused, &metrics);
                 differences.extend(found.iter().map(|found| format!("{}: {found}", node.name)));
             }
         }
@@ -76,13 +78,19 @@ fn add_tiers(tiers: &[TierTickets], written_off: &[&str]) -> BookTotals {
 }
 
 /// `metrics` is the answer of one of the region's nodes.
-fn compare_metrics(books: &BookTotals, region: &str, metrics: &str) -> Vec<String> {
+fn compare_metrics(
+    books: &BookTotals,
+    region: &str,
+    paused: &[&str],
+    metrics: &str,
+) -> Vec<String> {
     let mut differences = Vec::new();
     for (concert, regions) in books {
         let tickets = regions.get(region).copied().unwrap_or_default();
+        let available = if paused.contains(&concert.as_str()) { 0 } else { tickets.available };
         for (name, expected) in [
             ("boxoffice_tickets_sold_total", tickets.sold),
-            ("boxoffice_tickets_available", tickets.available),
+            ("boxoffice_tickets_available", available),
         ] {
             let series = format!("{name}{{concert=\"{concert}\"}}");
             let value = metrics.lines().find_map(|line| line.strip_prefix(&series)).map(str::trim);
@@ -135,9 +143,9 @@ mod tests {
         let books = books("east", RegionTickets { sold: 12, available: 3, ..Default::default() });
         let sold = "boxoffice_tickets_sold_total{concert=\"steady\"} 12\n";
         let right = format!("{sold}boxoffice_tickets_available{{concert=\"steady\"}} 3\n");
-        assert_eq!(compare_metrics(&books, "east", &right), Vec::<String>::new());
+        assert_eq!(compare_metrics(&books, "east", &[], &right), Vec::<String>::new());
         assert_eq!(
-            compare_metrics(&books, "east", &sold.replace("12", "120")),
+            compare_metrics(&books, "east", &[], &sold.replace("12", "120")),
             [
                 "boxoffice_tickets_sold_total{concert=\"steady\"} is 120, the books say 12",
                 "boxoffice_tickets_available{concert=\"steady\"} is missing, the books say 3",
