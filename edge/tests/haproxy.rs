@@ -6,7 +6,7 @@ use std::process::Command;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use crate::common::haproxy::{FakeNode, TestHaproxy, region};
+use crate::common::haproxy::{FakeNode, TestHaproxy, is_version_2_6, region};
 use edge::haproxy::{HaproxyConfig, ServerMode, set_node_mode};
 use local::servers::{free_port, own_address};
 
@@ -53,17 +53,12 @@ async fn a_request_is_cut_when_its_node_is_dead_but_not_when_it_is_unready() {
         }
         match request.await.unwrap() {
             Ok(answer) => assert_eq!(answer.status().as_u16(), expected),
+            // HAProxy 2.6 answers a request that it cuts. Version 3.0 only closes the connection.
             Err(error) => {
-                assert!(!recovers && !error.is_timeout() && !answers_cut_requests(), "{error:?}");
+                assert!(!recovers && !error.is_timeout() && !is_version_2_6(), "{error:?}");
             }
         }
     }
-}
-
-/// HAProxy 2.6 answers a request that it cuts. Version 3.0 only closes the connection.
-fn answers_cut_requests() -> bool {
-    let version = Command::new("haproxy").arg("-v").output().unwrap();
-    version.stdout.starts_with(b"HAProxy version 2.6.")
 }
 
 #[tokio::test(flavor = "multi_thread")]

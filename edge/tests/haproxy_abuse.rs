@@ -6,7 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::os::unix::net::UnixStream;
 use std::sync::atomic::Ordering;
 
-use crate::common::haproxy::{FakeNode, TestHaproxy, client_at, region};
+use crate::common::haproxy::{FakeNode, TestHaproxy, client_at, is_version_2_6, region};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinSet;
@@ -107,7 +107,8 @@ async fn a_household_is_one_client_over_ipv6() {
     for name in ["clients", "sites"] {
         let shown = command(&proxy, &format!("show table {name}"));
         // The mask of HAProxy 3.0 takes `::1` for the IPv4-compatible form of 0.0.0.1.
-        let is_masked = shown.contains("key=:: ") || shown.contains("key=::ffff:0.0.0.1 ");
+        let is_masked =
+            shown.contains("key=:: ") || !is_version_2_6() && shown.contains("key=::ffff:0.0.0.1 ");
         assert!(is_masked && !shown.contains("key=::1 "), "counted by network: {shown}");
     }
 }

@@ -100,7 +100,8 @@ async fn the_proxy_serves_each_new_certificate_and_outlasts_a_half_written_pair(
     first.until_served(&proxy, port).await;
 
     write("tls.crt", &second.chain);
-    until("refused", PATIENCE, || async { log(folder).contains("no matching key") }).await;
+    let is_refused = || async { log(folder).contains("no matching key") };
+    proxy.0.wait_until("refused", PATIENCE, is_refused).await.unwrap();
     first.until_served(&proxy, port).await;
     proxy.0.record.signal(Signal::SIGTERM);
     assert!(proxy.0.exits_within(PATIENCE).await.unwrap().success(), "{}", log(folder));
@@ -150,7 +151,8 @@ async fn the_proxy_starts_before_its_nodes_have_names_and_completes_requests_whe
     let (client, url) = (client(Vec::new()), format!("http://{}:{port}/", own_address()));
     until_status(&proxy, &client, &url, 503).await;
 
-    setup.write("[[zone.record]]\nname = 'nodes'\ntype = 'A'\ndata = '127.0.0.1'");
+    setup
+        .write(&format!("[[zone.record]]\nname = 'nodes'\ntype = 'A'\ndata = '{}'", own_address()));
     dns.reloader.reload(&dns.table).await.unwrap();
     until_status(&proxy, &client, &url, 200).await;
 
@@ -193,7 +195,8 @@ async fn waiting_buyers_keep_their_connections_until_a_new_buyer_would_find_none
         stream.write_all(b"GET / HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
         waiting.push(stream);
     }
-    until("the timeout is short", PATIENCE, || async { idle_s() == [10, 10] }).await;
+    let is_short = || async { idle_s() == [10, 10] };
+    proxy.0.wait_until("the timeout is short", PATIENCE, is_short).await.unwrap();
     until_status(&proxy, &client, &url, 200).await;
 }
 

@@ -87,7 +87,7 @@ async fn checks_until_answers_follow(
 ) -> (u64, u64) {
     let asked = || setup.regions[0].asked.load(Ordering::Relaxed);
     let expected = if ready { "192.0.2.1" } else { "192.0.2.2" };
-    let (begun, first, mut least) = (Instant::now(), asked(), 0);
+    let (wait, first, mut least) = (local::StateWait::seconds(30).every_ms(10), asked(), 0);
     setup.regions[0].ready.store(ready, Ordering::Relaxed);
     loop {
         let checks = asked() - first;
@@ -95,8 +95,7 @@ async fn checks_until_answers_follow(
             return (least, asked() - first);
         }
         least = checks;
-        assert!(begun.elapsed() < SECONDS(30), "no answer with {expected}");
-        tokio::time::sleep(Duration::from_millis(10)).await;
+        assert!(wait.pause().await, "no answer with {expected}");
     }
 }
 

@@ -21,6 +21,12 @@ use tokio_util::task::AbortOnDropHandle;
 
 const MISSING: &str = "haproxy is not installed: apt-get install haproxy";
 
+/// Whether the installed HAProxy is that of Debian 12.
+pub(crate) fn is_version_2_6() -> bool {
+    let version = std::process::Command::new("haproxy").arg("-v").output().expect(MISSING);
+    version.stdout.starts_with(b"HAProxy version 2.6.")
+}
+
 /// A region on loopback with the given nodes.
 pub(crate) fn region(name: &str, addresses: &str, nodes: &[SocketAddr]) -> RegionConfig {
     let nodes: Vec<String> = nodes.iter().map(|n| format!("\"{n}\"")).collect();
@@ -84,8 +90,9 @@ impl FakeNode {
             .route("/v1/reservations/endless", get(events.clone()))
             .route("/v1/reservations/{id}/events", get(events))
             .fallback(serve);
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let address = listener.local_addr().unwrap();
+        // On a shared address, another test could take the port of a node that has ended.
+        let address = SocketAddr::from((own_address(), free_port(own_address()).unwrap()));
+        let listener = tokio::net::TcpListener::bind(address).await.unwrap();
         let server = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
         Self {
             address,
