@@ -71,9 +71,8 @@ async fn kill_leader(test_cluster: &mut TestCluster) -> u64 {
 /// Waits until another arbiter than `killed` leads. Returns how long that took.
 async fn wait_for_new_leader(test_cluster: &TestCluster, killed: u64) -> Duration {
     let begun = Instant::now();
-    while !test_cluster.leader().await.is_ok_and(|next| next != killed) {
-        assert!(begun.elapsed() < Duration::from_secs(20), "no new leader");
-    }
+    let is_replaced = async || test_cluster.leader().await.is_ok_and(|next| next != killed);
+    tests::watch_within(Duration::from_secs(20), "a new leader", is_replaced).await;
     begun.elapsed()
 }
 

@@ -1,10 +1,9 @@
 //! Tests of concerts: who may join under their rules, how they are cached, and bounded waitlists.
 
-use harness::TestRegionSpec;
+use harness::{StateWait, TestRegionSpec};
 use region_api::Timestamp;
 use region_api::wire::{Concert, TierAvailability};
 use serde_json::{Value, json};
-use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
 use tests::raw_http::{self, assert_refused};
 use uuid::Uuid;
@@ -93,7 +92,8 @@ async fn a_bounded_waitlist_keeps_the_first_entries_and_rejects_the_rest() {
         let answer = buyer.ask(Uuid::new_v4(), 1).await;
         buyers.push((buyer, reservation(&answer)));
     }
-    let (begun, expected) = (Instant::now(), [("held", 2), ("queued", 4), ("rejected", 8)]);
+    let expected = [("held", 2), ("queued", 4), ("rejected", 8)];
+    let wait = StateWait::seconds(20).every_ms(1_000);
     let seen = loop {
         let mut seen = Vec::new();
         for (buyer, reservation) in &buyers {
@@ -103,8 +103,7 @@ async fn a_bounded_waitlist_keeps_the_first_entries_and_rejects_the_rest() {
         if expected.iter().all(|(status, buyers)| count(status) == *buyers) {
             break seen;
         }
-        assert!(begun.elapsed() < Duration::from_secs(20), "not decided: {seen:?}");
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        assert!(wait.pause().await, "not decided: {seen:?}");
     };
     let mut rejected = seen.iter().filter(|seen| seen["status"] == "rejected");
     assert!(rejected.all(|seen| seen["reason"] == "sold_out"), "{seen:?}");

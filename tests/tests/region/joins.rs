@@ -91,10 +91,8 @@ async fn a_node_without_the_intake_role_refuses_joins() {
     let roles = [("BOXOFFICE_NODE_ROLES", r#"["allocator","recycler"]"#)];
     test_region.nodes[0].start_again(&roles).unwrap();
     let address = test_region.public();
+    test_region.nodes[0].wait_for_port(address).await.unwrap();
     wait_until("only the role is missing", async || {
-        if tokio::net::TcpStream::connect(address).await.is_err() {
-            return false;
-        }
         let ready = raw_http::ask(address, "GET", "/readyz", &[], b"").await;
         assert_eq!(ready.status, 503, "{}", ready.text());
         ready.json()["missing"].as_array().is_some_and(|missing| missing.len() == 1)

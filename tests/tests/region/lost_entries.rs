@@ -4,7 +4,6 @@ use harness::{StateWait, TestRegionSpec};
 use serde_json::Value;
 use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::Path;
-use std::time::{Duration, Instant};
 use tests::buyer::Buyer;
 use tests::crowd::verify_books;
 use tests::raw_http::assert_refused;
@@ -87,17 +86,16 @@ async fn joins_go_on_after_redis_lost_confirmed_entries_of_a_long_queue() {
         }
     }
     // The lost entries return to their places when their buyers poll.
-    let begun = Instant::now();
+    let wait = StateWait::seconds(20).every_ms(600);
     let reclaimed = "SELECT count(DISTINCT entry) FROM waitlist";
     while query_number(&test_region, reclaimed).await < 24 {
-        assert!(begun.elapsed() < Duration::from_secs(20), "not all entries came back");
         for (buyer, reservation) in &waiting {
             assert_eq!(buyer.poll(reservation).await.json()["status"], "queued");
         }
-        tokio::time::sleep(Duration::from_millis(600)).await;
+        assert!(wait.pause().await, "not all entries came back");
     }
     first.cancel(&held).await;
-    let begun = Instant::now();
+    let wait = StateWait::seconds(20).every_ms(600);
     // The ticket goes to somebody who waited before the loss, not to a newcomer.
     'served: loop {
         for (buyer, reservation) in &waiting {
@@ -105,8 +103,7 @@ async fn joins_go_on_after_redis_lost_confirmed_entries_of_a_long_queue() {
                 break 'served;
             }
         }
-        assert!(begun.elapsed() < Duration::from_secs(20), "nobody gets the returned ticket");
-        tokio::time::sleep(Duration::from_millis(600)).await;
+        assert!(wait.pause().await, "nobody gets the returned ticket");
     }
     verify_books(&test_region).await;
 }

@@ -3,7 +3,7 @@
 use harness::{StateWait, TestRegion, TestRegionSpec};
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tests::buyer::{Buyer, reservation};
 use tests::crowd::verify_books;
 use tests::raw_http::assert_refused;
@@ -68,19 +68,18 @@ async fn entries_of_an_emptied_queue_are_reclaimed_once_and_in_order() {
             );
         }
     }
-    let begun = Instant::now();
+    let wait = StateWait::seconds(20).every_ms(600);
     loop {
         let rows: i64 = sql.query_one("SELECT count(*) FROM waitlist", &[]).await.unwrap().get(0);
         assert!(rows <= 4, "{rows} rows for four entries");
         if rows == 4 {
             break;
         }
-        // A node notices a lost generation within a second.
-        assert!(begun.elapsed() < Duration::from_secs(20), "{rows} of 4 came back");
         for (buyer, reservation_id) in &waiting {
             assert_eq!(buyer.poll(reservation_id).await.json()["status"], "queued");
         }
-        tokio::time::sleep(Duration::from_millis(600)).await;
+        // A node notices a lost generation within a second.
+        assert!(wait.pause().await, "{rows} of 4 came back");
     }
     first.cancel(&held).await;
     for (buyer, reservation_id) in &waiting {
@@ -127,7 +126,9 @@ async fn a_node_that_starts_before_its_database_waits_for_it() {
     test_region.nodes[0].start_again(&[]).unwrap();
     let log = test_region.nodes[0].log();
     watch_until("the node waits", async || {
-        std::fs::read_to_string(&log).unwrap().contains("node.waits_for_database")
+        let text = std::fs::read_to_string(&log).unwrap();
+        assert!(!test_region.nodes[0].ended(), "{text}");
+        text.contains("node.waits_for_database")
     })
     .await;
     test_region.postgres.start_again().await.unwrap();
