@@ -51,9 +51,10 @@ mod tests {
         let package = tempfile::tempdir().unwrap();
         let manifest = package.path().join("Cargo.toml");
         let text = "package = { name = 'a', edition = '2024' }\nlib.path = 'a.rs'\n[workspace]";
-        fs::write(&manifest, text).unwrap();
 
         for (number, has_cache) in [(Some(1), false), (None, false), (Some(2), true)] {
+            // A newer manifest is no edit of the crate.
+            fs::write(&manifest, text).unwrap();
             if let Some(number) = number {
                 let source = format!("pub fn number() -> u8 {{ return {number}; }}");
                 fs::write(package.path().join("a.rs"), source).unwrap();
