@@ -14,8 +14,9 @@ image=boxoffice-fresh-$suite
 docker image inspect "$image" > /dev/null 2>&1 ||
     sh docker/debian-image.sh "$image" ca-certificates,gcc,libc6-dev,git,sudo "$suite"
 
-# Tests create namespaces with a /proc of their own, and keep their databases in /dev/shm.
+# Tests create namespaces with a /proc of their own, keep their databases in /dev/shm, and use ::1.
 machine=$(docker run --detach --init --shm-size=8g --volume /srv --volume /tmp \
+    --sysctl net.ipv6.conf.lo.disable_ipv6=0 \
     --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
     --security-opt systempaths=unconfined --volume "$(rustc --print sysroot):/opt/rust:ro" \
     "$image" sleep infinity)
