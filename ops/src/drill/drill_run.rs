@@ -116,6 +116,8 @@ pub(super) struct DrillRun<'a> {
     pub(super) ticket_uses: Arc<TicketUses>,
     pub(super) accepted_losses: Vec<AcceptedLoss>,
     pub(super) drill: &'a Drill,
+    /// Whether several faults strike in this sale.
+    is_chain: bool,
     /// Sets the rate of the steady buyers, and counts their sales.
     pub(super) steady: Arc<CrowdControl>,
     pub(super) overload: Option<OverloadRecord>,
@@ -147,6 +149,7 @@ impl<'a> DrillRun<'a> {
             cluster,
             options,
             drill,
+            is_chain: !drill.earlier.is_empty(),
             nodes,
             timeline: Timeline::begin(),
             is_scarce_sale_open: false,
@@ -313,7 +316,8 @@ impl<'a> DrillRun<'a> {
     }
 
     fn arrival_period(&self) -> Duration {
-        CrowdPace::of(self.options.mode).arrival_period
+        // A chain does not fit its rate to the machine, and gives a backlog minutes to grow.
+        CrowdPace::of(self.options.mode).arrival_period * if self.is_chain { 2 } else { 1 }
     }
 
     fn hold_time(&self, concert: &str) -> Duration {
