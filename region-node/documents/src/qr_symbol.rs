@@ -5,7 +5,8 @@
 
 use qrcode::canvas::{Canvas, MaskPattern};
 use qrcode::{Color, EcLevel, QrCode, QrResult, bits, ec};
-use std::sync::OnceLock;
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 const MASKS: [MaskPattern; 8] = [
     MaskPattern::Checkerboard,
@@ -24,6 +25,13 @@ const WIDTH_MAX: usize = u128::BITS as usize;
 /// For each width, the modules that each mask inverts. They do not depend on the data.
 static MASK_LINES: [OnceLock<[Vec<u128>; 8]>; WIDTH_MAX + 1] =
     [const { OnceLock::new() }; WIDTH_MAX + 1];
+
+/// Codes that are kept between the PDF file and the pictures of a mail: four for each of the most
+/// mails in progress, about a megabyte.
+const RECENT_MAX: usize = 256;
+
+/// The latest codes with their texts, the newest first.
+static RECENT: Mutex<VecDeque<(String, Arc<QrSymbol>)>> = Mutex::new(VecDeque::new());
 
 /// A QR code without its white border.
 pub struct QrSymbol {
@@ -59,6 +67,20 @@ impl QrSymbol {
         let best = (0..MASKS.len()).min_by_key(|&at| rate(&invert(&unmasked, &mask_lines[at])));
         canvas.apply_mask(MASKS[best.unwrap_or(0)]);
         Ok(Self { width, modules: canvas.into_colors() })
+    }
+
+    /// Like [`Self::new`], but reuses a recent result, because a mail has each code twice.
+    pub(crate) fn shared(text: &str) -> QrResult<Arc<Self>> {
+        let recent = || RECENT.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, symbol)) = recent().iter().find(|(known, _)| known == text) {
+            return Ok(symbol.clone());
+        }
+
+        let symbol = Arc::new(Self::new(text)?);
+        let mut recent = recent();
+        recent.truncate(RECENT_MAX - 1);
+        recent.push_front((text.to_owned(), symbol.clone()));
+        Ok(symbol)
     }
 
     /// Closed polygons, as corners `[x, y]`, that enclose the dark modules by the even-odd rule.
@@ -179,6 +201,12 @@ mod tests {
             }
         }
         assert_eq!(filled, symbol.modules);
+    }
+
+    #[test]
+    fn a_recent_code_is_computed_once() {
+        let [first, other, again] = ["a", "b", "a"].map(|text| QrSymbol::shared(text).unwrap());
+        assert!(Arc::ptr_eq(&first, &again) && first.modules != other.modules);
     }
 
     #[test]

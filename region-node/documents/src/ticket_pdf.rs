@@ -167,7 +167,7 @@ impl TicketPdf {
 fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission, TicketPdfError> {
     let how_to_use = language.fill("sold-how", [("quantity", 1_u64.into())]);
     let how_to_use = ShapedText::new(&how_to_use.to_plain_text(), Regular, language);
-    Ok(TicketAdmission::Code { code: QrSymbol::new(&ticket.code)?, how_to_use })
+    Ok(TicketAdmission::Code { code: QrSymbol::shared(&ticket.code)?, how_to_use })
 }
 
 #[cfg(test)]

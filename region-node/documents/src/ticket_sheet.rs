@@ -8,6 +8,7 @@ use krilla::geom::{Path, PathBuilder, Transform};
 use krilla::paint::{Fill, FillRule, Paint, Stroke, StrokeDash};
 use krilla::surface::Surface;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 use crate::pdf_text::{GlyphCluster, ShapedText};
 use crate::qr_symbol::QrSymbol;
@@ -71,7 +72,7 @@ pub(crate) struct OrderTexts {
 /// The lower part of a ticket.
 pub(crate) enum TicketAdmission {
     /// A code to show at the door, and what to do with it.
-    Code { code: QrSymbol, how_to_use: ShapedText },
+    Code { code: Arc<QrSymbol>, how_to_use: ShapedText },
     /// Why the ticket admits nobody.
     Refused(ShapedText),
 }

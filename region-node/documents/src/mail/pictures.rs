@@ -62,7 +62,7 @@ impl MailPicture {
 
     /// Draws a QR code with its white border, which a dark theme cannot change.
     pub(super) fn code(name: String, text: &str) -> Result<Self, MailRenderError> {
-        let code = QrSymbol::new(text)?;
+        let code = QrSymbol::shared(text)?;
         let border = QUIET_ZONE * MODULE_PIXELS;
         let side = code.width * MODULE_PIXELS + 2 * border;
 
