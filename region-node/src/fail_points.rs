@@ -89,6 +89,8 @@ pub const SAFEGUARDS: &[&str] = &[
     "peers.skip_silent",
     // The settings of PostgreSQL and Redis are checked.
     "storage.settings_check",
+    // Background tasks are woken when their work is due.
+    "tasks.wake_ups",
 ];
 
 #[cfg(test)]

@@ -30,8 +30,6 @@ pub(crate) const CACHED_PICTURES_MAX_BYTES: usize = 64 << 20;
 pub(crate) const PICTURE_READS_WAITING_MAX: usize = 256;
 /// Time for a picture from another region, or for its turn at the database.
 pub(crate) const PICTURE_TIMEOUT: Duration = Duration::from_secs(5);
-/// Pause between two looks for pictures that concerts name and the region lacks.
-pub(crate) const MISSING_PICTURES_INTERVAL: Duration = Duration::from_secs(1);
 /// Default for open connections of buyers: each takes about 10 KiB, so all take about 650 MiB.
 /// Those of `public.tls` take up to four times as much.
 pub const CONNECTIONS_MAX: usize = 65_536;

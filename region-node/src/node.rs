@@ -147,7 +147,9 @@ async fn build_and_serve(
     let checker = DatabaseChecker::start(app.db.reserved(), app.config.accepted_risks, findings);
     tasks.spawn(checker.await.context("postgres")?.run(shutdown.clone()));
     spawn_tasks(&mut tasks, &app);
-    tasks.spawn(inventory::draws::run(draw_context(&app)?, shutdown.clone()));
+    if app.config.has_role(NodeRole::Allocator) {
+        tasks.spawn(inventory::draws::run(draw_context(&app)?, shutdown.clone()));
+    }
     tasks.spawn(start_and_stop::stop_after_delay(app.clone(), signal));
     drop(probes);
 

@@ -7,10 +7,12 @@ use anyhow::{Context as _, ensure};
 use common::certificates::{ExpiryWarnings, expires_at};
 use common::limits::CERTIFICATE_CHECK_INTERVAL;
 use common::tls::{TlsConnector, client_config, read_authority};
+use futures::FutureExt as _;
 use rustls::pki_types::ServerName;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
+use store::db::background::BackgroundTask;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_util::sync::CancellationToken;
@@ -86,20 +88,19 @@ impl TlsServer {
 /// Looks at the servers' certificates until shutdown. The metric of a server that does not answer
 /// keeps its last value; other alarms report that server.
 pub(crate) async fn run(servers: Vec<TlsServer>, shutdown: CancellationToken) {
-    let watch = async {
-        let mut warnings = ExpiryWarnings::default();
-        loop {
-            for server in &servers {
-                let end = tokio::time::timeout(HANDSHAKE_MAX, server.certificate_end()).await;
-                match end.context("no answer").flatten() {
-                    Ok(end) => warnings.report(server.name(), end),
-                    Err(error) => {
-                        tracing::debug!(server = server.name(), %error, "certificate.not_seen");
-                    }
-                }
-            }
-            tokio::time::sleep(CERTIFICATE_CHECK_INTERVAL).await;
+    let task = BackgroundTask::periodic("server_certificates", CERTIFICATE_CHECK_INTERVAL);
+    task.run(&shutdown, (servers, ExpiryWarnings::default()), |(servers, warnings)| {
+        Box::pin(check_all(servers, warnings).never_error())
+    })
+    .await;
+}
+
+async fn check_all(servers: &[TlsServer], warnings: &mut ExpiryWarnings) {
+    for server in servers {
+        let end = tokio::time::timeout(HANDSHAKE_MAX, server.certificate_end()).await;
+        match end.context("no answer").flatten() {
+            Ok(end) => warnings.report(server.name(), end),
+            Err(error) => tracing::debug!(server = server.name(), %error, "certificate.not_seen"),
         }
-    };
-    shutdown.run_until_cancelled(watch).await;
+    }
 }

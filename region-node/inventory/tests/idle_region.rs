@@ -2,6 +2,7 @@
 
 use harness::local::testing;
 use std::time::{Duration, Instant};
+use store::db::due_work::{self, WorkKind};
 use store::db::idle_watch;
 use tests::region::{connect, east, migrated_database};
 use tests::wait_until;
@@ -81,5 +82,27 @@ async fn a_sale_that_opens_or_closes_soon_is_work() {
         db.execute(&format!("UPDATE concert SET {change}"), &[]).await.unwrap();
         let found = db.query_one(search.sql, &[&90.0_f64]).await.unwrap();
         assert_eq!(found.get::<_, bool>("has_work"), has_work, "{change}");
+    }
+}
+
+#[tokio::test]
+async fn a_hold_is_work_only_at_its_end_and_for_one_task() {
+    let database = migrated_database().await;
+    let db = connect(database.address()).await;
+    let insert = "
+        INSERT INTO reservation (concert_id, entry, user_hash, arrival_ms, state, tier, quantity,
+            amount, commit_seq, held_at, hold_expires_at)
+        VALUES (1, 1, gen_random_uuid(), 1, 'held', 0, 1, 1, 1, now(), now())";
+    db.execute(insert, &[]).await.unwrap();
+
+    for (change, within_s, expected) in [
+        ("hold_expires_at = now() + interval '10 min'", 90, &[][..]),
+        ("hold_expires_at = now() + interval '1 min'", 90, &[WorkKind::UnpaidHolds]),
+        ("quantity = 2", 0, &[]),
+        ("hold_expires_at = now(), intent = 'pi_1'", 0, &[WorkKind::PaymentChecks]),
+    ] {
+        db.execute(&format!("UPDATE reservation SET {change}"), &[]).await.unwrap();
+        let due = due_work::find(&db, Duration::from_secs(within_s)).await.unwrap();
+        assert_eq!(due, expected, "{change}");
     }
 }

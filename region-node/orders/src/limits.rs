@@ -27,6 +27,8 @@ pub(crate) const BACKLOG_JOBS_AT_ONCE: usize = 4;
 /// An opening counts as failed after this time, because its request may be dropped before the call
 /// to the provider ends. Stripe normally answers within two seconds.
 pub(crate) const OPENING_STALLED_AFTER: Duration = Duration::from_secs(5);
+/// Longest pause for a client that asks before its opening, which may move forward: a hold's poll.
+pub(crate) const OPENING_RETRY_MAX: Duration = Duration::from_secs(5);
 /// Payments on a page of the search after a restore: the most that Stripe lists.
 pub(crate) const RESTORE_PAGE_PAYMENTS: u8 = 100;
 /// Providers forget an idempotency key after 24 hours. An older refund is looked up before it is
@@ -189,6 +191,9 @@ pub(crate) const LIST_BATCH_MAX: usize = 256;
 pub(crate) const LIST_CONFIRMATIONS_MAX: usize = 64;
 /// Pause after a single one of either; longer after a batch. From 50 a second, they share batches.
 pub(crate) const LIST_BATCH_PAUSE: Duration = Duration::from_millis(20);
+/// Requests for waiting lists in progress from which a confirmation shows no position, because that
+/// needs a question to each other region.
+pub(crate) const LIST_CROWD_REQUESTS: usize = 4;
 /// Transactions of a node for other changes of entries: a quarter of the default pool.
 pub(crate) const LIST_TRANSACTIONS_MAX: usize = 4;
 /// Wait for one of them: half of what other regions wait for a forwarded request.
@@ -242,6 +247,11 @@ pub const DELETION_INTERVAL: Duration = Duration::from_secs(60);
 /// Notifications of one channel that a node delivers at the same time, so that a slow one does not
 /// delay the others.
 pub const DELIVERIES_AT_ONCE: usize = 16;
+/// Pause after the record of one delivery; longer after a batch. Short beside a real mail server.
+pub(crate) const DELIVERY_RECORD_PAUSE: Duration = Duration::from_millis(10);
+/// An unused connection to the mail server is closed within twice this time: before a server or a
+/// firewall drops it silently.
+pub(crate) const MAIL_CONNECTION_IDLE_MAX: Duration = Duration::from_secs(10);
 /// Highest `mail.connections`: each mail also reads from the database, which buyers need more.
 pub const MAIL_CONNECTIONS_MAX: usize = 64;
 /// `mails_per_s` of a node. At a slower pace, urgent mails would wait for minutes behind a claim.

@@ -9,7 +9,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
 use store::db::statements::SaleStatement;
-use store::db::{Db, DbConfig, statements};
+use store::db::{Db, DbConfig, shared_query, statements};
 use tokio_postgres::Client;
 
 const CONCERTS: &str = include_str!("plans/concerts.sql");
@@ -31,6 +31,17 @@ END $$";
 /// Statements that also run for several concerts at once.
 const FOR_EACH_CONCERT: [&str; 4] =
     ["READ_STOCK", "SAMPLE_WAITLIST", "SERVABLE_WAITLIST", "DEMAND"];
+
+/// Statements that also run for several keys at once, with their parameters.
+const FOR_EACH_KEY: [(&str, &str, &[&str]); 7] = [
+    ("notifications::order", "ORDER", &["concert", "entry", "id"]),
+    ("notifications::order", "ADDRESS", &["concert", "entry"]),
+    ("order_state", "ORDER_TICKETS", &["id"]),
+    ("invoices::issued", "DOCUMENTS_OF_ORDER", &["concert", "entry", "id"]),
+    ("list_entries::stored", "OF_MAIL", &["id"]),
+    ("list_entries::stored", "OF_LINK", &["id"]),
+    ("list_entries::stored", "OF_USER", &["concert", "id"]),
+];
 
 /// Tables that grow with the number of buyers. All others have a few rows per concert and may be
 /// scanned.
@@ -160,6 +171,8 @@ async fn unreadable_columns(db: &Db, statements: &[SaleStatement]) -> Vec<String
 fn all_statements_on_large_tables_are_declared() {
     let mut undeclared = Vec::new();
     visit_node_sources(&mut |path, text| {
+        // The queries of the kinds of work are parts of `DUE_WORK`.
+        let text = text.replace("\nwork_kinds! {\n", "\nstatements! {\n");
         let declared = text.split("\nstatements! {\n").enumerate();
         // Only the text after the end of a declaration is outside of it.
         let outside = declared
@@ -259,10 +272,16 @@ async fn prepare(client: &Client) -> Vec<PreparedStatement> {
     let all = orders::statement_list::all()
         .into_iter()
         .map(|(module, statement)| (module, statement.name, statement.sql, statement.finds));
-    let for_each: Vec<_> = (all.clone().filter(|(_, name, ..)| FOR_EACH_CONCERT.contains(name)))
-        .map(|(_, name, sql, finds)| (name, statements::for_each_concert(sql), finds))
-        .collect();
+    let mut for_each: Vec<_> =
+        (all.clone().filter(|(_, name, ..)| FOR_EACH_CONCERT.contains(name)))
+            .map(|(_, name, sql, finds)| (name, statements::for_each_concert(sql), finds))
+            .collect();
     assert_eq!(for_each.len(), FOR_EACH_CONCERT.len());
+    for (module, name, parameters) in FOR_EACH_KEY {
+        let found = all.clone().find(|it| (it.0, it.1) == (module, name));
+        let (.., sql, finds) = found.unwrap_or_else(|| panic!("{module} has no {name}"));
+        for_each.push((name, shared_query::for_each_key(sql, parameters), finds));
+    }
     let for_each = for_each.iter().map(|(name, sql, finds)| ("each", *name, sql.as_str(), *finds));
     for (module, name, sql, finds) in
         all.chain(for_each).chain([("schema", "payment_check_now", &*trigger, TRIGGER_FINDS)])

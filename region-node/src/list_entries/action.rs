@@ -101,7 +101,7 @@ pub(super) async fn find_own(
     let mut entries: Vec<StoredListEntry> = Vec::new();
     for user in session.users() {
         let user = buyer_hash(app, view, &user)?;
-        entries.extend(StoredListEntry::of_user(&app.db, view.concert_id(), user).await?);
+        entries.extend(app.list_writer.find_of_user(view.concert_id(), user).await?);
     }
     // The list notices the end of a hold only in its next round.
     for entry in &mut entries {

@@ -44,7 +44,7 @@ async fn find_linked(
     view: &ConcertView,
 ) -> Result<Option<StoredListEntry>, Refusal> {
     let Some(link) = read_link(parts) else { return Ok(None) };
-    let entry = StoredListEntry::of_link(&app.db, link.key).await?;
+    let entry = app.list_writer.find_of_link(link.key).await?;
     Ok(entry.filter(|entry| entry.concert_id == view.concert_id()))
 }
 
@@ -86,7 +86,12 @@ pub(crate) async fn confirm(
         ListEntryStage::MailSent => ListEntryStage::ToConfirm,
         stage => stage,
     };
-    let (link, position) = (Some(&entry.link), find_position(&app, &view, &entry).await);
+    // The same link shows the position later.
+    let position = match parts.method == Method::POST && app.list_writer.is_crowded() {
+        true => None,
+        false => find_position(&app, &view, &entry).await,
+    };
+    let link = Some(&entry.link);
     let page = ListEntryFacts { stage, entry: Some(&entry), link, position, form: None };
     page.respond(&app, &parts, &view, StatusCode::OK)
 }

@@ -79,6 +79,8 @@ struct VitalsTask<'a> {
     /// A search in the fonts that is under way.
     font_check: JoinSet<FontCoverage>,
     draws: DrawReadings,
+    /// The latest count of the holds, and when it began.
+    paying: Option<(Instant, u32)>,
 }
 
 /// Runs until shutdown.
@@ -115,6 +117,7 @@ impl<'a> VitalsTask<'a> {
             fonts: FontCoverage::default(),
             font_check: JoinSet::new(),
             draws: DrawReadings::new(&app.config.beacon),
+            paying: None,
         };
         loop {
             let exchanged = task.exchange().await;
@@ -228,7 +231,8 @@ impl<'a> VitalsTask<'a> {
             (RegionFault::ConcertHalted, has_halted_concert),
             (RegionFault::Provider, failed >= PROVIDER_FAILURES_MIN && failed * 2 > calls),
         ];
-        let (clock, paying) = tokio::join!(self.compare_clocks(), count_paying(app));
+        let (clock, paying) = tokio::join!(self.compare_clocks(), count_paying(app, self.paying));
+        self.paying = paying;
         NodeVitals {
             definition_format: Some(region_api::wire::ConcertDefinition::FORMAT_VERSION),
             answers_exports: true,
@@ -239,7 +243,7 @@ impl<'a> VitalsTask<'a> {
             faults: faults.iter().filter(|(_, is_so)| *is_so).map(|(fault, _)| *fault).collect(),
             settings: app.services.setting_findings(),
             queues: longest_queues(app),
-            paying,
+            paying: paying.map(|(_, holds)| holds),
             refused_per_s: (now.refused_joins - before.refused_joins) as f32 / seconds,
             provider: ProviderVitals {
                 is_absent: app.payments.provider().is_absent(),
@@ -361,15 +365,16 @@ fn waiting_calls(app: &AppState) -> u32 {
     }
 }
 
-async fn count_paying(app: &AppState) -> Option<u32> {
+/// The `last` count stays valid while the region is idle.
+async fn count_paying(app: &AppState, last: Option<(Instant, u32)>) -> Option<(Instant, u32)> {
     if !app.allocator.is_coordinator() {
         return None;
     }
-    if app.db.idle().is_idle() {
-        return Some(0);
+    if app.db.idle().is_idle_since(last.map(|(at, _)| at)) {
+        return last;
     }
-    let count = timeout(VITALS_QUERY_TIMEOUT, console::count_holds(&app.db, PAYING_COUNTED_MAX));
-    count.await.ok()?.ok().map(to_u32)
+    let (at, count) = (Instant::now(), console::count_holds(&app.db, PAYING_COUNTED_MAX));
+    Some((at, to_u32(timeout(VITALS_QUERY_TIMEOUT, count).await.ok()?.ok()?)))
 }
 
 /// `None` if the database is too slow; the leader then asks again.

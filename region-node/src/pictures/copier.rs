@@ -8,6 +8,9 @@ use futures::stream::FuturesUnordered;
 use inventory::peers::peer_tls::PeerClient;
 use region_api::{PictureId, PictureSize};
 use std::sync::Arc;
+use store::db::DbError;
+use store::db::background::BackgroundTask;
+use store::db::due_work::WorkKind;
 
 use super::action::store_both_sizes;
 use crate::app::AppState;
@@ -19,18 +22,18 @@ pub(crate) async fn run(app: Arc<AppState>) {
     if peers.is_empty() {
         return;
     }
-    let work = async {
-        loop {
-            // Other tasks report a database that is away.
-            while let Ok(Some(id)) = inventory::pictures::claim_missing(&app.db).await {
-                if let Err(refusal) = copy(&app, &peers, id).await {
-                    tracing::warn!(picture = %id, cause = refusal.detail(), "picture.not_copied");
-                }
-            }
-            app.db.idle().pause(limits::MISSING_PICTURES_INTERVAL).await;
+    let task = BackgroundTask::on_work("pictures", &app.db, WorkKind::Pictures);
+    task.run(&app.shutdown, (&*app, peers), |(app, peers)| Box::pin(copy_missing(app, peers)))
+        .await;
+}
+
+async fn copy_missing(app: &AppState, peers: &[PeerClient]) -> Result<(), DbError> {
+    while let Some(id) = inventory::pictures::claim_missing(&app.db).await? {
+        if let Err(refusal) = copy(app, peers, id).await {
+            tracing::warn!(picture = %id, cause = refusal.detail(), "picture.not_copied");
         }
-    };
-    app.shutdown.run_until_cancelled(work).await;
+    }
+    Ok(())
 }
 
 /// Asks all regions at once, so that a silent one delays nothing.

@@ -1,5 +1,6 @@
 //! Limits of this crate, each with its reason.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 /// Concerts in a node's cache besides the active ones, about 5 KB each. The check for changes reads
@@ -37,6 +38,10 @@ pub(crate) const CONNECTIONS_PER_SECOND_TURN: usize = 8;
 pub(crate) const CONNECTIONS_PER_UNLOCKED_ONE: usize = 4;
 /// Time from one batch of a crowd's payments to the next: a tenth of a call to the provider.
 pub(crate) const CROWD_BATCH_INTERVAL: Duration = Duration::from_millis(50);
+/// Keys in one shared query: some tens of milliseconds of the database.
+pub(crate) const SHARED_QUERY_KEYS_MAX: usize = 512;
+/// Pause after a shared query for one key; longer after a batch. From 100 a second, they share one.
+pub(crate) const SHARED_QUERY_PAUSE: Duration = Duration::from_millis(10);
 /// Concerts in a `PerConcert` before the unused ones are dropped. Each may have idle tasks.
 #[doc(hidden)]
 pub const PER_CONCERT_KEPT: usize = 256;
@@ -58,6 +63,21 @@ pub const CONCERTS_LISTED_MAX: usize = 1_000;
 pub const PAYMENT_WAIT_MIN: Duration = Duration::from_secs(1);
 /// Opening times that one statement moves: their rows are locked for some tens of milliseconds.
 pub(crate) const OPENINGS_MOVED_MAX: usize = 1_000;
+/// The openings of so many seconds are kept without gaps: longer than a late pass of the allocator.
+pub(crate) const NEAR_OPENINGS_S: f64 = 5.0;
+/// Interval of closing the later gaps, so that buyers see a true wait. It reads all waiting holds.
+pub(crate) const ALL_OPENINGS_READ_EVERY: Duration = Duration::from_secs(15);
+/// Openings that join the sample in a second. Two minutes of them are exact to a few percent.
+pub(crate) const OPENING_SAMPLES_PER_PASS: usize = 4;
+/// Ages at which they count. Most buyers who pay have begun after a minute.
+pub(crate) const OPENING_SAMPLE_AGES: RangeInclusive<Duration> =
+    Duration::from_secs(60)..=Duration::from_secs(180);
+/// A later payment of such a hold still counts for this long: twice a stadium's wait at Stripe.
+pub(crate) const OPENING_SAMPLE_LIFE: Duration = Duration::from_secs(30 * 60);
+/// Factor for the buyers who begin to pay even later.
+pub(crate) const LATE_OPENINGS_MARGIN: f64 = 1.1;
+/// Least share of the openings that counts as used. Bounds the excess when the next buyers all pay.
+pub(crate) const USED_OPENINGS_SHARE_MIN: f64 = 0.5;
 /// Holds in a row with a failed opening, after which a node makes fewer. A provider that fails
 /// every fifth call causes that once in ten million.
 pub(crate) const OPENING_FAILURES_MIN: usize = 10;
@@ -70,7 +90,7 @@ pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
 /// Time without a commit or an active concert after which a region may be idle. Longer than the
 /// pauses between the steps of background work.
 pub(crate) const IDLE_AFTER: Duration = Duration::from_secs(3);
-/// Interval of looking for commits: as short as the pause of any task that rests meanwhile.
+/// Interval of looking for commits and due work. Buyers poll less often.
 pub(crate) const IDLE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// Interval at which an idle region looks for work that becomes due without a commit.
 pub(crate) const IDLE_SEARCH_INTERVAL_MS: u64 = 20_000;
@@ -80,6 +100,15 @@ pub(crate) const IDLE_LOOK_AHEAD: Duration = Duration::from_secs(90);
 pub(crate) const IDLE_PAUSE_MAX: Duration = Duration::from_secs(120);
 /// Time between two tasks that wake: enough for a query that finds nothing.
 pub(crate) const IDLE_WAKE_GAP: Duration = Duration::from_millis(5);
+
+/// Tasks rely on wake-ups for so long after a search for due work: it may be late three times.
+pub(crate) const WORK_WATCH_LIFE: Duration = Duration::from_secs(2);
+/// After that, they look for their work themselves at this interval.
+pub(crate) const UNWATCHED_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Longest delay of work whose wake-up is lost, in a region that is not idle.
+pub(crate) const UNWOKEN_ROUND_INTERVAL: Duration = Duration::from_secs(8);
+/// Pause after the first failed round of a task. It doubles with each further one.
+pub(crate) const FAILED_ROUND_PAUSE_MIN: Duration = Duration::from_millis(100);
 
 /// JSON of the seat maps in a node's memory: 16 stadiums, or 3,000 theatres. Reading triples it.
 pub const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;

@@ -52,6 +52,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V28__statistics_compatible",
         include_str!("../../../migrations/V28__statistics_compatible.sql"),
     ),
+    (
+        "V29__list_batches_compatible",
+        include_str!("../../../migrations/V29__list_batches_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

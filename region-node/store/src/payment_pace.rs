@@ -10,11 +10,13 @@
 //! [`PaymentPace`] works on the coordinator's node. The sync task stores the part of the calls that
 //! the arbiters assign to this region. When the limits change, the coordinator stores them for all
 //! nodes and moves the opening times of all waiting buyers. Holds that are being committed at that
-//! moment keep theirs, so a few payments may open closer together than the limit allows.
+//! moment keep theirs, so a few payments may open closer together than the limit allows. While the limits
+//! stay, it passes on the `unused_openings`.
 
 #[doc(hidden)]
 pub mod opening_watch;
 pub mod sql;
+pub(crate) mod unused_openings;
 
 use crate::db::{Db, DbError};
 use crate::limits::{FOLLOW_UPS_DONE_WITHIN, PAYMENT_WAIT_MIN};
@@ -25,6 +27,7 @@ use region_api::payment_provider::default_endpoint_calls_per_s;
 use sql::{PaymentOpenings, ProviderLimits};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use unused_openings::UnusedOpenings;
 
 /// Change of the limits, in either direction, that moves no waiting buyer.
 const TOLERANCE: f64 = 0.1;
@@ -38,8 +41,8 @@ const PAYMENTS_PART_MIN: f64 = 0.1;
 #[derive(Debug)]
 pub struct PaymentPace {
     state: Mutex<PaceState>,
-    /// Locked until the waiting buyers have followed a change of the limits.
-    changing: Arc<tokio::sync::Mutex<()>>,
+    /// Locked while waiting buyers are moved.
+    changing: Arc<tokio::sync::Mutex<UnusedOpenings>>,
     opening_watch: OpeningWatch,
 }
 
@@ -148,7 +151,7 @@ impl PaymentPace {
         if !self.state.lock().is_limited(Instant::now()) {
             return Ok(());
         }
-        let Ok(changing) = self.changing.clone().try_lock_owned() else { return Ok(()) };
+        let Ok(mut changing) = self.changing.clone().try_lock_owned() else { return Ok(()) };
         let is_idle = db.idle().is_idle() && self.waiting_calls() == 0;
         let due_follow_ups = if is_idle { 0 } else { sql::count_due_follow_ups(db).await? };
         let wait = if is_idle { Duration::ZERO } else { sql::load(db).await?.wait };
@@ -157,7 +160,16 @@ impl PaymentPace {
         let client = db.client().await?;
         let former = self.state.lock().limits;
         let change = self.state.lock().follow_limits(due_follow_ups, wait, Instant::now());
-        let Some(PaceChange { limits, factor }) = change else { return Ok(()) };
+        let Some(PaceChange { limits, factor }) = change else {
+            if let Some(limits) = former.filter(|_| wait > PAYMENT_WAIT_MIN) {
+                tokio::spawn(async move {
+                    if let Err(error) = changing.pass_on(&client, limits.payments).await {
+                        tracing::warn!(%error, "payments.openings_not_moved");
+                    }
+                });
+            }
+            return Ok(());
+        };
         if let Err(error) = sql::write_limits(&client, limits).await {
             self.state.lock().limits = former;
             return Err(error);

@@ -6,10 +6,12 @@ use crate::db::statements::SaleStatement;
 pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("buyer_limits", crate::leases::buyer_limits::STATEMENTS),
     ("continuation", crate::holder::continuation::STATEMENTS),
+    ("due_work", crate::db::due_work::STATEMENTS),
     ("holder", crate::holder::STATEMENTS),
     ("idle_watch", crate::db::idle_watch::sql::STATEMENTS),
     ("notifications::store", crate::notifications::store::STATEMENTS),
     ("payments::pace", crate::payment_pace::sql::STATEMENTS),
+    ("payments::unused_openings", crate::payment_pace::unused_openings::STATEMENTS),
     ("settlement", crate::concerts::settlement::STATEMENTS),
     ("snapshot", crate::concerts::snapshot::STATEMENTS),
     ("usage", crate::concerts::usage::STATEMENTS),

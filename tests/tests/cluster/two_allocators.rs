@@ -96,9 +96,21 @@ async fn two_nodes_divide_the_concerts_and_one_takes_over_from_the_other() {
     // A change of the limit does not move holds that are being committed, which then open close to
     // others. With the backlog, the limit changes before the first hold.
     let raised = "SELECT count(*) FROM provider_limit WHERE payments_per_s > 1.5";
-    wait_until("east has most of the calls", async || count(raised).await == 1).await;
-    let shares = wait_for_shares(cluster, &other).await;
-    hold_everywhere(cluster, "A").await;
+    let first_holds = async {
+        wait_until("east has most of the calls", async || count(raised).await == 1).await;
+        let shares = wait_for_shares(cluster, &other).await;
+        hold_everywhere(cluster, "A").await;
+        shares
+    };
+    // Openings without holds are released unless many more are being reserved.
+    let reserve = "UPDATE provider_limit SET opened_until = opened_until + interval '2 s'";
+    let keep_backlog = async {
+        loop {
+            sql.execute(reserve, &[]).await.unwrap();
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    let shares = tokio::select! { shares = first_holds => shares, never = keep_backlog => never };
     let nodes = [&cluster.regions[EAST].node, &other];
     let decided = || join_all(nodes.map(|node| served_by(cluster, node)));
     let are_counted = async || decided().await.iter().sum::<i64>() >= CONCERTS as i64;
@@ -138,7 +150,7 @@ async fn assert_payments_share_one_limit(sql: &tokio_postgres::Client) {
     let select = "
         SELECT count(gap), extract(epoch FROM min(gap))::double precision
         FROM (SELECT pay_opens_at - lag(pay_opens_at) OVER (ORDER BY pay_opens_at) AS gap
-              FROM reservation WHERE pay_opens_at > now()) gaps";
+              FROM reservation WHERE pay_opens_at IS NOT NULL) gaps";
     let row = sql.query_one(select, &[]).await.unwrap();
     let (gaps, shortest_s): (i64, Option<f64>) = (row.get(0), row.get(1));
     assert!(gaps >= 3 && shortest_s > Some(0.25), "{gaps} gaps, at least {shortest_s:?} s");

@@ -157,6 +157,30 @@ async fn only_forget_ends_the_access(region: &TestRegion, link: &str, count: i64
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_sale_ends_with_its_invoice_and_its_mail_although_every_wake_up_is_lost() {
+    let server = MailServer::start().await.unwrap();
+    let extra_config = mail_config(&server.url()) + SELLER;
+    let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
+    let region = &mut region_with_spec(spec, 10, json!({ "vat_rate": 19 })).await;
+    region.nodes[0].kill();
+    region.nodes[0].start_again(&[("BOXOFFICE_NODE_SWITCH_OFF", "tasks.wake_ups")]).unwrap();
+    region.wait_until_ready().await.unwrap();
+
+    let buyer = Buyer::new(region).await;
+    let id = buyer.hold(1).await;
+    assert_eq!(give_address(&buyer, &id, ADDRESS).await, 204);
+    buyer.confirm(region, &buyer.payment(&id).await).await;
+    buyer.until(&id, &["sold"]).await;
+    let invoice = documents(&buyer, &id, 1).await.remove(0);
+    let mail = server.wait_for(1).await.unwrap().remove(0).content;
+    assert!(attached_file(&mail, &invoice).starts_with(b"%PDF"));
+
+    let left = "SELECT (SELECT count(*) FROM sale_to_roll_up) + (SELECT count(*) FROM outbox)
+        + (SELECT count(*) FROM summary_due)";
+    wait_until("no work is left", async || query_number(region, left).await == 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_invoice_without_a_billing_address_outlasts_the_contact() {
     let server = MailServer::start().await.unwrap();
     let extra_config = mail_config(&server.url()) + SELLER;

@@ -10,9 +10,11 @@
 
 pub mod sql;
 
+use anyhow::Context as _;
 use arc_swap::ArcSwap;
 use common::reloaded::Reloaded;
 use foldhash::fast::RandomState;
+use futures::TryFutureExt as _;
 use parking_lot::Mutex;
 use region_api::wire::RevocationMessage;
 use region_api::{KeyRing, Revocation, SignIns, UserHash, UserId, user_hashes, user_matches_hash};
@@ -20,13 +22,13 @@ use smallvec::SmallVec;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
 use store::db::{Db, DbError};
 use store::node_keys::NodeKeys;
-use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use super::concert_catalog::ConcertCatalog;
-use crate::fencing::services::backoff;
 use crate::limits;
 use crate::peers::peer_tls::PeerClient;
 
@@ -117,8 +119,6 @@ pub struct Revocations {
     snapshot: ArcSwap<RevocationSnapshot>,
     /// Locked while the snapshot is replaced.
     progress: Mutex<RefreshProgress>,
-    /// Wakes [`send`] when this node has stored or read a new revocation.
-    added: Notify,
 }
 
 impl Revocations {
@@ -151,7 +151,6 @@ impl Revocations {
             next.merge();
         }
         self.snapshot.store(Arc::new(next));
-        self.added.notify_waiters();
     }
 
     /// Reads new revocations. From time to time it reads all of them, which drops expired ones.
@@ -211,41 +210,22 @@ impl RevocationSnapshot {
 /// repetitions have no effect.
 pub async fn send(
     db: Db,
-    catalog: Arc<ConcertCatalog>,
+    _catalog: Arc<ConcertCatalog>,
     keys: Reloaded<NodeKeys>,
     to: PeerClient,
     shutdown: CancellationToken,
 ) {
-    let mut failures = 0;
-    loop {
-        // Created before the query, so that it also notices what is added during the query.
-        let added = catalog.revocations.added.notified();
-        let sent = send_batch(&db, &keys.load_full(), &to).await;
-        let is_idle = matches!(sent, Ok(0));
-        let pause = match sent {
-            Ok(sent) => {
-                failures = 0;
-                match sent {
-                    0 => limits::REVOCATIONS_SEARCH,
-                    region_api::limits::REVOCATIONS_PER_MESSAGE_MAX => Duration::ZERO,
-                    _ => SEND_EVERY,
-                }
-            }
-            Err(error) => {
-                failures += 1;
-                if failures == 1 {
-                    let error = format!("{error:#}");
-                    tracing::warn!(region = %to.region, error, "revocations.not_sent");
-                }
-                backoff(failures)
-            }
-        };
-        tokio::select! {
-            () = db.idle().pause(pause) => {}
-            () = added, if is_idle => {}
-            () = shutdown.cancelled() => return,
-        }
-    }
+    let task = BackgroundTask::on_work("revocations", &db, WorkKind::Revocations);
+    let task = task.polling_every(limits::REVOCATIONS_SEARCH);
+    task.run(&shutdown, (&db, keys, to), |(db, keys, to)| {
+        Box::pin(async move {
+            let sent = send_batch(db, &keys.load_full(), to).await;
+            let sent = sent.with_context(|| format!("sending to {}", to.region))?;
+            let most = region_api::limits::REVOCATIONS_PER_MESSAGE_MAX;
+            anyhow::Ok(NextRound::after_batch(sent as u64, most as u64, SEND_EVERY))
+        })
+    })
+    .await;
 }
 
 async fn send_batch(db: &Db, ring: &KeyRing, to: &PeerClient) -> anyhow::Result<usize> {
@@ -274,21 +254,13 @@ async fn send_batch(db: &Db, ring: &KeyRing, to: &PeerClient) -> anyhow::Result<
 
 /// Deletes expired revocations periodically until shutdown.
 pub async fn delete_expired(db: Db, shutdown: CancellationToken) {
-    loop {
-        if let Err(error) = sql::delete_expired(&db).await {
-            tracing::warn!(%error, "revocations.not_deleted");
-        }
-        tokio::select! {
-            () = tokio::time::sleep(limits::REVOCATIONS_RELOAD) => {}
-            () = shutdown.cancelled() => return,
-        }
-    }
+    let task = BackgroundTask::periodic("expired_revocations", limits::REVOCATIONS_RELOAD);
+    task.run(&shutdown, db, |db| Box::pin(sql::delete_expired(db).map_ok(drop))).await;
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use futures::FutureExt as _;
     use region_api::KeyPurpose;
     use region_api::session::Subject;
 
@@ -311,17 +283,6 @@ mod tests {
         assert!(!revocations.contains(&ring, &user("ann"), NOW_MS + 1), "another device");
         assert!(!revocations.contains(&ring, &user("bea"), NOW_MS), "signed in at the same time");
         assert_eq!(revocations.snapshot.load().recent.count, 1);
-    }
-
-    #[test]
-    fn only_a_new_revocation_wakes_the_senders() {
-        let (ring, revocations) = (ring(), Revocations::default());
-        let sign_out = Revocation::new(&ring, &user("ann"), SignIns::At(NOW_MS), NOW_MS);
-        for is_new in [true, false] {
-            let senders = [revocations.added.notified(), revocations.added.notified()];
-            revocations.note(&[sign_out]);
-            assert_eq!(senders.map(|sender| sender.now_or_never().is_some()), [is_new; 2]);
-        }
     }
 
     #[test]

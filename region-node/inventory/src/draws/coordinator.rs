@@ -21,6 +21,8 @@ use region_api::{KeyPurpose, RegionName};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use store::db::DbError;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
 use store::node_keys::NodeKeys;
 use tokio::task::{JoinError, JoinSet};
 use tokio_util::sync::CancellationToken;
@@ -46,28 +48,36 @@ pub struct DrawContext {
 /// Runs until shutdown.
 pub async fn run(context: DrawContext, shutdown: CancellationToken) {
     let context = Arc::new(context);
-    let (mut tasks, mut running) = (JoinSet::new(), HashSet::default());
-    loop {
-        while let Some(ended) = tasks.try_join_next() {
+    let task = BackgroundTask::on_work("draws", &context.services.db, WorkKind::Draws);
+    let state = (&context, RunningDraws::default());
+    task.run(&shutdown, state, |(context, draws)| Box::pin(draws.start_due(context))).await;
+}
+
+/// The draws that this node works on, and their tasks.
+#[derive(Default)]
+struct RunningDraws {
+    names: HashSet<DrawName>,
+    tasks: JoinSet<DrawName>,
+}
+
+impl RunningDraws {
+    async fn start_due(&mut self, context: &Arc<DrawContext>) -> Result<NextRound, DbError> {
+        while let Some(ended) = self.tasks.try_join_next() {
             match ended.map_err(JoinError::try_into_panic) {
-                Ok(name) => drop(running.remove(&name)),
+                Ok(name) => drop(self.names.remove(&name)),
                 Err(Ok(panic)) => std::panic::resume_unwind(panic),
-                Err(Err(_)) => return,
+                // The runtime is shutting down.
+                Err(Err(_)) => {}
             }
         }
         if context.may_coordinate() {
-            // The allocator reports a database that is away.
-            let due = status::find_running(&context.services.db, true, i64::MAX).await;
-            for name in due.unwrap_or_default() {
-                if running.insert(name.clone()) {
-                    tasks.spawn(DrawRun::new(context.clone(), name).run());
+            for name in status::find_running(&context.services.db, true, i64::MAX).await? {
+                if self.names.insert(name.clone()) {
+                    self.tasks.spawn(DrawRun::new(context.clone(), name).run());
                 }
             }
         }
-        tokio::select! {
-            () = context.services.db.idle().pause(limits::DRAW_SEARCH_INTERVAL) => {}
-            () = shutdown.cancelled() => return,
-        }
+        Ok(NextRound::WhenDue(limits::DRAW_SEARCH_INTERVAL))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Common loop of the recycler, the sales rollup and the numbering of invoices: one batch at a time
+//! Common round of the recycler, the sales rollup and the numbering of invoices: one batch at a time
 //! of every concert that has work.
 //!
 //! If the database or Redis is unavailable, the whole round is retried with increasing pauses. An
@@ -19,6 +19,8 @@ use std::time::{Duration, Instant};
 use store::concerts::concert_lock::CommittedBatch;
 use store::concerts::{self, ConcertRow};
 use store::db::DbError;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 /// Work that is done for every concert, in batches.
@@ -26,7 +28,10 @@ use tokio_util::sync::CancellationToken;
 pub trait BatchTask {
     /// Name in logs and metrics.
     const NAME: &'static str;
-    /// Pause after a round without a full batch. It doubles while there is no work.
+    /// The work that wakes the task. Without it, the task polls.
+    #[doc(hidden)]
+    const WORK: Option<WorkKind> = None;
+    /// Pause after a round without a full batch.
     const INTERVAL: Duration;
     /// The pause grows by [`Self::INTERVAL`] for each concert that had work, up to so many. Small
     /// batches cost nearly as much as large ones, and a tour sells many concerts at once.
@@ -74,34 +79,29 @@ impl FailingConcerts {
 
 /// Runs until shutdown.
 pub async fn run<W: BatchTask>(task: &W, services: &RegionServices, shutdown: &CancellationToken) {
-    let (mut failures, mut pause) = (0, W::INTERVAL);
+    let mut runner = match W::WORK {
+        Some(kind) => BackgroundTask::on_work(W::NAME, &services.db, kind),
+        None => BackgroundTask::periodic(W::NAME, W::INTERVAL),
+    };
     let mut batches = RunningBatches::new(W::NAME);
     let failing_concerts = gauge!("boxoffice_failing_concerts", "task" => W::NAME);
     loop {
         let start = |concert| process_concert(task, services, concert);
-        pause = match batches.run_round::<W>(services, start).await {
-            Ok(()) => {
-                failures = 0;
-                let rows = std::mem::take(&mut batches.rows);
-                let intervals = std::mem::take(&mut batches.with_rows).clamp(1, W::INTERVALS_MAX);
-                next_pause(pause, W::INTERVAL, rows, W::BATCH_MAX) * intervals
-            }
-            Err(error) => {
-                failures += 1;
-                tracing::warn!(task = W::NAME, %error, failures, "batch_loop.retrying");
-                backoff(failures)
-            }
-        };
+        let ended = batches.run_round::<W>(services, start).await;
+        let rows = std::mem::take(&mut batches.rows);
+        let intervals = std::mem::take(&mut batches.with_rows).clamp(1, W::INTERVALS_MAX);
+        let next = NextRound::after_batch(rows, W::BATCH_MAX, W::INTERVAL * intervals);
+        let next = runner.note_round(ended.map(|()| next));
         failing_concerts.set(batches.failing.0.len() as f64);
         tokio::select! {
-            () = services.db.idle().pause(pause) => {}
+            () = runner.wait(next) => {}
             Some(ended) = batches.running.next() => batches.note_end(ended),
             () = shutdown.cancelled() => return batches.finish().await,
         }
     }
 }
 
-/// Pause after a round that processed `rows`. Doubles while there is no work.
+/// Pause of a task that polls, after a round that processed `rows`. Doubles while there is no work.
 pub fn next_pause(last: Duration, interval: Duration, rows: u64, rows_max: u64) -> Duration {
     match rows {
         0 => (last * 2).clamp(interval, IDLE_TASK_PAUSE),

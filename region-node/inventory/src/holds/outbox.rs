@@ -6,40 +6,30 @@
 
 pub mod sql;
 
-use crate::fencing::batch_loop::next_pause;
-use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
+use crate::fencing::services::{RegionServices, RegionServicesError};
 use foldhash::HashMap;
+use futures::TryFutureExt as _;
 use queue::{ConcertQueue, FinalEntry, QueueError};
 use std::sync::Arc;
 use std::time::Duration;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
 use store::db::{DbError, db_fail_point};
 use tokio_util::sync::CancellationToken;
 
-/// Pause between rounds. It doubles while there are no messages.
+/// Pause after a batch that was not full.
 const INTERVAL: Duration = Duration::from_millis(100);
 /// Messages sent at once.
 const BATCH_MAX: i64 = 1_000;
 
 /// Runs until shutdown.
 pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
-    let (mut failures, mut pause) = (0, INTERVAL);
-    loop {
-        pause = match round(&services).await {
-            Ok(sent) => {
-                failures = 0;
-                next_pause(pause, INTERVAL, sent as u64, BATCH_MAX as u64)
-            }
-            Err(error) => {
-                failures += 1;
-                tracing::warn!(%error, failures, "outbox.retrying");
-                backoff(failures)
-            }
-        };
-        tokio::select! {
-            () = services.db.idle().pause(pause) => {}
-            () = shutdown.cancelled() => return,
-        }
-    }
+    let task = BackgroundTask::on_work("outbox", &services.db, WorkKind::Outbox).finishing();
+    task.run(&shutdown, &*services, |services| {
+        let next = |sent| NextRound::after_batch(sent as u64, BATCH_MAX as u64, INTERVAL);
+        Box::pin(round(services).map_ok(next))
+    })
+    .await;
 }
 
 /// Sends one batch of messages. Returns their number.

@@ -11,12 +11,14 @@ use std::sync::Arc;
 use std::time::Duration;
 use store::concerts::concert_lock::CommittedBatch;
 use store::db::DbError;
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 struct Recycler;
 
 impl BatchTask for Recycler {
     const NAME: &'static str = "recycler";
+    const WORK: Option<WorkKind> = Some(WorkKind::UnpaidHolds);
     const INTERVAL: Duration = Duration::from_millis(250);
     const BATCH_MAX: u64 = 1_000;
     const TAKES_CONCERT_LOCK: bool = true;

@@ -11,12 +11,14 @@ use std::sync::Arc;
 use std::time::Duration;
 use store::concerts::concert_lock::CommittedBatch;
 use store::db::DbError;
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 struct SalesRollup;
 
 impl BatchTask for SalesRollup {
     const NAME: &'static str = "sales_rollup";
+    const WORK: Option<WorkKind> = Some(WorkKind::Sales);
     const INTERVAL: Duration = Duration::from_millis(500);
     const BATCH_MAX: u64 = 5_000;
     const TAKES_CONCERT_LOCK: bool = true;

@@ -26,6 +26,8 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 use store::concerts::{self, ConcertRow, snapshot};
 use store::db::DbError;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
 use store::node_keys::NodeKeys;
 use tokio_util::sync::CancellationToken;
 
@@ -47,25 +49,24 @@ pub struct ListContext {
 
 /// Runs until shutdown.
 pub async fn run(context: ListContext, shutdown: CancellationToken) {
-    let mut rounds = ListRounds::default();
-    let idle = context.services.db.idle();
-    while shutdown.run_until_cancelled(idle.pause(LIST_ROUND_PAUSE)).await.is_some() {
-        let is_due = context.catalog.has_due_lists.load(Ordering::Relaxed);
-        if !is_due || !context.allocator.is_coordinator() || !context.services.may_allocate() {
-            gauge!("boxoffice_list_due_concerts").set(0.0);
-            rounds = ListRounds::default();
-            continue;
-        }
+    let task = BackgroundTask::on_work("lists", &context.services.db, WorkKind::WaitingLists);
+    let state = (&context, ListRounds::default());
+    task.run(&shutdown, state, |(context, rounds)| Box::pin(run_round(context, rounds))).await;
+}
 
-        let mut peers = context.peers.clone();
-        peers.retain(|peer| !context.backups.is_gone(&peer.region));
-        let keys = context.keys.load_full();
-        let round = rounds.round(&context.services, &keys, peers, context.catalog.now_ms());
-        if let Some(Err(error)) = shutdown.run_until_cancelled(round).await {
-            // The allocator reports a database that is away.
-            tracing::debug!(%error, "waiting_list.round_failed");
-        }
+async fn run_round(context: &ListContext, rounds: &mut ListRounds) -> Result<NextRound, DbError> {
+    let is_due = context.catalog.has_due_lists.load(Ordering::Relaxed);
+    if !is_due || !context.allocator.is_coordinator() || !context.services.may_allocate() {
+        gauge!("boxoffice_list_due_concerts").set(0.0);
+        *rounds = ListRounds::default();
+        return Ok(NextRound::WHEN_DUE);
     }
+
+    let mut peers = context.peers.clone();
+    peers.retain(|peer| !context.backups.is_gone(&peer.region));
+    let keys = context.keys.load_full();
+    rounds.round(&context.services, &keys, peers, context.catalog.now_ms()).await?;
+    Ok(NextRound::After(LIST_ROUND_PAUSE))
 }
 
 /// State that is kept between rounds.

@@ -5,6 +5,7 @@ use region_api::wire::{OrderLine, SoldTicket, price_of_ticket};
 use region_api::{Currency, Money};
 use store::db::statements::statements;
 use store::db::{Db, DbError};
+use tokio_postgres::Row;
 use tokio_postgres::types::Json;
 use uuid::Uuid;
 
@@ -66,7 +67,11 @@ impl TicketStateRow {
 /// query.
 pub async fn load(db: &Db, tickets: &[Uuid]) -> Result<OrderState, DbError> {
     let Some(ticket) = tickets.first() else { return Ok(OrderState::default()) };
-    let rows = db.query(ORDER_TICKETS.sql, &[ticket]).await?;
+    read(&db.query(ORDER_TICKETS.sql, &[ticket]).await?)
+}
+
+/// Reads the rows of [`ORDER_TICKETS`].
+pub(crate) fn read(rows: &[Row]) -> Result<OrderState, DbError> {
     read_state(rows.iter().map(TicketStateRow::read).collect())
 }
 

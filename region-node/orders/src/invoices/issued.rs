@@ -6,6 +6,7 @@ use serde_json::json;
 use store::concerts::concert_lock::record_operator_action;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, query_opt};
+use tokio_postgres::Row;
 
 statements! {
     /// Compares the buyer, because a restored database may have given the entry to another one.
@@ -32,7 +33,11 @@ SELECT document FROM invoice WHERE series = $1 AND position = $2";
 /// Loads the documents of a reservation. One that was never sold has none.
 pub async fn load(db: &Db, concert_id: i32, id: &ReservationId) -> Result<InvoiceList, DbError> {
     let (entry, user) = (id.entry.to_i64(), id.user.to_uuid());
-    let row = db.query_opt(DOCUMENTS_OF_ORDER.sql, &[&concert_id, &entry, &user]).await?;
+    read(db.query_opt(DOCUMENTS_OF_ORDER.sql, &[&concert_id, &entry, &user]).await?)
+}
+
+/// Reads a row of [`DOCUMENTS_OF_ORDER`].
+pub(crate) fn read(row: Option<Row>) -> Result<InvoiceList, DbError> {
     let Some(row) = row else { return Ok(InvoiceList::default()) };
     let invoices = row.json_or_null("invoices")?.unwrap_or_default();
     Ok(InvoiceList { invoices, pending: row.get("pending") })

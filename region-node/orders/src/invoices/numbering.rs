@@ -10,6 +10,7 @@ use super::tax_terms::ConcertTaxTerms;
 use crate::limits::{BILLING_REMOVAL_INTERVAL, INVOICE_BATCH_MAX, INVOICE_INTERVAL};
 use deadpool_postgres::Transaction;
 use documents::seller::Seller;
+use futures::TryFutureExt as _;
 use inventory::fencing::batch_loop::{self, BatchTask};
 use inventory::fencing::services::RegionServices;
 use region_api::Timestamp;
@@ -18,6 +19,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Once};
 use std::time::Duration;
 use store::concerts::concert_lock::{self, CommittedBatch, FencingSource};
+use store::db::background::BackgroundTask;
+use store::db::due_work::WorkKind;
 use store::db::statements::statements;
 use store::db::{Db, DbError, db_fail_point, execute, query, query_one, query_opt, to_i64};
 use store::notifications::event::NotificationEvent;
@@ -64,6 +67,7 @@ struct Numbering(InvoiceSeller);
 
 impl BatchTask for Numbering {
     const NAME: &'static str = "invoices";
+    const WORK: Option<WorkKind> = Some(WorkKind::Invoices);
     const INTERVAL: Duration = INVOICE_INTERVAL;
     const INTERVALS_MAX: u32 = 4;
     const BATCH_MAX: u64 = INVOICE_BATCH_MAX;
@@ -90,14 +94,11 @@ pub async fn run(
     seller: InvoiceSeller,
     shutdown: CancellationToken,
 ) {
-    let removal = shutdown.run_until_cancelled(async {
-        loop {
-            if let Err(error) = billing_address::remove_old(&services.db).await {
-                tracing::warn!(%error, "billing_addresses.not_removed");
-            }
-            tokio::time::sleep(BILLING_REMOVAL_INTERVAL).await;
-        }
-    });
+    let removal = BackgroundTask::periodic("old_billing_addresses", BILLING_REMOVAL_INTERVAL).run(
+        &shutdown,
+        &services.db,
+        |db| Box::pin(billing_address::remove_old(db).map_ok(drop)),
+    );
     let task = Numbering(seller);
     tokio::join!(batch_loop::run(&task, &services, &shutdown), removal);
 }

@@ -3,10 +3,13 @@
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::time::Instant;
+use store::db::batcher::PerConcert;
 use store::db::statements::statements;
 use store::db::{Db, DbError};
 
-use crate::limits::{LIST_ENTRIES_MAX, LIST_SIZE_LIFE_PER_ENTRY, LIST_SIZE_LIVES};
+use crate::limits::{
+    LIST_ENTRIES_MAX, LIST_SIZE_LIFE_PER_ENTRY, LIST_SIZE_LIVES, LIST_TRANSACTION_WAIT_MAX,
+};
 
 statements! {
     PLACES finds ["list_entry_order(concert_id)"] = "
@@ -39,7 +42,11 @@ impl CountedListPlaces {
 
 /// The places in the lists that this node has just read, by concert.
 #[derive(Default)]
-pub struct WaitingListSizes(Mutex<HashMap<i32, CountedListPlaces>>);
+pub struct WaitingListSizes {
+    lists: Mutex<HashMap<i32, CountedListPlaces>>,
+    /// Locked while a list is read of which no places are known.
+    first_reads: PerConcert<tokio::sync::Mutex<()>>,
+}
 
 impl WaitingListSizes {
     pub(super) async fn is_full(&self, db: &Db, concert_id: i32) -> Result<bool, DbError> {
@@ -53,12 +60,18 @@ impl WaitingListSizes {
         concert_id: i32,
         place_ms: i64,
     ) -> Result<usize, DbError> {
+        let is_known = self.lists.lock().get(&concert_id).is_some_and(CountedListPlaces::is_in_use);
+        let reading = self.first_reads.get_or_spawn(concert_id, Default::default);
+        let _turn = match is_known {
+            true => None,
+            false => tokio::time::timeout(LIST_TRANSACTION_WAIT_MAX, reading.lock()).await.ok(),
+        };
         if let Some(entries) = self.count_known(concert_id, place_ms) {
             return Ok(entries);
         }
 
         let list = CountedListPlaces::new(db.query_one(PLACES.sql, &[&concert_id]).await?.get(0));
-        let (entries, mut lists) = (list.count_before(place_ms), self.0.lock());
+        let (entries, mut lists) = (list.count_before(place_ms), self.lists.lock());
         lists.retain(|_, list| list.is_in_use());
         lists.insert(concert_id, list);
         Ok(entries)
@@ -67,7 +80,7 @@ impl WaitingListSizes {
     /// `None` if the caller has to read the list. Others use its former places meanwhile, because
     /// every request of a crowd would otherwise read it too.
     fn count_known(&self, concert_id: i32, place_ms: i64) -> Option<usize> {
-        let mut lists = self.0.lock();
+        let mut lists = self.lists.lock();
         let list = lists.get_mut(&concert_id).filter(|list| list.is_in_use())?;
         if Instant::now() < list.valid_until {
             return Some(list.count_before(place_ms));
@@ -85,7 +98,7 @@ mod tests {
     fn only_one_request_reads_an_outdated_list() {
         let sizes = WaitingListSizes::default();
         let list = CountedListPlaces { valid_until: Instant::now(), ascending_ms: vec![1, 5] };
-        sizes.0.lock().insert(7, list);
+        sizes.lists.lock().insert(7, list);
         assert_eq!([sizes.count_known(7, 3), sizes.count_known(7, 3)], [None, Some(1)]);
     }
 }

@@ -85,7 +85,7 @@ pub struct StoredListEntry {
 }
 
 impl StoredListEntry {
-    pub(super) fn read(row: Option<Row>) -> Result<Option<Self>, DbError> {
+    pub(crate) fn read(row: Option<Row>) -> Result<Option<Self>, DbError> {
         let Some(row) = row else { return Ok(None) };
         let region = region_api::RegionName::new(row.get("region"));
         let region = region.map_err(|error| DbError::Corrupt(error.to_string()))?;
@@ -125,11 +125,6 @@ impl StoredListEntry {
     /// The entry that the key of a link opens.
     pub async fn of_link(db: &Db, key: Uuid) -> Result<Option<Self>, DbError> {
         Self::read(db.query_opt(OF_LINK.sql, &[&key]).await?)
-    }
-
-    /// `None` if the buyer has left since, or has given another address.
-    pub(crate) async fn of_mail(db: &Db, notification: Uuid) -> Result<Option<Self>, DbError> {
-        Self::read(db.query_opt(OF_MAIL.sql, &[&notification]).await?)
     }
 }
 

@@ -3,19 +3,22 @@
 
 use common::http::Refusal;
 use deadpool_postgres::{PoolError, TimeoutType};
+use region_api::UserHash;
 use region_api::wire::WaitingListStatus;
 use store::db::batcher::DbBatcher;
+use store::db::shared_query::{QueryKey, SharedQuery};
 use store::db::{Db, DbError};
 use tokio::sync::{Semaphore, SemaphorePermit};
+use uuid::Uuid;
 
 use super::changes::{self, ListEntryError, RequestedListEntry};
 use super::confirmations::{self, ListConfirmation};
 use super::first_entries::{self, FirstListEntry};
 use super::sizes::WaitingListSizes;
-use super::stored::StoredListEntry;
+use super::stored::{self, StoredListEntry};
 use crate::limits::{
-    LIST_BATCH_MAX, LIST_BATCH_PAUSE, LIST_CONFIRMATIONS_MAX, LIST_TRANSACTION_WAIT_MAX,
-    LIST_TRANSACTIONS_MAX,
+    LIST_BATCH_MAX, LIST_BATCH_PAUSE, LIST_CONFIRMATIONS_MAX, LIST_CROWD_REQUESTS,
+    LIST_TRANSACTION_WAIT_MAX, LIST_TRANSACTIONS_MAX,
 };
 
 /// The batches and the transactions of a node's entries.
@@ -25,7 +28,10 @@ pub struct ListEntryWriter {
     pub sizes: WaitingListSizes,
     first_entries: DbBatcher<FirstListEntry, bool>,
     confirmations: DbBatcher<ListConfirmation, bool>,
+    by_user: SharedQuery,
+    by_link: SharedQuery,
     requests: Semaphore,
+    requests_max: usize,
     transactions: Semaphore,
 }
 
@@ -37,6 +43,8 @@ impl ListEntryWriter {
         let shared = db.clone();
         let confirm_all = move |entries| confirmations::confirm_all(shared.clone(), entries);
         Self {
+            by_user: SharedQuery::start(&db, stored::OF_USER.sql, &["concert", "id"]),
+            by_link: SharedQuery::start(&db, stored::OF_LINK.sql, &["id"]),
             db,
             sizes: WaitingListSizes::default(),
             first_entries: DbBatcher::spawn_paced(LIST_BATCH_MAX, LIST_BATCH_PAUSE, store_all),
@@ -46,6 +54,7 @@ impl ListEntryWriter {
                 confirm_all,
             ),
             requests: Semaphore::new(requests_max),
+            requests_max,
             transactions: Semaphore::new(LIST_TRANSACTIONS_MAX),
         }
     }
@@ -54,6 +63,27 @@ impl ListEntryWriter {
     pub fn admit(&self) -> Result<SemaphorePermit<'_>, Refusal> {
         let permit = self.requests.try_acquire();
         permit.map_err(|_| Refusal::overloaded("too many people are entering waiting lists"))
+    }
+
+    /// Whether many requests are in progress.
+    pub fn is_crowded(&self) -> bool {
+        self.requests_max - self.requests.available_permits() >= LIST_CROWD_REQUESTS
+    }
+
+    /// Like [`StoredListEntry::of_user`], as part of a batch.
+    pub async fn find_of_user(
+        &self,
+        concert_id: i32,
+        user: UserHash,
+    ) -> Result<Option<StoredListEntry>, DbError> {
+        let key = QueryKey { concert_id, id: Some(user.to_uuid()), ..QueryKey::default() };
+        StoredListEntry::read(self.by_user.query_opt(key).await?)
+    }
+
+    /// Like [`StoredListEntry::of_link`], as part of a batch.
+    pub async fn find_of_link(&self, key: Uuid) -> Result<Option<StoredListEntry>, DbError> {
+        let key = QueryKey { id: Some(key), ..QueryKey::default() };
+        StoredListEntry::read(self.by_link.query_opt(key).await?)
     }
 
     /// Stores the entry of a buyer who has none, unconfirmed and as part of a batch. Returns

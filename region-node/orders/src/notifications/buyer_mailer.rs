@@ -18,9 +18,9 @@ use super::messages::mail::MessageMail;
 use super::owner_mail;
 use super::smtp_relay::SmtpRelay;
 use super::sql::delivery::{ClaimedNotification, DeliveryResult};
-use super::sql::order::{self, ReservedOrder};
-use super::sql::{current_concert, draw_entry};
-use crate::history::order_state;
+use super::sql::draw_entry;
+use super::sql::mail_reads::MailReads;
+use super::sql::order::ReservedOrder;
 use crate::invoices::numbering::invoice_seller;
 use crate::limits;
 use crate::list_entries::stored::StoredListEntry;
@@ -55,6 +55,7 @@ use uuid::Uuid;
 #[derive(Clone)]
 pub struct BuyerMailer {
     db: Db,
+    reads: Arc<MailReads>,
     tickets: TicketService,
     catalog: Arc<ConcertCatalog>,
     keys: Option<Reloaded<NodeKeys>>,
@@ -83,6 +84,7 @@ impl BuyerMailer {
         let in_progress_max = mails_per_s(&config.smtp_url)
             .map_or(usize::MAX, |rate| (rate * limits::MAILS_IN_PROGRESS_S).ceil() as usize);
         Ok(Self {
+            reads: Arc::new(MailReads::start(&db)),
             db,
             tickets,
             catalog,
@@ -174,7 +176,7 @@ impl BuyerMailer {
     ) -> Result<DeliveryResult, DbError> {
         let code = MailedCode::load(&self.db, notification).await?;
         let Some(code) = code else { return Ok(DeliveryResult::Obsolete) };
-        let concert = match current_concert::load(&self.db, &self.catalog, &code.concert).await {
+        let concert = match self.reads.load_concert(&self.catalog, &code.concert).await {
             Ok(concert) => concert.translated(&code.language),
             Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
         };
@@ -194,9 +196,9 @@ impl BuyerMailer {
         id: Uuid,
         event: NotificationEvent,
     ) -> Result<DeliveryResult, DbError> {
-        let entry = StoredListEntry::of_mail(&self.db, id).await?;
+        let entry = self.reads.load_list_entry(id).await?;
         let Some(entry) = entry else { return Ok(DeliveryResult::Obsolete) };
-        let concert = match current_concert::load(&self.db, &self.catalog, &entry.concert).await {
+        let concert = match self.reads.load_concert(&self.catalog, &entry.concert).await {
             Ok(concert) => concert.translated(&entry.language),
             Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
         };
@@ -255,7 +257,7 @@ impl BuyerMailer {
         notification: &ClaimedNotification,
         order: &ReservedOrder,
     ) -> DeliveryResult {
-        let invoices = invoice_files::load(&self.db, notification, order, true).await;
+        let invoices = invoice_files::load(&self.db, &self.reads, notification, order, true).await;
         let Some(invoices) = invoices else { return DeliveryResult::postponed() };
         let Some(newest) = invoices.last() else { return DeliveryResult::Obsolete };
         let link = self.link(&order.signed_id, "/receipt", &order.contact.email);
@@ -294,7 +296,7 @@ impl BuyerMailer {
         let owner = owner_contacts::load(&self.db, id).await?;
         let Some(owner) = owner else { return Ok(DeliveryResult::Obsolete) };
         let sold = self.tickets.find(owner.ticket_id, |_| true).await?.without_order();
-        let concert = current_concert::load(&self.db, &self.catalog, sold.concert.as_str()).await?;
+        let concert = self.reads.load_concert(&self.catalog, sold.concert.as_str()).await?;
         let shown = concert.clone().translated(&owner.language);
         let (shop_url, zone) = (&self.shop_url, &self.time_zone);
         let mail = owner_mail::write_mail(event, &owner, &sold, &shown, shop_url, zone);
@@ -346,7 +348,7 @@ impl BuyerMailer {
         order: &ReservedOrder,
         state: OrderState,
     ) -> anyhow::Result<PdfAttachment> {
-        let concert = current_concert::load(&self.db, &self.catalog, &order.concert).await?;
+        let concert = self.reads.load_concert(&self.catalog, &order.concert).await?;
         let tickets = order.tickets.iter().map(|ticket| self.tickets.get(*ticket, |_| true));
         let tickets = try_join_all(tickets).await?;
         let pdf = TicketPdf {
@@ -380,8 +382,7 @@ impl NotificationSender for BuyerMailer {
     const CHANNEL: NotificationChannel = NotificationChannel::Mail;
 
     async fn deliver(&self, notification: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
-        let ClaimedNotification { notification_id, event, concert_id, entry, refund_id, .. } =
-            notification;
+        let ClaimedNotification { notification_id, event, concert_id, .. } = notification;
         match event {
             NotificationEvent::DrawLost | NotificationEvent::DrawReserve => {
                 return self.deliver_draw_result(notification).await;
@@ -398,7 +399,7 @@ impl NotificationSender for BuyerMailer {
             let result = self.deliver_to_owner(notification).await;
             return Ok(result.unwrap_or_else(|error| DeliveryResult::Failed(error.to_string())));
         }
-        let order = order::load(&self.db, *concert_id, *entry, *refund_id).await?;
+        let order = self.reads.load_order(notification).await?;
         let Some(mut order) = order else { return Ok(DeliveryResult::Obsolete) };
         if *event == NotificationEvent::TicketsVoided {
             order.refunded_numbers = match self.list_voided(&order, notification.created_at).await {
@@ -410,7 +411,7 @@ impl NotificationSender for BuyerMailer {
             return Ok(self.deliver_documents(notification, &order).await);
         }
         let link = self.link(&order.signed_id, "", &order.contact.email);
-        let state = order_state::load(&self.db, &order.tickets).await?;
+        let state = self.reads.load_state(&order.tickets).await?;
         let shop_zone = &self.time_zone;
         let mail = if *event == NotificationEvent::ConcertMessage {
             let message = MessageMail { order: &order, state: &state, link: &link, shop_zone };
@@ -428,7 +429,8 @@ impl NotificationSender for BuyerMailer {
         mail.invoice = buyer_mail::write_invoice_link(*event, &order, receipt);
         if mail.invoice.is_some() {
             let may_wait = invoice_seller(&self.frame.brand.seller).is_some();
-            let invoices = invoice_files::load(&self.db, notification, &order, may_wait).await;
+            let invoices =
+                invoice_files::load(&self.db, &self.reads, notification, &order, may_wait).await;
             let Some(invoices) = invoices else { return Ok(DeliveryResult::postponed()) };
             let drawing = invoice_files::render(invoices, &order.language, &self.time_zone);
             files.extend(self.drawing.run(drawing).await);
@@ -440,7 +442,7 @@ impl NotificationSender for BuyerMailer {
                 Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
             }
             // Staff may have changed the address meanwhile. The former one must get no new code.
-            let latest = order::load_address(&self.db, *concert_id, *entry).await?;
+            let latest = self.reads.load_address(notification).await?;
             if latest.as_ref() != Some(&order.contact.email) {
                 return Ok(DeliveryResult::postponed());
             }

@@ -3,8 +3,9 @@
 //! A missing file never fails a mail, which may have tickets. A further mail brings it.
 
 use super::sql::delivery::ClaimedNotification;
+use super::sql::mail_reads::MailReads;
 use super::sql::order::ReservedOrder;
-use crate::invoices::{issued, numbering};
+use crate::invoices::numbering;
 use crate::limits::MAIL_INVOICE_WAIT;
 use documents::invoice_pdf;
 use documents::mail::{BuyerMail, MailLink, MailedConcert};
@@ -25,13 +26,14 @@ pub(super) struct PdfAttachment {
 /// waits while one of them is due.
 pub(super) async fn load(
     db: &Db,
+    reads: &MailReads,
     notification: &ClaimedNotification,
     order: &ReservedOrder,
     may_wait: bool,
 ) -> Option<Vec<Invoice>> {
     let Ok(id) = ReservationId::parse_unverified(&order.signed_id) else { return Some(Vec::new()) };
     let (concert_id, entry) = (notification.concert_id, notification.entry);
-    let list = issued::load(db, concert_id, &id).await.unwrap_or_else(|_| {
+    let list = reads.load_invoices(concert_id, &id).await.unwrap_or_else(|_| {
         // The error may quote the billing address.
         tracing::warn!(id = %notification.notification_id, "invoices.not_attached");
         InvoiceList { invoices: Vec::new(), pending: true }

@@ -1,15 +1,16 @@
 //! Hands mails to the mail server, and decides which of its refusals are final.
 //!
-//! Each mail has its own connection: lettre is built without its pool. After a timeout, the late
-//! answer to one mail would otherwise be taken for the answer to the next, which could be lost.
+//! A connection is kept only after the server has accepted its mail. After a timeout, the late
+//! answer to one mail would otherwise be taken for the answer to the next, which could be lost. So
+//! each connection has a pool of lettre to itself, which is dropped with it.
 
 use super::mail_config::{mails_per_s, unknown_parameters};
 use super::mail_pace::MailPace;
 use super::sql::delivery::DeliveryResult;
 use crate::limits;
 use common::errors::root_cause;
-use lettre::transport::smtp::Error as SmtpError;
 use lettre::transport::smtp::authentication::Credentials;
+use lettre::transport::smtp::{AsyncSmtpTransportBuilder, Error as SmtpError, PoolConfig};
 use lettre::{AsyncSmtpTransport, AsyncTransport as _, Message, Tokio1Executor};
 use parking_lot::Mutex;
 use percent_encoding::percent_decode_str;
@@ -25,13 +26,16 @@ const REFUSED_RECIPIENT: [&str; 6] = ["5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.1
 const THROTTLING_STATUSES: [&str; 3] = ["4.3.2", "4.4.5", "5.4.5"];
 /// Rate limits have no code of their own. Each phrase has a space, so no address matches it. The
 /// first is from <https://docs.aws.amazon.com/ses/latest/dg/manage-sending-quotas-errors.html>.
-const THROTTLING_PHRASES: [&str; 4] =
-    ["throttling failure", "rate limit", "too many messages", "too much mail"];
+/// Gmail's answer to many logins is in <https://github.com/gobuffalo/buffalo/issues/1813>.
+const THROTTLING_PHRASES: [&str; 5] =
+    ["throttling failure", "rate limit", "too many messages", "too much mail", "too many login"];
 
 /// The mail server. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct SmtpRelay {
-    transport: AsyncSmtpTransport<Tokio1Executor>,
+    settings: AsyncSmtpTransportBuilder,
+    /// Connections without a mail in progress, the latest last.
+    kept: Arc<Mutex<Vec<AsyncSmtpTransport<Tokio1Executor>>>>,
     pace: Arc<Mutex<MailPace>>,
 }
 
@@ -48,12 +52,14 @@ impl SmtpRelay {
             smtp = smtp.credentials(Credentials::new(user.into_owned(), password.to_owned()));
         }
         let pace = Arc::new(Mutex::new(MailPace::new(mails_per_s(url), Instant::now())));
-        Ok(Self { transport: smtp.timeout(Some(limits::DELIVERY_TIMEOUT)).build(), pace })
+        let pool = PoolConfig::new().max_size(1).idle_timeout(limits::MAIL_CONNECTION_IDLE_MAX);
+        let settings = smtp.timeout(Some(limits::DELIVERY_TIMEOUT)).pool_config(pool);
+        Ok(Self { settings, kept: Arc::default(), pace })
     }
 
     /// Connects and logs in, and sends no mail.
     pub(super) async fn check_login(&self) -> Result<bool, SmtpError> {
-        self.transport.test_connection().await
+        self.settings.clone().build::<Tokio1Executor>().test_connection().await
     }
 
     /// The rest of the pause after a throttling answer.
@@ -66,9 +72,16 @@ impl SmtpRelay {
         let wait = self.pace.lock().take_turn(Instant::now());
         tokio::time::sleep(wait).await;
 
-        let sending = self.transport.send(message);
-        let result = match tokio::time::timeout(limits::DELIVERY_TIMEOUT, sending).await {
-            Ok(Ok(_)) => DeliveryResult::Delivered,
+        let kept = self.kept.lock().pop();
+        let transport = kept.unwrap_or_else(|| self.settings.clone().build());
+        let sent = tokio::time::timeout(limits::DELIVERY_TIMEOUT, transport.send(message)).await;
+        let result = match sent {
+            Ok(Ok(_)) => {
+                // Another task returns the connection to its pool.
+                tokio::task::yield_now().await;
+                self.kept.lock().push(transport);
+                DeliveryResult::Delivered
+            }
             Ok(Err(error)) => explain_failure(&error),
             Err(_) => DeliveryResult::Failed("no answer in time".to_owned()),
         };
@@ -121,6 +134,36 @@ mod tests {
     use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
     use tokio::net::TcpListener;
 
+    fn mail(text: &str) -> Message {
+        let ann = || "ann@example.org".parse().unwrap();
+        Message::builder().from(ann()).to(ann()).body(text.to_owned()).unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_connection_is_kept_until_a_mail_fails_or_the_server_closes_it() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("smtp://{}", listener.local_addr().unwrap());
+        let (accepted, mut connections) = tokio::sync::mpsc::unbounded_channel();
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                let accept = |_, content: String| !content.contains("refuse");
+                let server = tokio::spawn(sandbox::smtp::receive_mails(stream, accept));
+                accepted.send(server).unwrap();
+            }
+        });
+
+        let relay = SmtpRelay::new(&url.parse().unwrap(), None).unwrap();
+        for (text, opened) in [("a", 1), ("b", 1), ("refuse", 1), ("c", 2), ("d", 2)] {
+            let is_delivered = relay.send(mail(text)).await == DeliveryResult::Delivered;
+            assert_eq!((is_delivered, connections.len()), (text != "refuse", opened), "{text}");
+        }
+        while let Ok(server) = connections.try_recv() {
+            server.abort();
+        }
+        assert_eq!(relay.send(mail("e")).await, DeliveryResult::Delivered);
+        assert_eq!(connections.len(), 1);
+    }
+
     /// Sends a mail to a server that refuses one command. Also returns the line that it refused.
     async fn send(refused: &str, refusal: &str) -> (DeliveryResult, String) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -139,10 +182,8 @@ mod tests {
             line
         };
         let relay = SmtpRelay::new(&url.parse().unwrap(), Some("k9%41x")).unwrap();
-        let ann = || "ann@example.org".parse().unwrap();
-        let mail = Message::builder().from(ann()).to(ann()).body(String::new()).unwrap();
         let before = Instant::now();
-        let (result, line) = tokio::join!(relay.send(mail), server);
+        let (result, line) = tokio::join!(relay.send(mail("")), server);
         let is_paused = !relay.pace.lock().remaining_pause(before).is_zero();
         assert_eq!(is_paused, result.is_throttled(), "{refusal}");
         (result, line)
@@ -177,6 +218,7 @@ mod tests {
         for (command, answer, is_throttled) in [
             ("DATA", "454 Throttling failure: Maximum sending rate exceeded", true),
             ("MAIL", "421 4.7.0 Try again later", true),
+            ("AUTH", "454 4.7.0 Too many login attempts, please try again later", true),
             ("DATA", "550 5.4.5 Daily quota exceeded", true),
             ("RCPT", "450 4.2.1 Rate limit of this mailbox", false),
             ("RCPT", "454 4.7.1 <throttling@example.org>: Relay access denied", false),

@@ -11,6 +11,7 @@ use futures::future::BoxFuture;
 use region_api::ConcertName;
 use sale::payment::PaymentAction;
 use store::db::DbError;
+use store::db::due_work::WorkKind;
 use store::leases::buyer_limits;
 use uuid::Uuid;
 
@@ -76,7 +77,7 @@ impl PaymentService {
             }
             fail::fail_point!("payments.settle.after_commit");
             if outcome == SettleOutcome::UnknownReservation && report.metadata.is_some() {
-                inner.owed.notify_one();
+                inner.db.wake(WorkKind::Refunds);
                 tracing::error!(payment.intent = report.intent, "payments.reservation_unknown");
             }
             if let SettleOutcome::Applied { action, concert_id, commit_seq, entry } = outcome {
@@ -84,7 +85,7 @@ impl PaymentService {
                     inner.context.note_commit_seq(concert_id, commit_seq);
                 }
                 if matches!(action, PaymentAction::Refund(_)) {
-                    inner.owed.notify_one();
+                    inner.db.wake(WorkKind::Refunds);
                 }
                 let name = action_name(action);
                 metrics::counter!("boxoffice_payment_actions_total", "action" => name).increment(1);

@@ -107,9 +107,14 @@ async fn sell(
     let sold = sell_paid(db, reports, context).await.inspect_err(|error| {
         tracing::warn!(%error, payments = reports.len(), "payments.batch_sale_failed");
     })?;
+    note_sales(sold.len());
+    Ok(sold)
+}
+
+/// Counts the sales of a committed transaction.
+pub(super) fn note_sales(payments: usize) {
     fail::fail_point!("payments.settle.after_commit");
     metrics::counter!("boxoffice_payment_actions_total", "action" => "sell")
-        .increment(sold.len() as u64);
-    tracing::info!(payments = sold.len(), "payments.sold");
-    Ok(sold)
+        .increment(payments as u64);
+    tracing::info!(payments, "payments.sold");
 }

@@ -17,17 +17,10 @@ use crate::limits::{EXPIRY_BATCHES_MARKED, EXPIRY_CALLS_AT_ONCE, EXPIRY_CHECKS_M
 use crate::provider::{ProviderError, ProviderPayment, ProviderRefusal, ProviderStatus};
 use futures::StreamExt;
 use sale::payment::{ExpiryAction, ProviderAnswer, decide_expiry};
-use std::time::{Duration, Instant};
 use store::db::DbError;
+use store::db::background::NextRound;
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
-
-/// How much work a batch found.
-enum BatchFill {
-    Empty,
-    Partial,
-    /// More work may be waiting.
-    Full,
-}
 
 /// Decision about a due payment and its hold.
 enum ExpiryVerdict {
@@ -49,29 +42,12 @@ pub(super) async fn run(
     backlog: &PaymentBacklog,
     shutdown: &CancellationToken,
 ) {
-    let config = &payments.0.config;
-    let mut pace = FollowUpPace::new(EXPIRY_CHECKS_MAX);
-    let mut worked_at = Instant::now();
-    loop {
-        let fill = handle_batch(payments, backlog, &mut pace).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "payments.expiry_failed");
-            BatchFill::Partial
-        });
-        if !matches!(fill, BatchFill::Empty) {
-            worked_at = Instant::now();
-        }
-        let rest = pace.pause().max(match fill {
-            BatchFill::Full => Duration::ZERO,
-            // The check of an expired hold is due at most `jitter` after the batch that found it.
-            _ if worked_at.elapsed() <= config.jitter => config.poll,
-            _ => config.idle_poll(),
-        });
-        if shutdown.is_cancelled()
-            || !rest.is_zero() && !payments.0.rest(shutdown, None, rest).await
-        {
-            return;
-        }
-    }
+    let task = payments.task("payment_checks", WorkKind::PaymentChecks);
+    let state = (payments, backlog, FollowUpPace::new(EXPIRY_CHECKS_MAX));
+    task.run(shutdown, state, |(payments, backlog, pace)| {
+        Box::pin(handle_batch(payments, backlog, pace))
+    })
+    .await;
 }
 
 /// Handles one batch.
@@ -79,7 +55,11 @@ async fn handle_batch(
     payments: &PaymentService,
     backlog: &PaymentBacklog,
     pace: &mut FollowUpPace,
-) -> Result<BatchFill, DbError> {
+) -> Result<NextRound, DbError> {
+    // A batch may have failed after its calls.
+    if !pace.pause().is_zero() {
+        return Ok(NextRound::After(pace.pause()));
+    }
     let inner = &*payments.0;
     let config = &inner.config;
     let marked_max = pace.batch_max * EXPIRY_BATCHES_MARKED;
@@ -93,13 +73,7 @@ async fn handle_batch(
     if room > 0 {
         due.extend(sql::claim_cancelled(&inner.db, room, config.retry).await?);
     }
-    let fill = if marked == marked_max as u64 || due.len() as i64 == batch_max {
-        BatchFill::Full
-    } else if marked > 0 || !due.is_empty() {
-        BatchFill::Partial
-    } else {
-        BatchFill::Empty
-    };
+    let is_full = marked == marked_max as u64 || due.len() as i64 == batch_max;
 
     // The provider is not asked again about a payment that waits for its concert.
     due.retain(|due| !backlog.contains(&due.intent));
@@ -118,7 +92,8 @@ async fn handle_batch(
         let job = PaymentJob::Release { concert_id, entry, cancelled: false };
         backlog.add(BacklogQueue::Locking(concert_id), format!("{concert_id}/{entry}"), job);
     }
-    applied.map(|()| fill)
+    applied?;
+    Ok(if is_full { NextRound::AT_ONCE } else { NextRound::WhenDue(config.poll) })
 }
 
 async fn apply_verdicts(

@@ -6,6 +6,7 @@
 use crate::limits::WEBHOOK_CALLS_COUNTED_MAX;
 use std::time::{Duration, Instant};
 use store::db::Db;
+use store::db::background::NextRound;
 use store::db::batcher::DbBatcher;
 use store::payment_pace;
 
@@ -54,6 +55,11 @@ impl FollowUpPace {
     /// Time until the next batch may begin.
     pub(super) fn pause(&self) -> Duration {
         self.next_at.saturating_duration_since(Instant::now())
+    }
+
+    /// The round after a batch.
+    pub(super) fn next_round(&self, was_full: bool) -> NextRound {
+        if was_full { NextRound::After(self.pause()) } else { NextRound::WhenDue(self.pause()) }
     }
 }
 

@@ -16,6 +16,7 @@ mod backlog;
 mod batch_sale;
 pub mod cards;
 mod context;
+mod event_store;
 mod expiry;
 mod follow_ups;
 pub mod refunds;

@@ -13,31 +13,24 @@ use super::sql::store_events;
 use crate::limits::RESTORE_PAGE_PAYMENTS;
 use crate::provider::provider_event::{PaymentMetadata, ProviderEvent, ProviderEventKind};
 use crate::provider::{PaymentPage, ProviderPayment, ProviderStatus};
+use store::db::background::NextRound;
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 /// Works on the search, whenever there is one, until `shutdown`.
 pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
-    let mut pace = FollowUpPace::new(1);
-    loop {
-        let searched = search_page(payments, &mut pace).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "payments.restore_search_postponed");
-            false
-        });
-        let rest = if searched { pace.pause() } else { payments.0.config.retry };
-        if !payments.0.rest(shutdown, None, rest).await {
-            return;
-        }
-    }
+    let task = payments.task("restore_search", WorkKind::RestoreSearch);
+    let state = (payments, FollowUpPace::new(1));
+    task.run(shutdown, state, |(payments, pace)| Box::pin(search_page(payments, pace))).await;
 }
 
-/// Returns whether a page was due.
 async fn search_page(
     payments: &PaymentService,
     pace: &mut FollowUpPace,
-) -> Result<bool, SearchError> {
+) -> Result<NextRound, SearchError> {
     let inner = &*payments.0;
     let Some(search) = restore_search::claim(&inner.db, PAGE_LEASE).await? else {
-        return Ok(false);
+        return Ok(NextRound::WHEN_DUE);
     };
     pace.count(&inner.db, 1).await;
     let (opened_s, after) = (search.opened_s.clone(), search.position.as_deref());
@@ -62,8 +55,8 @@ async fn search_page(
     let events: Vec<ProviderEvent> = paid.into_iter().zip(booked).filter_map(event).collect();
     if !events.is_empty() {
         store_events(&inner.db, &events).await?;
-        inner.arrived.notify_one();
-        inner.reversed.notify_one();
+        inner.db.wake(WorkKind::PaymentEvents);
+        inner.db.wake(WorkKind::Reversals);
     }
 
     match last {
@@ -73,7 +66,7 @@ async fn search_page(
             tracing::info!("payments.restore_search_passed");
         }
     }
-    Ok(true)
+    Ok(NextRound::After(pace.pause()))
 }
 
 /// Another region answers for the holds from before a write-off.

@@ -3,6 +3,7 @@
 
 use super::backlog::{self, PaymentBacklog};
 use super::context::PaymentContext;
+use super::event_store::EventStore;
 use super::refunds::{cancellation, reconcile, sender};
 use super::sales_speed::SalesSpeed;
 use super::sql::{AttachOutcome, PayableLookup, PaymentToAttach, RecheckSchedule};
@@ -16,11 +17,14 @@ use region_api::RegionName;
 use region_api::payment_provider::is_other_installation;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use store::db::Db;
+use store::db::background::BackgroundTask;
 use store::db::batcher::DbBatcher;
+use store::db::due_work::WorkKind;
 use store::node_keys::NodeKeys;
-use tokio::sync::{Notify, Semaphore};
+use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
 /// Payments opened at the same time; further requests queue in order. With a provider that needs
@@ -44,7 +48,7 @@ pub struct PaymentsConfig {
     pub keep: Duration,
     /// Checks of expired holds are spread over this time, to protect the provider from bursts.
     pub jitter: Duration,
-    /// Pause between two searches for work.
+    /// Pause between two searches for work, while no task wakes the others.
     pub poll: Duration,
     /// Pause before failed work is repeated. It grows with each failure.
     pub retry: Duration,
@@ -76,11 +80,6 @@ impl PaymentsConfig {
         }
     }
 
-    /// Pause after a search that found nothing, for work that may begin later.
-    pub(super) fn idle_poll(&self) -> Duration {
-        self.poll * 2
-    }
-
     /// Time for an attempt to charge a saved card, which waits for its turn and for a bank.
     pub(super) fn card_lease(&self) -> Duration {
         self.retry * 2
@@ -105,7 +104,7 @@ pub(super) struct ServiceState {
     pub(super) opening: Semaphore,
     /// Limits the connections that store refunds and disputes.
     pub(super) reconciling: Semaphore,
-    pub(super) sales_speed: SalesSpeed,
+    pub(super) sales_speed: Arc<SalesSpeed>,
     /// Reads the reservations that buyers want to pay, by concert and entry.
     pub(super) payables: DbBatcher<(i32, i64), PayableLookup>,
     /// Stores opened payments.
@@ -114,18 +113,12 @@ pub(super) struct ServiceState {
     pub(super) failed_openings: DbBatcher<(i32, i64), ()>,
     /// Sells to charged cards.
     pub(super) card_sales: DbBatcher<ProviderPayment, bool>,
-    /// Stores webhooks.
-    pub(super) webhooks: DbBatcher<ProviderEvent, ()>,
+    /// Stores webhooks, and tells whether each was a sale.
+    pub(super) webhooks: DbBatcher<ProviderEvent, bool>,
     /// Counts the calls to the provider that webhooks need.
     pub(super) webhook_calls: DbBatcher<(), ()>,
-    /// Notified when a webhook was stored.
-    pub(super) arrived: Notify,
-    /// Notified when a webhook about a refund or a dispute was stored.
-    pub(super) reversed: Notify,
-    /// Notified when a refund was stored.
-    pub(super) owed: Notify,
-    /// Notified when a buyer has entered a card for a draw.
-    pub(super) card_entered: Notify,
+    /// Whether [`PaymentService::run`] was called. Other nodes only store their webhooks.
+    applies_events: Arc<AtomicBool>,
 }
 
 impl PaymentService {
@@ -142,20 +135,23 @@ impl PaymentService {
         context: Arc<dyn PaymentContext>,
         config: PaymentsConfig,
     ) -> Self {
+        let store = EventStore {
+            db: db.clone(),
+            context: context.clone(),
+            sells: Arc::default(),
+            sales_speed: Arc::default(),
+        };
         Self(Arc::new(ServiceState {
+            applies_events: store.sells.clone(),
+            sales_speed: store.sales_speed.clone(),
             opening: Semaphore::new(OPENING_MAX),
             reconciling: Semaphore::new(crate::limits::RECONCILING_MAX),
-            sales_speed: SalesSpeed::default(),
             payables: start::reading_task(db.clone(), context.clone()),
-            arrived: Notify::new(),
-            reversed: Notify::new(),
-            owed: Notify::new(),
-            card_entered: Notify::new(),
             openings: start::storing_task(db.clone()),
             webhook_calls: super::follow_ups::counting_task(db.clone()),
             failed_openings: start::keeping_task(db.clone(), config.keep),
             card_sales: batch_sale::card_sales_task(db.clone(), context.clone()),
-            webhooks: webhook::storing_task(db.clone()),
+            webhooks: store.start(),
             db,
             provider: Arc::new(provider),
             context,
@@ -183,6 +179,7 @@ impl PaymentService {
     /// Runs the background work until `shutdown`. Interrupted work is claimed again later.
     pub async fn run(&self, shutdown: CancellationToken) {
         let backlog = PaymentBacklog::default();
+        self.0.applies_events.store(true, Ordering::Relaxed);
         tokio::join!(
             backlog::run(self, &backlog, &shutdown),
             webhook::run(self, &backlog, &shutdown),
@@ -194,44 +191,12 @@ impl PaymentService {
             cards::jobs::run(self, &shutdown),
             sender::run(self, &shutdown)
         );
+        self.0.applies_events.store(false, Ordering::Relaxed);
     }
-}
 
-impl ServiceState {
-    /// Like [`pause`], but lasts while the region is idle.
-    pub(super) async fn rest(
-        &self,
-        shutdown: &CancellationToken,
-        wake: Option<&Notify>,
-        time: Duration,
-    ) -> bool {
-        pause_until(shutdown, wake, self.db.idle().pause(time)).await
-    }
-}
-
-/// Waits for `wake` or `at_most`. Returns `false` at shutdown.
-pub(super) async fn pause(
-    shutdown: &CancellationToken,
-    wake: Option<&Notify>,
-    at_most: Duration,
-) -> bool {
-    pause_until(shutdown, wake, tokio::time::sleep(at_most)).await
-}
-
-async fn pause_until(
-    shutdown: &CancellationToken,
-    wake: Option<&Notify>,
-    end: impl Future<Output = ()>,
-) -> bool {
-    let woken = async {
-        match wake {
-            Some(notify) => notify.notified().await,
-            None => std::future::pending().await,
-        }
-    };
-    tokio::select! {
-        () = shutdown.cancelled() => false,
-        () = end => true,
-        () = woken => true,
+    /// A background task of this service. Its rounds have claims, so they end before a shutdown.
+    pub(super) fn task(&self, name: &'static str, kind: WorkKind) -> BackgroundTask<'_> {
+        let task = BackgroundTask::on_work(name, &self.0.db, kind);
+        task.polling_every(self.0.config.poll).finishing()
     }
 }

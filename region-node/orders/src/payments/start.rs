@@ -14,7 +14,7 @@ use super::service::{OPENING_MAX, PaymentService, PaymentsConfig};
 use super::sql::{
     self, AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, settle,
 };
-use crate::limits::{CARD_TURN_WAIT_MAX, OPENING_STALLED_AFTER};
+use crate::limits::{CARD_TURN_WAIT_MAX, OPENING_RETRY_MAX, OPENING_STALLED_AFTER};
 use crate::provider::{NewPayment, NewPaymentPage, ProviderError, ProviderPayment, ReturnUrls};
 use common::http::Refusal;
 use deadpool_postgres::{PoolError, TimeoutType};
@@ -402,7 +402,9 @@ impl From<PaymentStartError> for Refusal {
             | PaymentStartError::OtherKind
             | PaymentStartError::PricesChanged
             | PaymentStartError::ChargingCard => Self::new(Code::Conflict, error.to_string()),
-            PaymentStartError::NotOpenYet(wait) => Self::overloaded(error.to_string()).retry(wait),
+            PaymentStartError::NotOpenYet(wait) => {
+                Self::overloaded(error.to_string()).retry(wait.min(OPENING_RETRY_MAX))
+            }
             PaymentStartError::Refused(_) => Self::internal(error),
             PaymentStartError::Unavailable(_) => {
                 Self::unavailable("the payment provider cannot be reached", error)

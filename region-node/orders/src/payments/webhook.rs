@@ -1,15 +1,15 @@
-//! Webhooks: verified, stored and acknowledged; applied afterwards, with retries.
+//! Webhooks: verified, stored and acknowledged. Most sales are made [while they are
+//! stored](super::event_store). All other events are applied afterwards, in batches, with retries.
 //!
-//! Thousands arrive within seconds when a sale opens. Webhooks that arrive together are stored in
-//! one transaction, and their sales are made in one transaction. Duplicates are acknowledged like
-//! the first delivery. The order of delivery does not matter, because each effect depends only on
-//! the current state of the database.
+//! Duplicates are acknowledged like the first delivery. The order of delivery does not matter,
+//! because each effect depends only on the current state of the database.
 
 use super::apply_report::SettleError;
 use super::backlog::{BacklogQueue, PaymentBacklog, PaymentJob};
 use super::batch_sale::BatchSaleOutcome;
+use super::event_store::to_report;
 use super::follow_ups::count_webhook_call;
-use super::service::{PaymentService, pause};
+use super::service::PaymentService;
 use super::sql::settle::PaymentReport;
 use super::sql::{self, last_payment};
 use crate::provider::ProviderError;
@@ -18,12 +18,11 @@ use crate::provider::stripe::{events, saved_cards, signature};
 use crate::settlement::archive::{self, LateEventRecord};
 use region_api::RegionName;
 use std::time::{Duration, Instant};
-use store::db::batcher::DbBatcher;
-use store::db::{Db, DbError};
+use store::db::DbError;
+use store::db::background::NextRound;
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
-/// Webhooks stored in one transaction.
-const STORE_MAX: usize = 256;
 /// Webhooks claimed per round, and sales per transaction: about ten milliseconds of database time.
 const CLAIM: usize = 256;
 /// Pause after sales, so that the next ones share a transaction. Short, because buyers poll once a
@@ -64,20 +63,6 @@ pub enum WebhookError {
     /// The database is unavailable: 503. The provider sends the webhook again.
     #[error(transparent)]
     Db(#[from] DbError),
-}
-
-/// Creates the task that stores webhooks. Those that arrive together share a transaction.
-pub(super) fn storing_task(db: Db) -> DbBatcher<ProviderEvent, ()> {
-    DbBatcher::spawn_for_crowd(STORE_MAX, move |events: Vec<ProviderEvent>| {
-        let db = db.clone();
-        async move {
-            let new = sql::store_events(&db, &events).await?;
-            metrics::counter!("boxoffice_webhooks_total", "repeat" => "no").increment(new);
-            metrics::counter!("boxoffice_webhooks_total", "repeat" => "yes")
-                .increment(events.len() as u64 - new);
-            Ok(vec![(); events.len()])
-        }
-    })
 }
 
 impl PaymentService {
@@ -137,10 +122,12 @@ impl PaymentService {
             return Err(WebhookError::Foreign(metadata.region.clone()));
         }
         fail::fail_point!("payments.webhook.before_store");
-        let task = event.kind.sold_ticket_change().map_or(&inner.arrived, |_| &inner.reversed);
-        inner.webhooks.run(event).await?;
+        let is_reversal = event.kind.sold_ticket_change().is_some();
+        let is_sold = inner.webhooks.run(event).await?;
         fail::fail_point!("payments.webhook.after_store");
-        task.notify_one();
+        if !is_sold {
+            inner.db.wake(if is_reversal { WorkKind::Reversals } else { WorkKind::PaymentEvents });
+        }
         Ok(())
     }
 
@@ -231,50 +218,33 @@ impl PaymentService {
     }
 }
 
-fn to_report(event: &ProviderEvent) -> PaymentReport<'_> {
-    PaymentReport {
-        intent: &event.intent,
-        amount: event.amount,
-        currency: &event.currency,
-        undone: false,
-        metadata: event.metadata.as_ref(),
-        event_id: Some(&event.event_id),
-    }
-}
-
 /// Applies stored webhooks until `shutdown`.
 pub(super) async fn run(
     payments: &PaymentService,
     backlog: &PaymentBacklog,
     shutdown: &CancellationToken,
 ) {
-    let inner = &*payments.0;
-    loop {
-        let begun = Instant::now();
-        // An unregistered database would refund payments whose tickets another one has sold.
-        let claimed = if inner.context.is_registered() {
-            sql::claim_events(&inner.db, CLAIM as i64, inner.config.retry).await
-        } else {
-            Ok(Vec::new())
-        };
-        let claimed = claimed.unwrap_or_else(|error| {
-            tracing::warn!(%error, "payments.webhooks_unreadable");
-            Vec::new()
-        });
-        let claimed_count = claimed.len();
-        fail::fail_point!("payments.webhook.after_claim");
-        if let Err(error) = payments.apply_events(backlog, claimed).await {
-            tracing::warn!(%error, "payments.webhooks_postponed");
-        }
-        inner.sales_speed.note_round(claimed_count, begun.elapsed());
-        let continues = match claimed_count {
-            0 => inner.rest(shutdown, Some(&inner.arrived), inner.config.poll).await,
-            CLAIM => !shutdown.is_cancelled(),
-            2..SMALL_ROUND => pause(shutdown, None, SELL_PAUSE * 3).await,
-            _ => pause(shutdown, None, SELL_PAUSE).await,
-        };
-        if !continues {
-            return;
-        }
+    let task = payments.task("payment_events", WorkKind::PaymentEvents);
+    let state = (payments, backlog);
+    task.run(shutdown, state, |(payments, backlog)| Box::pin(apply_batch(payments, backlog))).await;
+}
+
+async fn apply_batch(
+    payments: &PaymentService,
+    backlog: &PaymentBacklog,
+) -> Result<NextRound, DbError> {
+    let (inner, begun) = (&*payments.0, Instant::now());
+    // An unregistered database would refund payments whose tickets another one has sold.
+    if !inner.context.is_registered() {
+        return Ok(NextRound::WHEN_DUE);
     }
+    let claimed = sql::claim_events(&inner.db, CLAIM as i64, inner.config.retry).await?;
+    let count = claimed.len();
+    fail::fail_point!("payments.webhook.after_claim");
+    let applied = payments.apply_events(backlog, claimed).await;
+    inner.sales_speed.note_round(count, begun.elapsed());
+    applied?;
+
+    let pause = if (2..SMALL_ROUND).contains(&count) { SELL_PAUSE * 3 } else { SELL_PAUSE };
+    Ok(NextRound::after_batch(count as u64, CLAIM as u64, pause))
 }

@@ -8,7 +8,9 @@ use crate::limits::{
 use futures::future::BoxFuture;
 use inventory::holds::sales_rollup::sql::concerts_with_sales_to_roll_up;
 use region_api::VenueZone;
-use std::time::{Duration, Instant};
+use std::time::Instant;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
 use store::db::statements::statements;
 use store::db::{Db, DbError};
 use tokio::time::sleep;
@@ -23,22 +25,13 @@ ORDER BY concert_id, due_id LIMIT $2";
 
 /// Runs until shutdown. `shop_zone` is the zone of a concert that has none.
 pub async fn run(db: Db, shop_zone: VenueZone, shutdown: CancellationToken) {
-    let work = async {
-        loop {
-            let next_round = sleep(SUMMARY_INTERVAL);
-            if let Err(error) = run_round(&db, &shop_zone).await {
-                tracing::warn!(%error, "revenue.postponed");
-            }
-            next_round.await;
-            db.idle().pause(Duration::ZERO).await;
-        }
-    };
-    shutdown.run_until_cancelled(work).await;
+    let task = BackgroundTask::on_work("summaries", &db, WorkKind::Summaries);
+    task.run(&shutdown, (&db, shop_zone), |(db, zone)| Box::pin(run_round(db, zone))).await;
 }
 
 /// Gives each concert one batch, so that neither a large nor a failing one holds up the others.
-async fn run_round(db: &Db, shop_zone: &VenueZone) -> Result<(), DbError> {
-    let mut concert_id = i32::MIN;
+async fn run_round(db: &Db, shop_zone: &VenueZone) -> Result<NextRound, DbError> {
+    let (next_at, mut concert_id) = (Instant::now() + SUMMARY_INTERVAL, i32::MIN);
     while let Some(next) = load_due_concerts(db, concert_id, 1).await?.pop() {
         concert_id = next;
         let began = Instant::now();
@@ -50,7 +43,7 @@ async fn run_round(db: &Db, shop_zone: &VenueZone) -> Result<(), DbError> {
         let factor = if is_selling { SUMMARY_REST_FACTOR } else { 1 };
         sleep((worked * factor).min(SUMMARY_REST_MAX)).await;
     }
-    Ok(())
+    Ok(NextRound::WhenDue(next_at.saturating_duration_since(Instant::now())))
 }
 
 /// Adds the changes of each concert that has few, so that staff see what they have just done.

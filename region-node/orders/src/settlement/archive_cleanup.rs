@@ -6,32 +6,21 @@
 
 use super::{archive, archived_draws};
 use crate::limits::{DELETION_DELAY, DELETION_INTERVAL, SUMMARY_INTERVAL};
-use inventory::fencing::services::{RegionServices, RegionServicesError, backoff};
+use inventory::fencing::services::{RegionServices, RegionServicesError};
 use std::sync::Arc;
 use std::time::Duration;
+use store::db::background::BackgroundTask;
 use time::OffsetDateTime;
 use tokio_util::sync::CancellationToken;
 
 /// Runs until shutdown.
 pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
-    let (mut failures, mut forgotten_until) = (0, OffsetDateTime::UNIX_EPOCH);
-    let work = async {
-        loop {
-            match clean_up(&services, &mut forgotten_until).await {
-                Ok(()) => {
-                    failures = 0;
-                    let archived = services.concert_archived.notified();
-                    let _ = tokio::time::timeout(DELETION_INTERVAL, archived).await;
-                }
-                Err(error) => {
-                    failures += 1;
-                    tracing::warn!(%error, failures, "archive.deletion_postponed");
-                    tokio::time::sleep(backoff(failures)).await;
-                }
-            }
-        }
-    };
-    shutdown.run_until_cancelled(work).await;
+    let task = BackgroundTask::periodic("archive_cleanup", DELETION_INTERVAL);
+    let (task, state) = (task.woken_by(&services.concert_archived), OffsetDateTime::UNIX_EPOCH);
+    task.run(&shutdown, (&*services, state), |(services, forgotten_until)| {
+        Box::pin(clean_up(services, forgotten_until))
+    })
+    .await;
 }
 
 async fn clean_up(

@@ -10,6 +10,7 @@ use region_api::keys::KeyRing;
 use region_api::order_link::OrderKey;
 use region_api::wire::Invoice;
 use region_api::{OrderNumber, ReservationId};
+use store::db::background::BackgroundTask;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
 use store::node_keys::NodeKeys;
@@ -97,15 +98,8 @@ fn expected_key(
 
 /// Replaces the addresses of new recipients until `shutdown`.
 pub async fn run(db: Db, keys: Reloaded<NodeKeys>, shutdown: CancellationToken) {
-    let work = async {
-        loop {
-            if let Err(error) = replace_addresses(&db, &keys).await {
-                tracing::warn!(%error, "contacts.not_removed");
-            }
-            tokio::time::sleep(DELETION_INTERVAL).await;
-        }
-    };
-    shutdown.run_until_cancelled(work).await;
+    let task = BackgroundTask::periodic("invoice_recipients", DELETION_INTERVAL);
+    task.run(&shutdown, (db, keys), |(db, keys)| Box::pin(replace_addresses(db, keys))).await;
 }
 
 async fn replace_addresses(db: &Db, keys: &Reloaded<NodeKeys>) -> Result<(), DbError> {

@@ -13,6 +13,7 @@ use region_api::{RegionName, Timestamp};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::db::Db;
+use store::db::background::{BackgroundTask, NextRound};
 use tokio_util::sync::CancellationToken;
 
 use super::sql::inherited_tickets;
@@ -71,28 +72,29 @@ pub struct CopyCollector {
 impl CopyCollector {
     /// Runs until shutdown.
     pub async fn run(self, shutdown: CancellationToken) {
-        let (mut done, mut warned) = (BTreeSet::new(), BTreeSet::new());
-        let work = async {
-            loop {
-                for (region, written_off_at) in self.backups.inherited_by(&self.region) {
-                    let write_off = (region.clone(), written_off_at);
-                    // The list of the living regions arrives after the write-offs.
-                    if done.contains(&write_off) || !self.backups.is_living(&self.region) {
-                        continue;
-                    }
-                    let Err(error) = self.collect(&region, written_off_at).await else {
-                        done.insert(write_off);
-                        continue;
-                    };
-                    if warned.insert(write_off) {
-                        let error = format!("{error:#}");
-                        tracing::warn!(%region, error, "tickets.not_collected");
-                    }
-                }
-                tokio::time::sleep(self.db.idle().align(limits::TICKET_COPY_INTERVAL)).await;
+        let task = BackgroundTask::periodic("inherited_tickets", limits::TICKET_COPY_INTERVAL);
+        let state = (self, BTreeSet::new());
+        task.run(&shutdown, state, |(collector, done)| Box::pin(collector.collect_all(done))).await;
+    }
+
+    /// A region that fails does not keep the others from being collected.
+    async fn collect_all(
+        &self,
+        done: &mut BTreeSet<(RegionName, Timestamp)>,
+    ) -> anyhow::Result<NextRound> {
+        let mut result = Ok(NextRound::After(self.db.idle().align(limits::TICKET_COPY_INTERVAL)));
+        for write_off in self.backups.inherited_by(&self.region) {
+            // The list of the living regions arrives after the write-offs.
+            if done.contains(&write_off) || !self.backups.is_living(&self.region) {
+                continue;
             }
-        };
-        shutdown.run_until_cancelled(work).await;
+            let (region, written_off_at) = &write_off;
+            match self.collect(region, *written_off_at).await {
+                Ok(()) => drop(done.insert(write_off)),
+                Err(error) => result = Err(error.context(format!("collecting those of {region}"))),
+            }
+        }
+        result
     }
 
     async fn collect(&self, sold_by: &RegionName, written_off_at: Timestamp) -> anyhow::Result<()> {

@@ -8,6 +8,7 @@
 //!
 //! While both regions are idle, one conditional request replaces a round.
 
+use futures::FutureExt as _;
 use http::header::{ETAG, IF_NONE_MATCH};
 use http::{HeaderValue, StatusCode};
 use inventory::peers::backup_regions::BackupRegions;
@@ -17,6 +18,7 @@ use region_api::wire::invoice_copies::InvoiceCopy;
 use region_api::wire::{CopyPosition, TicketChangesAnswer, TicketChangesRequest};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use store::db::background::{BackgroundTask, NextRound};
 use store::db::{Db, idle_watch};
 use tokio_util::sync::CancellationToken;
 
@@ -52,6 +54,18 @@ struct IdleRound {
     position: CopyPosition,
 }
 
+/// The result of the latest round.
+#[derive(Default)]
+enum CopierState {
+    /// There was none since this region became the backup region.
+    #[default]
+    Unassigned,
+    Copying,
+    Failing,
+    /// The copies count as complete until one of the regions has committed anything, or fails.
+    Idle(IdleRound),
+}
+
 /// Copies the tickets of `copied`.
 pub struct TicketCopier {
     /// The region's database.
@@ -65,73 +79,71 @@ pub struct TicketCopier {
 impl TicketCopier {
     /// Runs until shutdown.
     pub async fn run(self, shutdown: CancellationToken) {
-        let work = async {
-            loop {
-                self.copy_while_assigned().await;
-                self.pause().await;
-            }
-        };
-        shutdown.run_until_cancelled(work).await;
+        let task = BackgroundTask::periodic("ticket_copies", limits::TICKET_COPY_INTERVAL);
+        task.run(&shutdown, (self, CopierState::default()), |(copier, state)| {
+            Box::pin(copier.run_round(state).never_error())
+        })
+        .await;
     }
 
-    async fn pause(&self) {
-        tokio::time::sleep(self.db.idle().align(limits::TICKET_COPY_INTERVAL)).await;
-    }
-
-    async fn copy_while_assigned(&self) {
-        let region = &self.copied.region;
-        let (mut is_first, mut is_failing) = (true, false);
-        while self.backups.must_copy(region) {
-            let (began, mut idle_round) = (Instant::now(), None);
-            let mut progress = self.copy_next_pages(&mut idle_round).await;
-
-            if matches!(progress, Ok(CopyProgress::Complete)) {
-                self.backups.set_copy_age(region, Some(began.elapsed()));
-                progress = self.copy_invoices().await;
-            } else if is_first {
-                // A restart must not make old copies look new.
-                let age = ticket_copies::time_since_change(&self.db, region).await;
-                self.backups.set_copy_age(region, Some(age.unwrap_or(Duration::ZERO)));
-            }
-            if let (Err(error), false) = (&progress, is_failing) {
-                let error = format!("{error:#}");
-                tracing::warn!(%region, error, "tickets.not_copied");
-            }
-            (is_first, is_failing) = (false, progress.is_err());
-
-            // No longer after a failure: until this region has reported its admissions, a region
-            // that returns admits nobody.
-            if !matches!(progress, Ok(CopyProgress::More)) {
-                self.pause().await;
-            }
-            if let (Ok(CopyProgress::Complete), Some(round)) = (progress, idle_round) {
-                self.wait_for_change(round).await;
-            }
+    async fn run_round(&self, state: &mut CopierState) -> NextRound {
+        let (region, began) = (&self.copied.region, Instant::now());
+        let pause = || NextRound::After(self.db.idle().align(limits::TICKET_COPY_INTERVAL));
+        if !self.backups.must_copy(region) {
+            *state = CopierState::Unassigned;
+            self.backups.set_copy_age(region, None);
+            return pause();
         }
-        self.backups.set_copy_age(region, None);
-    }
-
-    /// Counts the copies as complete until one of the regions has committed anything, or fails.
-    async fn wait_for_change(&self, IdleRound { own_tag, peer_tag, position }: IdleRound) {
-        let PeerClient { region, address, .. } = &self.copied;
-        let Ok(url) = address.join("/v1/tickets/changes") else { return };
-        let message =
-            TicketChangesRequest { copied: Some(position), used: Vec::new(), more_used: false };
-        // `is_lost` comes before the tag, so that no admission is added after this empty report.
-        while self.backups.must_copy(region)
-            && !self.backups.is_lost(region)
-            && idle_watch::read_tag(&self.db).await.as_ref() == Some(&own_tag)
+        if let CopierState::Idle(round) = state
+            && self.is_unchanged(round).await
         {
-            let began = Instant::now();
-            let request = self.copied.http().post(url.clone()).json(&message);
-            let request = request.header(IF_NONE_MATCH, peer_tag.clone());
-            let sent = request.timeout(inventory::limits::PEER_CHECK_TIMEOUT).send().await;
-            if !sent.is_ok_and(|answer| answer.status() == StatusCode::NOT_MODIFIED) {
-                return;
-            }
             self.backups.set_copy_age(region, Some(began.elapsed()));
-            self.pause().await;
+            return pause();
         }
+
+        let (began, mut idle_round) = (Instant::now(), None);
+        let mut progress = self.copy_next_pages(&mut idle_round).await;
+        if matches!(progress, Ok(CopyProgress::Complete)) {
+            self.backups.set_copy_age(region, Some(began.elapsed()));
+            progress = self.copy_invoices().await;
+        } else if matches!(state, CopierState::Unassigned) {
+            // A restart must not make old copies look new.
+            let age = ticket_copies::time_since_change(&self.db, region).await;
+            self.backups.set_copy_age(region, Some(age.unwrap_or(Duration::ZERO)));
+        }
+
+        *state = match (&progress, idle_round) {
+            (Err(error), _) => {
+                if !matches!(state, CopierState::Failing) {
+                    tracing::warn!(%region, error = format!("{error:#}"), "tickets.not_copied");
+                }
+                CopierState::Failing
+            }
+            (Ok(CopyProgress::Complete), Some(round)) => CopierState::Idle(round),
+            (Ok(_), _) => CopierState::Copying,
+        };
+        // No longer after a failure: until this region has reported its admissions, a region that
+        // returns admits nobody.
+        if matches!(progress, Ok(CopyProgress::More)) { NextRound::AT_ONCE } else { pause() }
+    }
+
+    /// Whether neither region has committed anything since a round.
+    async fn is_unchanged(&self, IdleRound { own_tag, peer_tag, position }: &IdleRound) -> bool {
+        let PeerClient { region, address, .. } = &self.copied;
+        let Ok(url) = address.join("/v1/tickets/changes") else { return false };
+        // `is_lost` comes before the tag, so that no admission is added after this empty report.
+        if self.backups.is_lost(region)
+            || idle_watch::read_tag(&self.db).await.as_ref() != Some(own_tag)
+        {
+            return false;
+        }
+
+        let copied = Some(position.clone());
+        let message = TicketChangesRequest { copied, used: Vec::new(), more_used: false };
+        let request = self.copied.http().post(url).json(&message);
+        let request = request.header(IF_NONE_MATCH, peer_tag.clone());
+        let sent = request.timeout(inventory::limits::PEER_CHECK_TIMEOUT).send().await;
+        sent.is_ok_and(|answer| answer.status() == StatusCode::NOT_MODIFIED)
     }
 
     /// Copies the next changes of the region's own tickets, and of those that it has inherited.

@@ -3,11 +3,13 @@
 //!
 //! One task per node owns the [`TraceFollower`]. Nodes share the work by claiming rows.
 
+use futures::FutureExt as _;
 use region_api::ReservationId;
 use region_api::wire::{GrantSource, OrderHistory, OrderStep};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::sync::Arc;
+use store::db::background::BackgroundTask;
 use store::db::{Db, DbError};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
@@ -38,25 +40,30 @@ impl TraceFollower {
 
     /// Runs until shutdown, and once more then.
     pub async fn run(mut self, shutdown: CancellationToken) {
-        let (mut was_failing, mut is_last_round) = (false, false);
-        while !is_last_round {
-            shutdown.run_until_cancelled(tokio::time::sleep(limits::TRACE_INTERVAL)).await;
-            is_last_round = shutdown.is_cancelled();
-            self.sampler.refill();
-            let (mut spans, mut joined) = (Vec::new(), Vec::new());
-            while let Ok(event) = self.events.try_recv() {
-                match event {
-                    TraceEvent::Joined(trace) => joined.push(trace),
-                    TraceEvent::Answered(span) => spans.push(span),
-                }
+        let task = BackgroundTask::periodic("traces", limits::TRACE_INTERVAL).finishing();
+        task.run(&shutdown, (&mut self, false), |(follower, was_failing)| {
+            Box::pin(follower.run_round(was_failing).never_error())
+        })
+        .await;
+        self.run_round(&mut false).await;
+    }
+
+    /// Keeps its interval after a failure too, because each round permits further samples.
+    async fn run_round(&mut self, was_failing: &mut bool) {
+        self.sampler.refill();
+        let (mut spans, mut joined) = (Vec::new(), Vec::new());
+        while let Ok(event) = self.events.try_recv() {
+            match event {
+                TraceEvent::Joined(trace) => joined.push(trace),
+                TraceEvent::Answered(span) => spans.push(span),
             }
-            let followed = follow_traces(&self.db, &joined, &mut spans).await;
-            if let (Err(error), false) = (&followed, was_failing) {
-                tracing::warn!(%error, "trace.database_failed");
-            }
-            was_failing = followed.is_err();
-            self.exporter.export(&spans).await;
         }
+        let followed = follow_traces(&self.db, &joined, &mut spans).await;
+        if let (Err(error), false) = (&followed, *was_failing) {
+            tracing::warn!(%error, "trace.database_failed");
+        }
+        *was_failing = followed.is_err();
+        self.exporter.export(&spans).await;
     }
 }
 

@@ -4,6 +4,7 @@
 use super::payment_region::{ID_TEXT, LONG_HOLD_MS, PaymentRegion, WAIT_MAX};
 use serde_json::json;
 use std::time::Duration;
+use tokio_util::sync::CancellationToken;
 
 /// Fail points of the payment service. Each lies between two steps that a crash can separate.
 const FAIL_POINTS: &[&str] = &[
@@ -148,13 +149,22 @@ async fn a_crash_at_any_fail_point_neither_loses_nor_repeats_a_payment() {
         .await;
         // The task panics there. Its transaction is either rolled back or committed, and another
         // task continues.
-        fail::cfg(*point, "1*panic").unwrap();
+        let crashed = CancellationToken::new();
+        let crash = crashed.clone();
+        let panic_once = move || {
+            if !crash.is_cancelled() {
+                crash.cancel();
+                panic!("a crash at {point}");
+            }
+        };
+        fail::cfg_callback(*point, panic_once).unwrap();
         let first = region.start_background();
         buy_as_crowd(&region, 6, true).await;
-        let died = tokio::time::timeout(WAIT_MAX, first).await;
-        if !died.is_ok_and(|ended| ended.is_err()) {
+        if tokio::time::timeout(WAIT_MAX, crashed.cancelled()).await.is_err() {
             missed.push(*point);
         }
+        // The task that stores webhooks also sells, and is not a part of this one.
+        first.abort();
         fail::remove(*point);
         region.start_background();
         settle_and_check(&region).await;

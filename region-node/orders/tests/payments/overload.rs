@@ -203,3 +203,51 @@ async fn waiting_buyers_follow_a_new_limit_in_batches_for_which_the_caller_does_
     region.wait_until_true(is_spread).await;
     assert_eq!(region.query_number("SELECT count(DISTINCT xmin::text) FROM reservation").await, 2);
 }
+
+#[tokio::test]
+async fn waiting_buyers_get_the_openings_of_cancelled_holds_and_keep_the_end_of_their_own() {
+    let (region, pace) = (quiet_region().await, PaymentPace::default());
+    pace.set_own_limits(Some(2), None);
+    pace.follow_limits(&region.db).await.unwrap();
+    let crowd = "UPDATE provider_limit SET opened_until = now() + interval '3001 s';
+        INSERT INTO reservation (concert_id, entry, user_hash, arrival_ms, state, tier, quantity,
+            amount, commit_seq, held_at, pay_opens_at, hold_expires_at)
+        SELECT concert_id, n, gen_random_uuid(), n, 'held', 0, 1, 1, 1, now(),
+            now() + n * interval '1 s', now() + (600 + n) * interval '1 s'
+        FROM concert, generate_series(1, 3000) n;
+        UPDATE reservation SET state = 'cancelled' WHERE entry % 2 = 1 OR entry BETWEEN 1 AND 100";
+    region.sql.batch_execute(crowd).await.unwrap();
+
+    let wait_s = "SELECT extract(epoch FROM opened_until - now())::bigint FROM provider_limit";
+    tests::wait_until("the next hold needs to wait only for the remaining ones", async || {
+        pace.follow_limits(&region.db).await.unwrap();
+        region.query_number(wait_s).await <= 1_451
+    })
+    .await;
+    let wrong = "SELECT count(*) FROM (
+        SELECT *, pay_opens_at - lag(pay_opens_at) OVER (ORDER BY entry) AS gap
+        FROM reservation WHERE state = 'held'
+    ) r WHERE gap <> interval '1 s' OR hold_expires_at <> held_at + (600 + entry) * interval '1 s'";
+    assert_eq!(region.query_number(wrong).await, 0);
+}
+
+#[tokio::test]
+async fn a_webhook_is_answered_after_its_sale_and_also_if_that_fails() {
+    let region = PaymentRegion::new(10).await;
+    let states = "SELECT count(*) FROM webhook_event WHERE kind = 'succeeded'";
+    for (number, is_halted) in [(1, false), (2, true)] {
+        let entry = region.hold(1, LONG_HOLD_MS).await;
+        let started = region.start_payment(entry).await;
+        let halt = "UPDATE concert_lock SET halt_reason = CASE WHEN $1 THEN 'a test' END";
+        region.sql.execute(halt, &[&is_halted]).await.unwrap();
+        region.pay(&started, "pm_card_visa").await;
+        region.wait_until_true(&format!("SELECT ({states}) = {number}")).await;
+        assert_eq!(region.state(entry).await.0, if is_halted { "held" } else { "sold" });
+    }
+    let unclaimed = format!("{states} AND processed_at IS NOT NULL AND attempts = 0");
+    assert_eq!(region.query_number(&unclaimed).await, 1);
+
+    region.sql.execute("UPDATE concert_lock SET halt_reason = NULL", &[]).await.unwrap();
+    region.assert_books_balance().await;
+    assert_eq!(region.query_number("SELECT count(*) FROM ticket").await, 2);
+}

@@ -163,6 +163,36 @@ async fn a_claim_is_short_and_renewed_until_its_attempt_has_ended() {
     node.abort();
 }
 
+/// Refuses every fourth mail, with a text that PostgreSQL cannot store.
+struct PickyMailer(AtomicU64);
+
+impl NotificationSender for PickyMailer {
+    const CHANNEL: NotificationChannel = NotificationChannel::Mail;
+
+    async fn deliver(&self, _: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
+        Ok(match self.0.fetch_add(1, Ordering::Relaxed) % 4 {
+            0 => DeliveryResult::Refused("no\0".to_owned()),
+            _ => DeliveryResult::Delivered,
+        })
+    }
+}
+
+#[tokio::test]
+async fn mails_share_their_records_and_a_refused_one_changes_no_other() {
+    let (_database, db) = region_with_mails(&["order.paid"; 64]).await;
+    let mailer = PickyMailer(AtomicU64::new(0));
+    tokio::spawn(notifications::run(db.clone(), mailer, CancellationToken::new()));
+    let count = async |what: &str| -> i64 {
+        db.query_one(&format!("SELECT {what} FROM notification"), &[]).await.unwrap().get(0)
+    };
+    let waiting = "count(*) FILTER (WHERE state = 'waiting')";
+    wait_until("all mails have their result", async || count(waiting).await == 0).await;
+
+    assert_eq!(count("count(*) FILTER (WHERE state = 'delivered' AND attempts = 1)").await, 48);
+    assert_eq!(count("count(*) FILTER (WHERE state = 'failed' AND last_result = 'no')").await, 16);
+    assert_eq!(count("count(DISTINCT xmin::text)").await, 4);
+}
+
 /// Cannot read its mail from the database.
 struct InterruptedMailer(CancellationToken);
 

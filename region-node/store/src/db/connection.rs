@@ -5,7 +5,9 @@
 //! Futures are boxed, because the body of an `async fn` is compiled again wherever it is awaited.
 
 use super::DbError;
+use super::background::BackgroundTask;
 use super::concert_turns::{ConcertClient, ConcertTurns};
+use super::due_work::DueWork;
 use super::idle_watch::IdleWatch;
 use super::server_settings::SESSION_SETTINGS;
 use super::statements::for_each_concert;
@@ -257,6 +259,7 @@ pub struct Db {
     enabled_channels: EnabledChannels,
     pool: PoolChoice,
     idle: Arc<IdleWatch>,
+    due_work: Arc<DueWork>,
 }
 
 impl fmt::Debug for Db {
@@ -284,6 +287,7 @@ impl Db {
             enabled_channels: EnabledChannels::default(),
             pool: PoolChoice::Shared,
             idle: Arc::default(),
+            due_work: Arc::default(),
         };
         db.clone().find_primary().await;
         drop(db.client().await?);
@@ -370,6 +374,10 @@ impl Db {
         &self.idle
     }
 
+    pub(super) fn due_work(&self) -> &DueWork {
+        &self.due_work
+    }
+
     /// Channels for which transactions store notifications.
     pub fn enabled_channels(&self) -> EnabledChannels {
         self.enabled_channels
@@ -432,12 +440,14 @@ impl Db {
 
     /// Closes idle connections, until shutdown.
     pub async fn close_idle_connections(self, shutdown: CancellationToken) {
-        let pause = || tokio::time::sleep(IDLE_CONNECTION_LIFE / 2);
-        while shutdown.run_until_cancelled(pause()).await.is_some() {
-            for pool in self.servers.iter().flat_map(|it| [&it.shared, &it.reserved, &it.urgent]) {
+        let task = BackgroundTask::periodic("idle_connections", IDLE_CONNECTION_LIFE / 2);
+        task.run(&shutdown, self, |db| {
+            for pool in db.servers.iter().flat_map(|it| [&it.shared, &it.reserved, &it.urgent]) {
                 pool.retain(|_, metrics| metrics.last_used() < IDLE_CONNECTION_LIFE);
             }
-        }
+            Box::pin(async { Ok::<_, DbError>(()) })
+        })
+        .await;
     }
 
     /// Runs [`query`] on a pooled connection.

@@ -2,13 +2,14 @@
 //! Background tasks then skip their queries, whose answers would be the same as before.
 //!
 //! One task per node counts PostgreSQL's transactions twice a second. So no writer has to announce
-//! its work, and no message can be lost. Without that task, a region is never idle.
+//! its work, and no message can be lost. Without that task, a region is never idle. While it is not
+//! idle, the same task wakes those whose [work is due](super::due_work).
 //!
 //! Invariant: a check that fails or is late ends the idle time.
 
 pub(crate) mod sql;
 
-use super::{Db, DbError};
+use super::{Db, DbError, due_work};
 use crate::clock;
 use crate::limits::{
     IDLE_AFTER, IDLE_CHECK_INTERVAL, IDLE_PAUSE_MAX, IDLE_SEARCH_INTERVAL_MS, IDLE_WAKE_GAP,
@@ -85,7 +86,7 @@ impl IdleWatch {
     }
 
     /// Sleeps for `pause`, and then for as long as the region is idle. For a task whose work
-    /// `HAS_WORK` finds.
+    /// ends the idle time.
     pub async fn pause(&self, pause: Duration) {
         sleep(pause).await;
         if self.is_idle() {
@@ -164,6 +165,15 @@ struct IdleChecker {
 
 impl IdleChecker {
     async fn check(&mut self, db: &Db) -> Result<(), DbError> {
+        self.check_activity(db).await?;
+        if !db.idle().is_idle() && db.due_work().has_tasks() {
+            due_work::find(db, Duration::ZERO).await?.into_iter().for_each(|kind| db.wake(kind));
+        }
+        db.due_work().note_watched();
+        Ok(())
+    }
+
+    async fn check_activity(&mut self, db: &Db) -> Result<(), DbError> {
         let (watch, sample) = (db.idle(), CommitSample::read(db).await?);
         if self.previous.replace(sample).is_none_or(|it| !sample.is_unchanged_since(&it)) {
             watch.note_activity();

@@ -4,6 +4,7 @@
 use deadpool_postgres::GenericClient;
 use region_api::{RegionName, Revocation, SignIns};
 use store::concerts::concert_lock;
+use store::db::due_work::WorkKind;
 use store::db::{Db, DbError, ReadColumns as _, execute, to_i64};
 use tokio_postgres::Row;
 
@@ -13,7 +14,9 @@ pub async fn store(
     revocations: &[Revocation],
     regions: &[&RegionName],
 ) -> Result<(), DbError> {
-    insert(&db.client().await?, revocations, regions).await
+    insert(&db.client().await?, revocations, regions).await?;
+    db.wake(WorkKind::Revocations);
+    Ok(())
 }
 
 /// Stores a revocation by an operator and records the operator's name.
@@ -28,7 +31,9 @@ pub async fn store_by_operator(
     insert(&tx, &[revocation], regions).await?;
     let user = serde_json::json!({ "user_hash": revocation.user.to_uuid() });
     concert_lock::record_operator_action(&tx, operator, "revoke sessions", &user).await?;
-    Ok(tx.commit().await?)
+    tx.commit().await?;
+    db.wake(WorkKind::Revocations);
+    Ok(())
 }
 
 async fn insert(

@@ -12,7 +12,9 @@ use region_api::wire::messages::RecipientsQuestion;
 use region_api::{ConcertName, RegionName, Timestamp};
 use std::sync::Arc;
 use std::time::Duration;
-use store::db::Db;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
+use store::db::{Db, DbError};
 use store::node_keys::NodeKeys;
 use tokio_postgres::types::ToSql;
 use tokio_util::sync::CancellationToken;
@@ -20,7 +22,7 @@ use uuid::Uuid;
 
 /// Pause between two batches.
 const BATCH_INTERVAL: Duration = Duration::from_millis(250);
-/// Pause between two searches for new messages and due reminders.
+/// Pause between two searches for due reminders, and after a round in which all messages failed.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(3);
 
 /// Sends the messages and reminders of one region.
@@ -40,25 +42,25 @@ pub struct MessageSender {
 impl MessageSender {
     /// Runs until `shutdown`.
     pub async fn run(self, shutdown: CancellationToken) {
-        let work = async {
-            loop {
-                let is_busy = self.advance_all().await.unwrap_or_else(|error| {
-                    tracing::warn!(%error, "messages.unreadable");
-                    false
-                });
-                tokio::time::sleep(if is_busy { BATCH_INTERVAL } else { SEARCH_INTERVAL }).await;
-            }
-        };
-        shutdown.run_until_cancelled(work).await;
+        let reminders = BackgroundTask::periodic("reminders", SEARCH_INTERVAL);
+        let messages = BackgroundTask::on_work("messages", &self.db, WorkKind::Messages);
+        tokio::join!(
+            reminders.run(&shutdown, &self, |sender| Box::pin(sender.add_reminders())),
+            messages.run(&shutdown, &self, |sender| Box::pin(sender.advance_all())),
+        );
     }
 
-    /// Takes one step for each open message. Returns whether any went without an error.
-    async fn advance_all(&self) -> anyhow::Result<bool> {
+    async fn add_reminders(&self) -> Result<(), DbError> {
+        self.db.execute(sql::ADD_REMINDERS.sql, &[&(REMINDER_MS_MAX as i64)]).await.map(drop)
+    }
+
+    /// Takes one step for each open message.
+    async fn advance_all(&self) -> Result<NextRound, DbError> {
         let db = &self.db;
-        db.execute(sql::ADD_REMINDERS.sql, &[&(REMINDER_MS_MAX as i64)]).await?;
         let rows = db.query(sql::OPEN_MESSAGES.sql, &[&MESSAGE_PEER_WAIT.as_secs_f64()]).await?;
 
-        let mut is_busy = false;
+        let pause = if rows.is_empty() { Duration::ZERO } else { SEARCH_INTERVAL };
+        let mut next = NextRound::WhenDue(pause);
         for row in &rows {
             let message = OpenMessageRow::read(row);
             let step = match message.listed_to_entry {
@@ -66,13 +68,13 @@ impl MessageSender {
                 None => self.store_mails(&message).await,
             };
             match step {
-                Ok(()) => is_busy = true,
+                Ok(()) => next = NextRound::After(BATCH_INTERVAL),
                 Err(error) => {
                     tracing::warn!(concert.id = %message.concert, %error, "message.postponed");
                 }
             }
         }
-        Ok(is_busy)
+        Ok(next)
     }
 
     async fn list_recipients(&self, message: &OpenMessageRow, after: i64) -> anyhow::Result<()> {

@@ -4,6 +4,7 @@ use crate::limits::{self, DELIVERY_LEASE};
 use region_api::Timestamp;
 use std::ops::RangeInclusive;
 use std::time::Duration;
+use store::db::batcher::DbBatcher;
 use store::db::statements::statements;
 use store::db::{Db, DbError};
 use store::notifications::event::{NotificationChannel, NotificationEvent};
@@ -66,6 +67,7 @@ SELECT date_part('epoch', now() - min(created_at) FILTER (WHERE event = ANY ($1:
 FROM (SELECT * FROM notification WHERE channel = 'mail' AND state = 'waiting' ORDER BY try_after) n
 WHERE last_result IS NULL OR last_result !~ '(?<!554) [45][.][12][.][12]$'";
 
+    /// Kept for programs written against earlier releases.
     PUT_BACK finds ["notification_pkey(notification_id)"] = "
 UPDATE notification SET attempts = greatest(attempts - 1, 0),
     try_after = now() + make_interval(secs => $2::double precision)
@@ -80,7 +82,18 @@ WITH waiting AS MATERIALIZED (
 UPDATE notification SET state = 'failed', last_result = $2, try_after = now()
 WHERE ctid = ANY (ARRAY(SELECT ctid FROM waiting))";
 
-    /// A notification that another node has delivered meanwhile stays delivered.
+    /// A notification that another node has delivered meanwhile stays delivered. One that was not
+    /// tried keeps its last result.
+    RECORD_ALL finds ["notification_pkey(notification_id)"] = "
+UPDATE notification n SET (state, last_result, attempts, try_after) = (
+    SELECT CASE WHEN n.state = 'waiting' THEN ($2::text[])[place] ELSE n.state END,
+           coalesce(($3::text[])[place], CASE WHEN NOT ($4::boolean[])[place] THEN n.last_result END),
+           greatest(n.attempts - (NOT ($4::boolean[])[place])::integer, 0),
+           now() + make_interval(secs => ($5::double precision[])[place])
+    FROM array_position($1::uuid[], n.notification_id) place
+) WHERE notification_id = ANY ($1::uuid[])";
+
+    /// Kept for programs written against earlier releases.
     RECORD finds ["notification_pkey(notification_id)"] = "
 UPDATE notification SET state = CASE WHEN state = 'waiting' THEN $2 ELSE state END,
     last_result = $3,
@@ -269,11 +282,6 @@ pub(crate) async fn load_mail_ages(db: &Db) -> Result<WaitingMailAges, DbError> 
     Ok(WaitingMailAges::read(&db.query_one(MAIL_AGES.sql, &[&events]).await?))
 }
 
-/// Ends a claim without counting an attempt. The notification is due again after `pause`.
-pub(crate) async fn put_back(db: &Db, notification: Uuid, pause: Duration) -> Result<(), DbError> {
-    db.execute(PUT_BACK.sql, &[&notification, &pause.as_secs_f64()]).await.map(drop)
-}
-
 /// Gives up all waiting notifications of a channel.
 pub(crate) async fn give_up_all(
     db: &Db,
@@ -288,41 +296,86 @@ fn with_jitter(pause: Duration) -> Duration {
     pause.mul_f64(rand::random_range(0.9..1.1))
 }
 
-/// Records an attempt, and returns what follows. A throttling answer does not count. The mail of a
-/// hold is repeated until the end of the hold makes it obsolete.
+/// The end of a claim.
+pub(crate) struct AttemptRecord {
+    notification_id: Uuid,
+    pub(crate) state: NotificationState,
+    text: Option<String>,
+    /// Whether it uses up one of the attempts.
+    counts: bool,
+    pause: Duration,
+}
+
+impl AttemptRecord {
+    /// The notification is due again after `pause`.
+    pub(crate) fn untried(notification_id: Uuid, pause: Duration) -> Self {
+        let state = NotificationState::Waiting(pause);
+        Self { notification_id, state, text: None, counts: false, pause }
+    }
+
+    /// A throttling answer does not count. The mail of a hold is repeated until the end of the hold
+    /// makes it obsolete.
+    pub(crate) fn of(notification: &ClaimedNotification, result: &DeliveryResult) -> Self {
+        let age = OffsetDateTime::now_utc() - notification.created_at.to_datetime();
+        let age = Duration::try_from(age).unwrap_or_default();
+        let by_age = |least: Duration| (age / 10).clamp(least, limits::MAIL_PAUSE_MAX);
+        let is_hold = HOLD_EVENTS.contains(&notification.event.as_str());
+        let is_throttled = result.is_throttled() && age < limits::THROTTLED_MAIL_AGE_MAX;
+        let state = match result {
+            _ if is_throttled => {
+                let least = limits::THROTTLED_MAIL_PAUSE_MIN;
+                NotificationState::Waiting(if is_hold { least } else { by_age(least) })
+            }
+            DeliveryResult::Failed(_) if is_hold && notification.attempts > 1 => {
+                NotificationState::Waiting(by_age(limits::HOLD_MAIL_PAUSE_MIN))
+            }
+            _ => NotificationState::after(result, notification.attempts),
+        };
+
+        let text = match result {
+            DeliveryResult::Delivered | DeliveryResult::Obsolete => None,
+            // PostgreSQL would refuse the whole batch for this character.
+            DeliveryResult::Failed(text) | DeliveryResult::Refused(text) => {
+                Some(text.replace('\0', ""))
+            }
+        };
+        let pause = match state {
+            NotificationState::Waiting(pause) => with_jitter(pause),
+            _ => Duration::ZERO,
+        };
+        let notification_id = notification.notification_id;
+        Self { notification_id, state, text, counts: !is_throttled, pause }
+    }
+}
+
+/// Starts the task that records the attempts of one channel. Its pauses make deliveries end
+/// together, so the next ones begin together and share their reads.
+pub(crate) fn start_recording(db: &Db) -> DbBatcher<AttemptRecord, ()> {
+    let (db, most) = (db.clone(), limits::MAIL_CONNECTIONS_MAX);
+    DbBatcher::spawn_paced(most, limits::DELIVERY_RECORD_PAUSE, move |all: Vec<AttemptRecord>| {
+        let db = db.clone();
+        async move { record_all(&db, &all).await.map(|()| vec![(); all.len()]) }
+    })
+}
+
+pub(crate) async fn record_all(db: &Db, all: &[AttemptRecord]) -> Result<(), DbError> {
+    let ids: Vec<Uuid> = all.iter().map(|it| it.notification_id).collect();
+    let states: Vec<&str> = all.iter().map(|it| it.state.as_str()).collect();
+    let texts: Vec<Option<&str>> = all.iter().map(|it| it.text.as_deref()).collect();
+    let counts: Vec<bool> = all.iter().map(|it| it.counts).collect();
+    let pauses_s: Vec<f64> = all.iter().map(|it| it.pause.as_secs_f64()).collect();
+    db.execute(RECORD_ALL.sql, &[&ids, &states, &texts, &counts, &pauses_s]).await.map(drop)
+}
+
+/// Records an attempt, and returns what follows.
 pub async fn record_attempt(
     db: &Db,
     notification: &ClaimedNotification,
     result: &DeliveryResult,
 ) -> Result<NotificationState, DbError> {
-    let age = OffsetDateTime::now_utc() - notification.created_at.to_datetime();
-    let age = Duration::try_from(age).unwrap_or_default();
-    let by_age = |least: Duration| (age / 10).clamp(least, limits::MAIL_PAUSE_MAX);
-    let is_hold = HOLD_EVENTS.contains(&notification.event.as_str());
-    let is_throttled = result.is_throttled() && age < limits::THROTTLED_MAIL_AGE_MAX;
-    let state = match result {
-        _ if is_throttled => {
-            let least = limits::THROTTLED_MAIL_PAUSE_MIN;
-            NotificationState::Waiting(if is_hold { least } else { by_age(least) })
-        }
-        DeliveryResult::Failed(_) if is_hold && notification.attempts > 1 => {
-            NotificationState::Waiting(by_age(limits::HOLD_MAIL_PAUSE_MIN))
-        }
-        _ => NotificationState::after(result, notification.attempts),
-    };
-
-    let text = match result {
-        DeliveryResult::Delivered | DeliveryResult::Obsolete => None,
-        DeliveryResult::Failed(text) | DeliveryResult::Refused(text) => Some(text),
-    };
-    let pause = if let NotificationState::Waiting(pause) = state { pause } else { Duration::ZERO };
-    let values: [&(dyn ToSql + Sync); 4] =
-        [&notification.notification_id, &state.as_str(), &text, &with_jitter(pause).as_secs_f64()];
-    db.execute(RECORD.sql, &values).await?;
-    if is_throttled {
-        put_back(db, notification.notification_id, with_jitter(pause)).await?;
-    }
-    Ok(state)
+    let record = AttemptRecord::of(notification, result);
+    record_all(db, std::slice::from_ref(&record)).await?;
+    Ok(record.state)
 }
 
 #[cfg(test)]

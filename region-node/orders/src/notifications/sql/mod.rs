@@ -6,15 +6,16 @@
 //!   and none is sent for a change that was rolled back.
 //! - [`delivery`]: claims them for one node and records the attempts.
 //! - [`order`]: reads what a mail has to say. `draw_entry`: the same for reserves and losers.
+//!   `mail_reads`: these reads for several mails at once.
 //! - `order_links`, `moved_concerts`: mails on request, and about a new date or venue.
 //! - [`webhook_messages`]: messages to the seller's system, for operators.
 
 pub mod contact;
 #[doc(hidden)]
 pub mod contact_writer;
-pub(crate) mod current_concert;
 pub mod delivery;
 pub(crate) mod draw_entry;
+pub(crate) mod mail_reads;
 pub(crate) mod moved_concerts;
 pub mod order;
 pub mod order_links;

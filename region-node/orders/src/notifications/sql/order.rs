@@ -212,15 +212,6 @@ pub async fn load(
     load_in(db, concert_id, entry, refund, None).await
 }
 
-/// Loads only the buyer's e-mail address.
-pub(crate) async fn load_address(
-    db: &Db,
-    concert_id: i32,
-    entry: i64,
-) -> Result<Option<String>, DbError> {
-    Ok(db.query_opt(ADDRESS.sql, &[&concert_id, &entry]).await?.map(|row| row.get("email")))
-}
-
 /// Like [`load`], with the concert's texts in this language instead of the buyer's.
 pub(crate) async fn load_in(
     db: &Db,
@@ -229,7 +220,15 @@ pub(crate) async fn load_in(
     refund: Option<Uuid>,
     language: Option<&str>,
 ) -> Result<Option<ReservedOrder>, DbError> {
-    let row = db.query_opt(ORDER.sql, &[&concert_id, &entry, &refund]).await?;
+    read_in(db, db.query_opt(ORDER.sql, &[&concert_id, &entry, &refund]).await?, language).await
+}
+
+/// Reads a row of [`ORDER`].
+pub(super) async fn read_in(
+    db: &Db,
+    row: Option<Row>,
+    language: Option<&str>,
+) -> Result<Option<ReservedOrder>, DbError> {
     let Some(row) = row else { return Ok(None) };
     let seats = seat_maps::load_order_seats(db, &row).await?;
     ReservedOrder::read(&row, seats, language.unwrap_or_else(|| row.get("language"))).map(Some)

@@ -9,9 +9,11 @@ use super::sql::charges::{self, DueCharge};
 use super::sql::saved_cards::{self, CardKey, DueCardPage, DueCardWork};
 use super::turns::PlannedCalls;
 use crate::limits::{CARD_JOBS_MAX, CARD_JOBS_PAUSE, CARD_JOBS_SECONDS};
-use crate::payments::service::{PaymentService, pause};
+use crate::payments::service::PaymentService;
 use std::time::Instant;
 use store::db::DbError;
+use store::db::background::NextRound;
+use store::db::due_work::WorkKind;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
@@ -23,36 +25,33 @@ enum CardJob {
 
 /// Runs the jobs until `shutdown`.
 pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
-    let inner = &*payments.0;
-    if inner.provider.is_absent() {
+    if payments.0.provider.is_absent() {
         return;
     }
-    let (mut running, mut keep_at) = (JoinSet::new(), Instant::now());
-    loop {
-        while running.try_join_next().is_some() {}
-        let claimed =
-            claim_jobs(payments, running.len(), &mut keep_at).await.unwrap_or_else(|error| {
-                tracing::warn!(%error, "cards.jobs_unreadable");
-                Vec::new()
-            });
-        for job in claimed {
-            let payments = payments.clone();
-            running.spawn(async move {
-                if let Err(error) = do_job(&payments, job).await {
-                    tracing::warn!(%error, "cards.job_postponed");
-                }
-            });
-        }
+    let state = (payments, JoinSet::new(), Instant::now());
+    let task = payments.task("cards", WorkKind::Cards);
+    task.run(shutdown, state, |(payments, running, keep_at)| {
+        Box::pin(start_jobs(payments, running, keep_at))
+    })
+    .await;
+}
 
-        let continues = if running.is_empty() {
-            inner.rest(shutdown, Some(&inner.card_entered), inner.config.poll).await
-        } else {
-            pause(shutdown, None, CARD_JOBS_PAUSE.min(inner.config.poll)).await
-        };
-        if !continues {
-            return;
-        }
+async fn start_jobs(
+    payments: &PaymentService,
+    running: &mut JoinSet<()>,
+    keep_at: &mut Instant,
+) -> Result<NextRound, DbError> {
+    while running.try_join_next().is_some() {}
+    for job in claim_jobs(payments, running.len(), keep_at).await? {
+        let payments = payments.clone();
+        running.spawn(async move {
+            if let Err(error) = do_job(&payments, job).await {
+                tracing::warn!(%error, "cards.job_postponed");
+            }
+        });
     }
+    let pause = CARD_JOBS_PAUSE.min(payments.0.config.poll);
+    Ok(if running.is_empty() { NextRound::WHEN_DUE } else { NextRound::After(pause) })
 }
 
 /// Claims as many jobs as can soon have their turn beside the `running` ones. From `keep_at` on,

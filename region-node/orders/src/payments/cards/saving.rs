@@ -15,6 +15,7 @@ use region_api::wire::DrawSettings;
 use region_api::{Code, ConcertHasher, ConcertName, Money, UserHash};
 use std::collections::BTreeMap;
 use store::db::DbError;
+use store::db::due_work::WorkKind;
 use uuid::Uuid;
 
 /// A buyer's request to save a card for a draw.
@@ -197,7 +198,7 @@ impl PaymentService {
             return Err(WebhookError::Foreign(page.region));
         }
         saved_cards::check_now(&self.0.db, &page.id).await?;
-        self.0.card_entered.notify_one();
+        self.0.db.wake(WorkKind::Cards);
         Ok(())
     }
 }

@@ -6,33 +6,25 @@
 use super::sql::cancellation;
 use crate::payments::service::PaymentService;
 use store::db::DbError;
+use store::db::background::NextRound;
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 /// Processes cancellations until `shutdown`.
 pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
-    loop {
-        let more = void_next_batch(payments).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "cancellation.postponed");
-            false
-        });
-        if shutdown.is_cancelled()
-            || !more && !payments.0.rest(shutdown, None, payments.0.config.idle_poll()).await
-        {
-            return;
-        }
-    }
+    let task = payments.task("cancellations", WorkKind::Cancellations);
+    task.run(shutdown, payments, |payments| Box::pin(void_next_batch(payments))).await;
 }
 
-/// Returns whether a concert had work.
-async fn void_next_batch(payments: &PaymentService) -> Result<bool, DbError> {
+async fn void_next_batch(payments: &PaymentService) -> Result<NextRound, DbError> {
     let inner = &*payments.0;
     let Some(concert_id) = cancellation::claim(&inner.db, inner.config.retry).await? else {
-        return Ok(false);
+        return Ok(NextRound::WHEN_DUE);
     };
     let batch = cancellation::void_batch(&inner.db, concert_id, &*inner.context).await?;
     fail::fail_point!("cancellation.after_commit");
     inner.context.note_commit_seq(concert_id, batch.commit_seq);
-    inner.owed.notify_one();
+    inner.db.wake(WorkKind::Refunds);
     tracing::info!(
         concert.id = concert_id,
         orders = batch.orders,
@@ -40,5 +32,5 @@ async fn void_next_batch(payments: &PaymentService) -> Result<bool, DbError> {
         done = batch.is_done,
         "cancellation.batch_committed"
     );
-    Ok(true)
+    Ok(NextRound::AT_ONCE)
 }

@@ -8,7 +8,7 @@ use super::sql::disputes;
 use super::sql::reconcile::{self, ProviderReading, UnsentRefund};
 use crate::payments::apply_report::SettleError;
 use crate::payments::follow_ups::FollowUpPace;
-use crate::payments::service::{PaymentService, pause};
+use crate::payments::service::PaymentService;
 use crate::payments::sql::settle::PaymentReport;
 use crate::payments::sql::{mark_processed, webhooks};
 use crate::provider::provider_event::{PaymentMetadata, ProviderEvent, ProviderEventKind};
@@ -19,6 +19,8 @@ use futures::future::BoxFuture;
 use region_api::RegionName;
 use region_api::wire::reversal::ReversalSums;
 use store::db::DbError;
+use store::db::background::NextRound;
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 /// Events claimed per round. They are applied concurrently.
@@ -53,7 +55,7 @@ impl PaymentService {
         if let Some(reading) = self.read_payment(intent).await?
             && !self.apply_reading(&reading).await?.is_empty()
         {
-            self.0.owed.notify_one();
+            self.0.db.wake(WorkKind::Refunds);
         }
         Ok(())
     }
@@ -199,30 +201,27 @@ async fn apply_or_postpone(payments: &PaymentService, event: ProviderEvent) -> u
 
 /// Applies the stored events about refunds and disputes until `shutdown`.
 pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
+    let task = payments.task("reversals", WorkKind::Reversals);
+    let state = (payments, FollowUpPace::new(CLAIM));
+    task.run(shutdown, state, |(payments, pace)| Box::pin(apply_batch(payments, pace))).await;
+}
+
+async fn apply_batch(
+    payments: &PaymentService,
+    pace: &mut FollowUpPace,
+) -> Result<NextRound, DbError> {
     let inner = &*payments.0;
-    let (mut pace, retry) = (FollowUpPace::new(CLAIM), inner.config.retry);
-    loop {
-        let batch_max = inner.sales_speed.limit_refunds(pace.batch_max);
-        let claimed = match inner.context.is_registered() {
-            true => webhooks::claim_reversal_events(&inner.db, batch_max, retry).await,
-            false => Ok(Vec::new()),
-        };
-        let claimed = claimed.unwrap_or_else(|error| {
-            tracing::warn!(%error, "payments.webhooks_unreadable");
-            Vec::new()
-        });
-        let more = !claimed.is_empty();
-
-        let applying = claimed.into_iter().map(|event| apply_or_postpone(payments, event));
-        let calls = futures::future::join_all(applying).await.into_iter().sum();
-        pace.count(&inner.db, calls).await;
-
-        if !pause(shutdown, None, pace.pause()).await
-            || !more && !inner.rest(shutdown, Some(&inner.reversed), retry).await
-        {
-            return;
-        }
+    if !inner.context.is_registered() {
+        return Ok(NextRound::WHEN_DUE);
     }
+    let batch_max = inner.sales_speed.limit_refunds(pace.batch_max);
+    let claimed = webhooks::claim_reversal_events(&inner.db, batch_max, inner.config.retry).await?;
+    let is_full = claimed.len() as i64 == batch_max;
+
+    let applying = claimed.into_iter().map(|event| apply_or_postpone(payments, event));
+    let calls = futures::future::join_all(applying).await.into_iter().sum();
+    pace.count(&inner.db, calls).await;
+    Ok(pace.next_round(is_full))
 }
 
 impl From<ReconcileError> for Refusal {

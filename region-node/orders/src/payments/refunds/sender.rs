@@ -15,11 +15,14 @@ use super::sql::refunds::{self, OwedRefund};
 use super::stripe::{RefundAnswer, RefundRequest};
 use crate::limits::{REFUND_ATTEMPTS_MAX, REFUND_METRICS_PAUSE};
 use crate::payments::follow_ups::FollowUpPace;
-use crate::payments::service::{PaymentService, pause};
+use crate::payments::service::PaymentService;
 use crate::provider::ProviderError;
 use futures::StreamExt;
 use metrics::gauge;
 use region_api::wire::reversal::OpenRefundStatus;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
+use store::db::{Db, DbError};
 use tokio_util::sync::CancellationToken;
 
 /// Concurrent requests to the provider.
@@ -29,51 +32,45 @@ const CLAIM: i64 = 32;
 
 /// Processes refunds until `shutdown`.
 pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
+    let task = payments.task("refunds", WorkKind::Refunds);
+    let state = (payments, FollowUpPace::new(CLAIM));
+    task.run(shutdown, state, |(payments, pace)| Box::pin(send_batch(payments, pace))).await;
+}
+
+async fn send_batch(
+    payments: &PaymentService,
+    pace: &mut FollowUpPace,
+) -> Result<NextRound, DbError> {
     let inner = &*payments.0;
-    let mut pace = FollowUpPace::new(CLAIM);
-    loop {
-        // The lease must be longer than a call to the provider may take.
-        let lease = inner.config.retry;
-        let batch_max = inner.sales_speed.limit_refunds(pace.batch_max);
-        let claimed = refunds::claim_refunds(&inner.db, batch_max, lease).await;
-        let claimed = claimed.unwrap_or_else(|error| {
-            tracing::warn!(%error, "payments.refunds_unreadable");
-            Vec::new()
-        });
-        let more = !claimed.is_empty();
-        let look_ups = claimed.iter().filter(|owed| needs_reading(owed)).count() * READING_CALLS;
-        pace.count(&inner.db, claimed.len() + look_ups).await;
-        let requests = claimed.into_iter().map(|owed| refund(payments, owed));
-        futures::stream::iter(requests).buffer_unordered(AT_ONCE).for_each(async |()| {}).await;
-        let rest = pace.pause();
-        if shutdown.is_cancelled()
-            || !rest.is_zero() && !pause(shutdown, None, rest).await
-            || !more && !inner.rest(shutdown, Some(&inner.owed), inner.config.idle_poll()).await
-        {
-            return;
-        }
-    }
+    // The lease must be longer than a call to the provider may take.
+    let lease = inner.config.retry;
+    let batch_max = inner.sales_speed.limit_refunds(pace.batch_max);
+    let claimed = refunds::claim_refunds(&inner.db, batch_max, lease).await?;
+    let is_full = claimed.len() as i64 == batch_max;
+
+    let look_ups = claimed.iter().filter(|owed| needs_reading(owed)).count() * READING_CALLS;
+    pace.count(&inner.db, claimed.len() + look_ups).await;
+    let requests: Vec<_> = claimed.into_iter().map(|owed| refund(payments, owed)).collect();
+    futures::stream::iter(requests).buffer_unordered(AT_ONCE).collect::<()>().await;
+    Ok(pace.next_round(is_full))
 }
 
 /// Exports the number and the age of open refunds until `shutdown`.
 pub(crate) async fn export_metrics(payments: &PaymentService, shutdown: &CancellationToken) {
-    loop {
-        match open_refunds::count(&payments.0.db).await {
-            Ok(counts) => {
-                for status in OpenRefundStatus::ALL.map(OpenRefundStatus::as_str) {
-                    let open = counts.iter().find(|count| count.status == status);
-                    gauge!("boxoffice_open_refunds", "status" => status)
-                        .set(open.map_or(0.0, |open| open.refunds as f64));
-                    gauge!("boxoffice_oldest_open_refund_seconds", "status" => status)
-                        .set(open.map_or(0.0, |open| open.oldest_age_s));
-                }
-            }
-            Err(error) => tracing::warn!(%error, "payments.refunds_unreadable"),
-        }
-        if !pause(shutdown, None, REFUND_METRICS_PAUSE).await {
-            return;
-        }
+    let task = BackgroundTask::periodic("refund_metrics", REFUND_METRICS_PAUSE);
+    task.run(shutdown, &payments.0.db, |db| Box::pin(measure_open_refunds(db))).await;
+}
+
+async fn measure_open_refunds(db: &Db) -> Result<(), DbError> {
+    let counts = open_refunds::count(db).await?;
+    for status in OpenRefundStatus::ALL.map(OpenRefundStatus::as_str) {
+        let open = counts.iter().find(|count| count.status == status);
+        gauge!("boxoffice_open_refunds", "status" => status)
+            .set(open.map_or(0.0, |open| open.refunds as f64));
+        gauge!("boxoffice_oldest_open_refund_seconds", "status" => status)
+            .set(open.map_or(0.0, |open| open.oldest_age_s));
     }
+    Ok(())
 }
 
 fn needs_reading(owed: &OwedRefund) -> bool {

@@ -9,7 +9,7 @@
 
 use super::sql::cancellation;
 use super::sql::written_off::{self, LostPayment, PaymentSearch, RefundedCopy};
-use crate::payments::service::{PaymentService, pause};
+use crate::payments::service::PaymentService;
 use crate::provider::{
     PaymentPage, ProviderError, ProviderPayment, ProviderRefusal, ProviderStatus,
 };
@@ -17,6 +17,8 @@ use inventory::peers::backup_regions::BackupRegions;
 use region_api::{RegionName, Timestamp};
 use std::time::Duration;
 use store::db::DbError;
+use store::db::background::{BackgroundTask, NextRound};
+use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 /// Pause before the next search through the same payments.
@@ -48,16 +50,14 @@ impl PaymentService {
         if common::fail_points::is_switched_off("payments.written_off_refunds") {
             return shutdown.cancelled().await;
         }
-        loop {
-            let more = self.search_page(backups).await.unwrap_or_else(|error| {
-                tracing::warn!(%error, "payments.search_postponed");
-                false
-            });
-            if shutdown.is_cancelled() || !more && !pause(shutdown, None, self.0.config.retry).await
-            {
-                return;
-            }
-        }
+        let task = BackgroundTask::periodic("lost_payments", self.0.config.retry).finishing();
+        task.run(shutdown, (self, backups), |(payments, backups)| {
+            Box::pin(async move {
+                let more = payments.search_page(backups).await?;
+                Ok::<_, SearchError>(if more { NextRound::AT_ONCE } else { NextRound::WHEN_DUE })
+            })
+        })
+        .await;
     }
 
     /// Deals with the next copied tickets of cancelled concerts, or else with the next page of
@@ -72,7 +72,7 @@ impl PaymentService {
         for (region, written_off_at) in &regions {
             written_off::begin_search(&inner.db, region, *written_off_at).await?;
             if cancellation::refund_copies(&inner.db, region, *written_off_at).await? > 0 {
-                inner.owed.notify_one();
+                inner.db.wake(WorkKind::Refunds);
                 return Ok(true);
             }
         }
@@ -92,7 +92,7 @@ impl PaymentService {
             .collect();
         let refunds = written_off::refund_without_ticket(&inner.db, &paid).await?;
         if refunds > 0 {
-            inner.owed.notify_one();
+            inner.db.wake(WorkKind::Refunds);
             tracing::info!(region = search.region, refunds, "payments.lost_payments_refunded");
         }
         match last {

@@ -6,7 +6,8 @@
 
 use super::checkout::replace_session_ids;
 use super::settle::{PaidReservation, PaymentReport, paid_columns};
-use super::webhooks::MARK_PROCESSED;
+use super::webhooks::{self, MARK_PROCESSED};
+use crate::provider::provider_event::ProviderEvent;
 use deadpool_postgres::Transaction;
 use futures::try_join;
 use sale::payment::{PaymentAction, PaymentEvent, decide_payment};
@@ -151,6 +152,26 @@ pub async fn sell_paid(
     reports: &[PaymentReport<'_>],
     fencing: &(impl FencingSource + ?Sized),
 ) -> Result<BTreeSet<usize>, DbError> {
+    Ok(sell_and_store(db, reports, &[], fencing).await?.sold)
+}
+
+/// Result of [`sell_and_store`].
+#[derive(Default)]
+pub(crate) struct CommittedSales {
+    /// Indexes of the reports that were sales.
+    pub(crate) sold: BTreeSet<usize>,
+    /// Number of the events that were not stored before.
+    pub(crate) new_events: u64,
+}
+
+/// Like [`sell_paid`], and stores `unstored`: the events of the reports, if they have just arrived,
+/// and any others. Writes nothing without a sale.
+pub(crate) async fn sell_and_store(
+    db: &Db,
+    reports: &[PaymentReport<'_>],
+    unstored: &[ProviderEvent],
+    fencing: &(impl FencingSource + ?Sized),
+) -> Result<CommittedSales, DbError> {
     fencing.check_may_sell()?;
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
@@ -158,21 +179,27 @@ pub async fn sell_paid(
     let (sold, sales) = lock_paid_holds(&tx, reports).await?;
     if sales.is_empty() {
         tx.rollback().await?;
-        return Ok(sold);
+        return Ok(CommittedSales::default());
     }
     check_concerts(&tx, &sales, fencing).await?;
     let intents: Vec<&str> = sold.iter().map(|&index| reports[index].intent).collect();
     let events: Vec<&str> = sold.iter().filter_map(|&index| reports[index].event_id).collect();
     let orders = sales.iter().map(|sale| NotificationSubject::order(sale.concert_id, sale.entry));
-    try_join!(
+    let note_events = async {
+        match unstored {
+            [] => execute(&tx, MARK_PROCESSED.sql, &[&events]).await.map(|_| 0),
+            _ => webhooks::store_in(&tx, unstored, &events).await,
+        }
+    };
+    let ((), _, new_events, ()) = try_join!(
         sell(&tx, &sales, None),
         async { execute(&tx, SUCCEEDED.sql, &[&intents]).await },
-        async { execute(&tx, MARK_PROCESSED.sql, &[&events]).await },
+        note_events,
         store(&tx, db.enabled_channels(), NotificationEvent::OrderPaid, orders),
     )?;
     fail::fail_point!("payments.settle.before_commit");
     tx.commit().await?;
-    Ok(sold)
+    Ok(CommittedSales { sold, new_events })
 }
 
 /// Fails if one of the concerts is halted or fenced.

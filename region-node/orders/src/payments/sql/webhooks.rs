@@ -1,22 +1,36 @@
 //! Webhooks of the payment provider: stored first, then claimed by one node and applied.
 
 use crate::provider::provider_event::ProviderEvent;
+use deadpool_postgres::Transaction;
 use std::time::Duration;
 use store::db::seconds;
 use store::db::statements::statements;
-use store::db::{Db, DbError};
+use store::db::{Db, DbError, execute};
 use tokio_postgres::Row;
 
-statements! {
-    /// Nodes of release 76d8c98 fail a whole batch for a payload of a kind that they do not know.
-    /// So such a payload names a kind without effect, and the column has the true one. Sorted,
-    /// because batches with the same events wait for each other.
-    STORE_EVENTS finds [] = "
-INSERT INTO webhook_event (event_id, kind, payload)
+/// Nodes of release 76d8c98 fail a whole batch for a payload of a kind that they do not know. So
+/// such a payload names a kind without effect, and the column has the true one. Sorted, because
+/// batches with the same events wait for each other.
+macro_rules! store_events {
+    ($processed_at:literal) => {
+        concat!(
+            "
+INSERT INTO webhook_event (event_id, kind, payload, processed_at)
 SELECT event ->> 'event', event ->> 'kind',
        CASE WHEN event ->> 'kind' IN ('refund_changed', 'refund_failed')
-           THEN event || jsonb_build_object('kind', 'cancelled') ELSE event END
-FROM unnest($1::jsonb[]) event ORDER BY event ->> 'event' ON CONFLICT DO NOTHING";
+           THEN event || jsonb_build_object('kind', 'cancelled') ELSE event END, ",
+            $processed_at,
+            " FROM unnest($1::jsonb[]) event ORDER BY event ->> 'event' ON CONFLICT DO NOTHING"
+        )
+    };
+}
+
+statements! {
+    STORE_EVENTS finds [] = store_events!("NULL");
+
+    /// `$2` has the ids of the events that are applied in the same transaction.
+    STORE_WITH_SALES finds [] =
+        store_events!("CASE WHEN event ->> 'event' = ANY ($2::text[]) THEN now() END");
 
     IS_STORED finds ["webhook_event_pkey(event_id)"] = "
 SELECT FROM webhook_event WHERE event_id = $1";
@@ -42,9 +56,21 @@ WHERE event_id = ANY (ARRAY(
 
 /// Stores webhook events in one transaction. Returns how many are new.
 pub async fn store_events(db: &Db, events: &[ProviderEvent]) -> Result<u64, DbError> {
+    db.execute(STORE_EVENTS.sql, &[&to_json(events)?]).await
+}
+
+/// Like [`store_events`], in the transaction that applies the events `applied`.
+pub(super) async fn store_in(
+    tx: &Transaction<'_>,
+    events: &[ProviderEvent],
+    applied: &[&str],
+) -> Result<u64, DbError> {
+    execute(tx, STORE_WITH_SALES.sql, &[&to_json(events)?, &applied]).await
+}
+
+fn to_json(events: &[ProviderEvent]) -> Result<Vec<serde_json::Value>, DbError> {
     let events = events.iter().map(serde_json::to_value).collect::<Result<Vec<_>, _>>();
-    let events = events.map_err(|error| DbError::Corrupt(error.to_string()))?;
-    db.execute(STORE_EVENTS.sql, &[&events]).await
+    events.map_err(|error| DbError::Corrupt(error.to_string()))
 }
 
 /// Whether an event was received before.

@@ -1,5 +1,6 @@
 //! The two questions of the idle watch: whether anything was committed, and whether work is due.
 
+use crate::db::due_work::{self, WorkKind};
 use crate::db::statements::statements;
 use crate::db::{Db, DbError, ReadColumns as _};
 use crate::limits::IDLE_LOOK_AHEAD;
@@ -16,53 +17,16 @@ SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint
 FROM region";
 
 statements! {
-    /// Whether any task that rests in an idle region has work within `$1` seconds. In doubt, yes.
-    HAS_WORK finds [
-        "reservation_hold_end()", "sale_to_roll_up_pkey()", "outbox_pkey()", "invoice_due_pkey()",
-        "summary_due_pkey()", "notification_rank(try_after)", "webhook_event_open(try_after)",
-        "payment_open(check_after)", "payment_cancelled(check_after)", "refund_open(try_after)",
-        "card_charge_due()", "draw_card_check(check_after)", "draw_card_customer()",
-    ] = "
+    /// Whether the allocator or the sync task has work within `$1` seconds. In doubt, yes.
+    HAS_WORK finds [] = "
 SELECT coalesce(
-    (SELECT true FROM reservation WHERE state IN ('held', 'expiring')
-     ORDER BY hold_expires_at LIMIT 1),
-    (SELECT true FROM sale_to_roll_up ORDER BY concert_id LIMIT 1),
-    (SELECT true FROM outbox ORDER BY outbox_id LIMIT 1),
-    (SELECT true FROM invoice_due ORDER BY concert_id, due_id LIMIT 1),
-    (SELECT true FROM summary_due ORDER BY concert_id, due_id LIMIT 1),
-    (SELECT true FROM notification WHERE state = 'waiting' AND try_after <= soon
-     ORDER BY channel, delivery_rank(channel, event), try_after LIMIT 1),
-    (SELECT true FROM webhook_event WHERE processed_at IS NULL AND try_after <= soon
-     ORDER BY try_after LIMIT 1),
-    (SELECT true FROM payment WHERE status = 'open' AND check_after <= soon
-     ORDER BY check_after LIMIT 1),
-    (SELECT true FROM payment
-     WHERE status = 'cancelled' AND check_after < 'infinity' AND check_after <= soon
-     ORDER BY check_after LIMIT 1),
-    (SELECT true FROM refund WHERE done_at IS NULL AND try_after <= soon
-     ORDER BY try_after LIMIT 1),
-    (SELECT true FROM card_charge WHERE state = 'waiting' ORDER BY try_after LIMIT 1),
-    (SELECT true FROM draw_card WHERE session_at IS NOT NULL AND check_after <= soon
-     ORDER BY check_after LIMIT 1),
-    (SELECT true FROM draw_card WHERE customer IS NOT NULL ORDER BY draw, check_after LIMIT 1),
-    (SELECT true FROM restore_search WHERE try_after <= soon LIMIT 1),
-    (SELECT true FROM revocation_to_send LIMIT 1),
-    (SELECT true FROM list_due LIMIT 1),
     (SELECT true FROM staff_demand WHERE expires_at > now() LIMIT 1),
-    (SELECT true FROM picture WHERE jpeg IS NULL AND fetch_at <= soon ORDER BY fetch_at LIMIT 1),
-    (SELECT true FROM concert WHERE voiding_due_at <= soon ORDER BY voiding_due_at LIMIT 1),
-    (SELECT true FROM concert WHERE mailed_to_entry IS NOT NULL ORDER BY moved_at LIMIT 1),
     (SELECT true FROM concert WHERE closed_at IS NULL AND sale_closes_at <= soon
      ORDER BY sale_closes_at LIMIT 1),
     (SELECT true FROM concert WHERE closed_at IS NULL AND NOT has_queue AND sale_opens_at <= soon
      ORDER BY sale_opens_at LIMIT 1),
     (SELECT true FROM concert WHERE sale_opens_at > now() AND sale_opens_at <= soon
      ORDER BY sale_opens_at LIMIT 1),
-    (SELECT true FROM concert c WHERE draw_name IS NOT NULL AND closed_at IS NULL
-         AND (c.draw ->> 'entry_opens_at')::timestamptz <= soon
-         AND (SELECT d.state = 'done' AND d.mailed_to IS NULL FROM draw d
-              WHERE d.draw = c.draw_name) IS NOT TRUE
-     ORDER BY draw_name LIMIT 1),
     false) AS has_work
 FROM (SELECT now() + make_interval(secs => $1) AS soon) horizon";
 }
@@ -106,6 +70,11 @@ impl CommitSample {
 }
 
 pub(super) async fn has_work(db: &Db) -> Result<bool, DbError> {
+    // A region without mails stores messages too, and never sends them.
+    let has_task = |kind: &WorkKind| *kind != WorkKind::Messages || db.enabled_channels().mail;
+    if due_work::find(db, IDLE_LOOK_AHEAD).await?.iter().any(has_task) {
+        return Ok(true);
+    }
     Ok(db.query_one(HAS_WORK.sql, &[&IDLE_LOOK_AHEAD.as_secs_f64()]).await?.get("has_work"))
 }
 
