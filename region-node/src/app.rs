@@ -44,6 +44,7 @@ use queue::Queue;
 use region_api::VenueZone;
 use region_api::gate_pass::GateKey;
 use region_api::wire::InvoiceSeller;
+use sale::overload::OverloadLevel;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -187,6 +188,15 @@ impl fmt::Display for ReadinessProblem {
 }
 
 impl AppState {
+    /// How overloaded the node is. Tells the allocator too, which then paces its holds.
+    pub(crate) fn note_overload(&self) -> OverloadLevel {
+        let level = self.admission.overload_level();
+        if level != OverloadLevel::Normal {
+            self.allocator.hold_pace.note_overload();
+        }
+        level
+    }
+
     /// Whether an operator has drained this node or the whole region.
     pub fn is_draining(&self) -> bool {
         self.draining.load(Ordering::Relaxed) || self.services.arbiter_lease.is_draining()

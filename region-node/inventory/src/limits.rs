@@ -58,7 +58,7 @@ pub const TICKET_SUMS_INTERVALS: RangeInclusive<Duration> =
     Duration::from_secs(10)..=Duration::from_secs(30);
 /// That interval for each concert on sale: about a thousand times what its rows take to read.
 pub const TICKET_SUMS_PAUSE_PER_CONCERT: Duration = Duration::from_millis(15);
-/// Longest pause of a background task that finds no work, unless the whole region is idle.
+/// Longest pause of a background task that polls and finds no work.
 pub const IDLE_TASK_PAUSE: Duration = Duration::from_secs(1);
 /// Pages of lists that a node keeps, each up to a megabyte.
 pub const CACHED_LISTS_MAX: usize = 32;
@@ -154,8 +154,7 @@ pub const REVOCATIONS_MAX: usize = 1_000_000;
 /// Interval of reading all revocations, which drops expired ones. They are valid for at least a
 /// week.
 pub const REVOCATIONS_RELOAD: Duration = Duration::from_secs(3600);
-/// How often a node searches for revocations to send to another region. Normally a new revocation
-/// starts the search at once.
+/// Longest pause between two attempts to send revocations to another region.
 pub const REVOCATIONS_SEARCH: Duration = Duration::from_secs(5);
 /// Extension of a hold at the buyer's request, once: enough to look for another card. The next
 /// buyer waits as long.
@@ -203,6 +202,18 @@ pub const DRAWS_REPORTED_MAX: i64 = 32;
 pub(crate) const SLOWED_BATCH_MAX: usize = 5;
 /// Pause between these batches. An outage of ten minutes then makes 3,000 holds.
 pub(crate) const SLOWED_BATCH_PAUSE: Duration = Duration::from_secs(1);
+/// Holds per second that an overloaded node makes without any poll: Stripe's limit.
+pub(crate) const PACED_HOLDS_PER_S_MIN: f64 = 25.0;
+/// Holds that a concert may save up for one batch, unless it began with more: a second of a node.
+pub(crate) const PACED_HOLDS_SAVED_MAX: f64 = 500.0;
+/// Pause between two batches of such a concert, so that an overloaded node has few of them.
+pub(crate) const PACED_BATCH_PAUSE: Duration = Duration::from_millis(250);
+/// A node counts as overloaded for so long after a request has seen that.
+pub(crate) const OVERLOAD_NOTED_FOR: Duration = Duration::from_secs(2);
+/// Holds are paced for so long after it: time to double their rate with each of several polls.
+pub(crate) const HOLD_PACE_LIFE: Duration = Duration::from_secs(30);
+/// Reported holds of a concert that a node remembers: a megabyte. Forgotten ones count again.
+pub(crate) const REPORTED_HOLDS_KEPT_MAX: usize = 100_000;
 /// A hold of staff is sold at once. This is the time to repeat a request that was interrupted.
 pub(crate) const STAFF_HOLD: Duration = Duration::from_secs(120);
 

@@ -440,7 +440,7 @@ fn join_response(
     lookup: &ReservationLookup,
     status: StatusCode,
 ) -> (StatusCode, JoinAnswer) {
-    let overload = app.admission.overload_level();
+    let overload = app.note_overload();
     let place = lookup.place(view, id, overload);
     let mut url = String::with_capacity(app.public_url.len() + reservation.len() + 17);
     url.push_str(&app.public_url);

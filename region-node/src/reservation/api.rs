@@ -75,7 +75,7 @@ async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Ref
     };
     count_poll(app, &owned.view, &owned.id).await?;
     let lookup = offered_hold::look_up(app, parts, &owned).await?;
-    let (text, overload) = (text.to_owned(), app.admission.overload_level());
+    let (text, overload) = (text.to_owned(), app.note_overload());
     let shown =
         reservation_lookup::show_at_level(app, &owned.view, &owned.id, text, &lookup, overload);
     Ok(match lookup.progress_link(&owned.view, &owned.id, &shown) {

@@ -181,7 +181,7 @@ async fn show(
     let is_buyer = visitor.is_buyer(app, id);
     let page = if is_buyer { page } else { page.without_contact_form() };
     let page = page.with_billing(billing.as_ref());
-    let overload = app.admission.overload_level();
+    let overload = app.note_overload();
     let reservation = reservation_lookup::show_at_level(app, view, id, text, &lookup, overload);
     let now_ms = app.catalog.now_ms();
     let (now, language) = (Timestamp::from_ms(now_ms), &page.language().tag);

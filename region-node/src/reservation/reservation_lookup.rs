@@ -300,6 +300,9 @@ pub(crate) fn show_at_level(
     overload: OverloadLevel,
 ) -> Reservation {
     let (now, place) = (lookup.status(), lookup.place(view, id, overload));
+    if let (ReservationStatus::Held, Some(entry)) = (now, lookup.entry()) {
+        app.allocator.hold_pace.note_report(view.concert_id(), entry);
+    }
     let mut shown = Reservation {
         reservation: text,
         concert: id.concert.clone(),

@@ -30,7 +30,7 @@ pub(super) struct AllocatedConcert {
     /// Cursors that are decided in SQL and not yet trimmed in Redis.
     pub(super) to_trim: Vec<CursorMove>,
     pub(super) untrimmed_batches: usize,
-    /// When the last batch began, if payments failed to open then.
+    /// When the last batch began, if its size was limited.
     pub(super) slowed_at: Option<Instant>,
 }
 

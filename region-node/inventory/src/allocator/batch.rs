@@ -91,12 +91,9 @@ impl BatchDecider {
             trim_all(services, state).await?;
             return Ok(BatchProgress::none(NextBatch::AfterChange));
         }
-        let is_slowed = state.has_prices() && services.payment_pace.opening_watch().is_failing();
-        let is_early = state.slowed_at.is_some_and(|at| at.elapsed() < limits::SLOWED_BATCH_PAUSE);
-        if is_slowed && is_early {
+        let Some(size_max) = self.limit_batch(state) else {
             return Ok(BatchProgress::none(NextBatch::Soon));
-        }
-        state.slowed_at = is_slowed.then(Instant::now);
+        };
         if state.is_idle() {
             state.merged_queue.refill(&services.queue).await?;
         }
@@ -115,7 +112,7 @@ impl BatchDecider {
         // A few returned tickets need only the head of a long queue. The surplus is for requests
         // that take none.
         let size = if state.no_stock { available + limits::HOT_BATCH_MIN } else { BATCH_MAX };
-        let size = size.min(size_max(state));
+        let size = size.min(size_max);
         let mut batch =
             state.next.take().unwrap_or_else(|| PreparedBatch::of(state.merged_queue.take(size)));
         if batch.taken.len() < limits::HOT_BATCH_MIN && !state.is_idle() {
@@ -134,8 +131,33 @@ impl BatchDecider {
             let next = if state.is_idle() { NextBatch::AfterChange } else { NextBatch::Soon };
             return Ok(BatchProgress::none(next));
         }
-        let check = self.check_batch(state, &mut batch, slot).await?;
+        let check = self.check_batch(state, &mut batch, size_max, slot).await?;
         self.decide_taken(state, batch, check, slot).await
+    }
+
+    /// Requests in the concert's next batch: few while buyers could not use their holds, because
+    /// payments fail to open or polls wait. `None` if the batch has to wait.
+    fn limit_batch(&self, state: &mut AllocatedConcert) -> Option<usize> {
+        let ConcertRow { concert_id, definition, .. } = &state.concert;
+        // A gate has its own pace, and the winners of a draw get a mail.
+        let has_polls = definition.gate.is_none() && state.concert.draw.is_none();
+        let paced = self.allocator.hold_pace.allowed(*concert_id, definition.hold_ms);
+        let is_failing = self.services.payment_pace.opening_watch().is_failing();
+        let (size_max, pause) = match paced.filter(|holds| has_polls && *holds < BATCH_MAX) {
+            _ if is_failing && state.has_prices() => {
+                (limits::SLOWED_BATCH_MAX, limits::SLOWED_BATCH_PAUSE)
+            }
+            Some(holds) => (holds, limits::PACED_BATCH_PAUSE),
+            None => {
+                state.slowed_at = None;
+                return Some(BATCH_MAX);
+            }
+        };
+        if size_max == 0 || state.slowed_at.is_some_and(|at| at.elapsed() < pause) {
+            return None;
+        }
+        state.slowed_at = Some(Instant::now());
+        Some(size_max)
     }
 
     /// Decides a batch that was taken from the queue, and puts back what stays undecided.
@@ -180,6 +202,7 @@ impl BatchDecider {
         state.waitlist += batch.waitlisted as u64;
         if batch.is_committed {
             state.bound.taken = batch.places_taken;
+            self.allocator.hold_pace.note_holds(state.concert.concert_id, batch.holds);
         }
         state.no_stock = batch.no_stock;
         if batch.no_stock || batch.waitlisted == 0 {
@@ -206,9 +229,9 @@ impl BatchDecider {
         &self,
         state: &mut AllocatedConcert,
         batch: &mut PreparedBatch,
+        mut size_max: usize,
         slot: &mut TurnSlot<'_>,
     ) -> Result<CheckedBatch, RegionServicesError> {
-        let mut size_max = size_max(state);
         let Some(announcer) = &self.announcer else {
             return Ok(CheckedBatch { check: BuyerCheck::default(), size_max });
         };
@@ -326,11 +349,6 @@ impl BatchDecider {
         self.connections.put_back(connection);
         Ok((available.iter().sum::<u64>() as usize, has_waitlist))
     }
-}
-
-/// Requests in the concert's present batch.
-fn size_max(state: &AllocatedConcert) -> usize {
-    if state.slowed_at.is_some() { limits::SLOWED_BATCH_MAX } else { BATCH_MAX }
 }
 
 /// Trims everything that is decided in SQL and still in Redis.

@@ -6,6 +6,7 @@
 //! Invariant: the scheduler stops and the node's share becomes empty when a renewal fails.
 
 use super::concert_share::ConcertShare;
+use super::hold_pace::HoldPace;
 use super::scheduler::Allocator;
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
 use arc_swap::ArcSwap;
@@ -36,6 +37,9 @@ const STUCK_AFTER: StuckAfter =
 #[derive(Debug, Default)]
 pub struct AllocatorState {
     pub(super) share: ArcSwap<ConcertShare>,
+    /// Limits the holds while the node is overloaded.
+    #[doc(hidden)]
+    pub hold_pace: HoldPace,
 }
 
 impl AllocatorState {

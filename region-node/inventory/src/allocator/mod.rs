@@ -25,6 +25,8 @@
 //!
 //! A gate holds no more places than [`gate_pace`] allows. Housekeeping brings its next turn.
 //!
+//! An overloaded node makes no more holds than [`hold_pace`] allows.
+//!
 //! A region with others first asks them about the buyers of a batch, see [`buyer_check`]. Small
 //! batches of different concerts ask together, see [`announcer`], and are written together, see
 //! [`shared_transactions`].
@@ -41,6 +43,8 @@ mod concert_share;
 mod connections;
 mod decide;
 pub(crate) mod gate_pace;
+#[doc(hidden)]
+pub mod hold_pace;
 mod housekeeping;
 mod inspection;
 mod lanes;

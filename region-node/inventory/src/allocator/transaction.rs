@@ -50,6 +50,8 @@ pub(super) struct BatchInput {
 pub(super) struct BatchResult {
     /// Requests that were put on hold, rejected or added to the waitlist.
     pub(super) decided: usize,
+    /// Requests that were put on hold.
+    pub(super) holds: usize,
     /// Requests that were added to the waitlist.
     pub(super) waitlisted: usize,
     /// Places on the waitlist that are taken afterwards, by tier.
@@ -210,6 +212,7 @@ impl BatchInput {
                 + decided.non_holds.len()
                 + decided.waitlisted.len()
                 + decided.rejected_by_range.len(),
+            holds: decided.holds.len(),
             waitlisted: decided.waitlisted.len(),
             places_taken: places.taken(),
             undecided: queued.len() - taken.saturating_sub(from_waitlist),
