@@ -1,6 +1,6 @@
 //! The costs of a buyer, a poll and a purchase, from the JSON of `bench crowd` and `bench tour`.
 
-use super::limits::{FIGURE_MAX, FIGURES_MAX_BYTES};
+use super::limits::{FIGURE_MAX, FIGURES_MAX_BYTES, ROWS_SHARE};
 use crate::concert::import_file::decode_text;
 use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
@@ -43,6 +43,8 @@ pub(super) struct TourFigures {
     arbiters_s: f64,
     /// The times include the arrival of these people.
     people_per_order: f64,
+    /// Orders per second of one node. `None` in the output of earlier releases.
+    node_orders_per_s: Option<f64>,
 }
 
 /// The measurements that a plan uses.
@@ -149,6 +151,13 @@ impl CrowdFigures {
 }
 
 impl TourFigures {
+    /// PostgreSQL's time for an order at another rate of each node, as a share of the measured one.
+    /// A node's batches begin at fixed intervals, so more orders share the start of each statement.
+    pub(super) fn database_share_at(self, node_orders_per_s: f64) -> f64 {
+        let batches = self.node_orders_per_s.map_or(1.0, |it| (it / node_orders_per_s).min(1.0));
+        1.0 - (1.0 - ROWS_SHARE) * (1.0 - batches)
+    }
+
     fn of(lines: &[BenchLine]) -> Result<Self> {
         let seconds =
             |kind: &str| find(lines, &format!("{kind} per order"), "µs").map(|us| us / 1e6);
@@ -158,6 +167,7 @@ impl TourFigures {
             postgres_s: seconds("PostgreSQL")?,
             arbiters_s: seconds("arbiters")?,
             people_per_order: find(lines, "people per order", "count")?,
+            node_orders_per_s: find(lines, "orders of a node", "1/s").ok(),
         })
     }
 }

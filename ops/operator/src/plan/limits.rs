@@ -70,3 +70,6 @@ pub(super) const NODE_CONNECTIONS: u64 = 20;
 pub(super) const ALLOCATOR_CONNECTIONS: u64 = 16;
 /// Connections for migrations, backups and superusers.
 pub(super) const OPERATOR_CONNECTIONS: u64 = 10;
+/// Part of PostgreSQL's time in the tour that full batches do not save. The rows alone need less,
+/// but work for each concert keeps its small batches.
+pub(super) const ROWS_SHARE: f64 = 0.5;

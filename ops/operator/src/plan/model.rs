@@ -206,7 +206,11 @@ impl PlanAssumptions {
 
         let node = load(figures.nodes, self.processors);
         let redis = load(figures.redis, 1);
-        let database = load(figures.postgres, self.database_processors);
+        let node_orders = purchases.min(joins) / node.servers(joins, self.utilisation) as f64;
+        let tour = figures.tour.filter(|_| self.tour);
+        let mut postgres = figures.postgres;
+        postgres.purchase_s *= tour.map_or(1.0, |tour| tour.database_share_at(node_orders));
+        let database = load(postgres, self.database_processors);
         let proxy = load(figures.proxies.unwrap_or_default(), self.processors);
 
         let servers = |load: PeakLoad| load.servers(joins, self.utilisation);

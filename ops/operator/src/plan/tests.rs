@@ -201,6 +201,20 @@ fn the_needed_limits_of_the_provider_give_the_wanted_length_and_the_same_servers
 }
 
 #[test]
+fn a_tour_needs_less_of_the_database_for_an_order_if_its_nodes_fill_their_batches() {
+    let rate = json!({"bench": "tour", "name": "orders of a node", "value": 20, "unit": "1/s"});
+    let earlier = [bench_output(), tour_output()].concat();
+    let figures = format!("{earlier}{rate}");
+    let tour = CrowdFigures::parse(figures.as_bytes()).unwrap().tour.unwrap();
+    assert_eq!([5.0, 20.0, 40.0].map(|rate| tour.database_share_at(rate)), [1.0, 1.0, 0.75]);
+
+    let options = "--buyers 400000 --tickets 400000 --over 1m --within 1m --tour --processors 64 \
+                   --database-processors 1";
+    let databases = |figures: &str| plan_with(figures, options).unwrap().regions[0].databases;
+    assert!(databases(&figures) < databases(&earlier));
+}
+
+#[test]
 fn a_tour_counts_the_arrival_of_its_people_once() {
     let figures = [bench_output(), visit_output(), tour_output()].concat();
     for (options, expected_s) in [
