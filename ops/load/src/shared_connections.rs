@@ -68,6 +68,18 @@ impl SharedConnections {
         self.send(Method::POST, path, token, "application/json", body).await
     }
 
+    /// Sends any request with JSON.
+    #[doc(hidden)]
+    pub async fn call(
+        &self,
+        method: Method,
+        path: &str,
+        token: &str,
+        body: &str,
+    ) -> Result<HttpAnswer> {
+        self.send(method, path, token, "application/json", body).await
+    }
+
     /// Sends `POST` with the fields of a form.
     pub async fn post_form(&self, path: &str, form: &str) -> Result<HttpAnswer> {
         self.send(Method::POST, path, "", "application/x-www-form-urlencoded", form).await

@@ -147,9 +147,13 @@ impl TestCluster {
         smtp: SocketAddr,
         sections: &str,
         tls_keys: &str,
+        programs: Option<&Path>,
     ) -> Result<Self> {
         let folder = testing::temporary_folder("cluster")?;
-        let mut cluster = Self::start_servers(spec, folder, PostgresPurpose::Region, None).await?;
+        let mut cluster =
+            Self::start_servers(spec, folder, PostgresPurpose::Region, programs).await?;
+        // A build that can run a shop knows these sections.
+        cluster.plan.settings.omits_new_sections = false;
         cluster.plan.settings.smtp = Some(smtp);
         // As `init` configures regions that each have an endpoint at the provider.
         cluster.plan.settings.payment_keys = "webhooks_to_all_regions = true\n".to_owned();

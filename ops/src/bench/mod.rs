@@ -108,7 +108,8 @@ pub struct BenchOptions {
     /// Bench to run
     #[arg(value_enum)]
     pub name: BenchName,
-    /// Rounds; value and baseline alternate, and medians are printed. `fleet` has 9 by default
+    /// Rounds; value and baseline alternate, and medians are printed. `fleet` has 9 by default, and
+    /// `tour` has rounds only with `--programs`
     #[arg(long, default_value_t = 3, default_value_if("name", "fleet", "9"),
         value_parser = clap::value_parser!(u32).range(1..=50))]
     pub rounds: u32,
@@ -153,7 +154,7 @@ pub struct BenchOptions {
     /// Put HAProxy with TLS before each region of `crowd`
     #[arg(long)]
     pub tls: bool,
-    /// Compare `crowd` with the region-node and quota-arbiter in this folder, in alternating
+    /// Compare `crowd` or `tour` with the region-node and quota-arbiter in this folder, in alternating
     /// rounds; `--visit` also needs its edge
     #[arg(long, value_name = "FOLDER", value_parser = crowd::parse_programs)]
     pub programs: Option<PathBuf>,

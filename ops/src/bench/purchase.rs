@@ -50,9 +50,9 @@ const POLL_PAUSE: Duration = Duration::from_millis(700);
 const CONNECTIONS: usize = 1_024;
 
 /// The servers that buyers use.
-struct BuyerServers {
-    region: SharedConnections,
-    provider: SharedConnections,
+pub(super) struct BuyerServers {
+    pub(super) region: SharedConnections,
+    pub(super) provider: SharedConnections,
 }
 
 /// Runs the bench.
@@ -235,27 +235,43 @@ async fn buy_tickets(
 impl BuyerServers {
     /// Buys one ticket as a new guest. Returns the number of polls.
     async fn buy_ticket(&self, concert: &str) -> Result<u64> {
+        let (token, path, polls) = self.hold_ticket(concert).await?;
+        Ok(polls + self.pay(&token, &path).await?)
+    }
+
+    /// Returns the token of a new guest.
+    pub(super) async fn begin_session(&self) -> Result<String> {
         let session: SessionAnswer = self.region.post("/v1/session", "", "{}").await?.read()?;
-        let token = session.session.as_str();
+        Ok(session.session)
+    }
+
+    /// Gets a hold as a new guest. Returns the token, the hold's path and the number of polls.
+    pub(super) async fn hold_ticket(&self, concert: &str) -> Result<(String, String, u64)> {
+        let token = self.begin_session().await?;
         let join = format!(r#"{{"request_id":"{}","quantity":1,"tiers":["A"]}}"#, Uuid::new_v4());
         let path = format!("/v1/concerts/{concert}/reservations");
-        let joined: JoinAnswer = self.region.post(&path, token, &join).await?.read()?;
+        let joined: JoinAnswer = self.region.post(&path, &token, &join).await?.read()?;
         let path = format!("/v1/reservations/{}", joined.reservation);
-        let (_, first_polls) = self.poll(&path, token, ReservationStatus::Held).await?;
+        let (_, polls) = self.poll(&path, &token, ReservationStatus::Held).await?;
+        Ok((token, path, polls))
+    }
+
+    /// Pays a hold, and fetches its ticket. Returns the number of polls.
+    pub(super) async fn pay(&self, token: &str, path: &str) -> Result<u64> {
         let payment = self.region.post(&format!("{path}/payment"), token, "").await?;
         let payment: PaymentAnswer = payment.read()?;
         let secret = payment.client_secret.context("the payment has no client secret")?;
         let form = format!("client_secret={secret}&payment_method=pm_card_visa");
         let confirm = format!("/v1/payment_intents/{}/confirm", payment.intent);
         self.provider.post_form(&confirm, &form).await?.check()?;
-        let (sold, polls) = self.poll(&path, token, ReservationStatus::Sold).await?;
+        let (sold, polls) = self.poll(path, token, ReservationStatus::Sold).await?;
         let ticket = sold.tickets.first().context("a sold reservation has no ticket")?;
         self.region.get(&format!("/v1/tickets/{ticket}"), token).await?.read::<Ticket>()?;
-        Ok(first_polls + polls)
+        Ok(polls)
     }
 
     /// Polls a reservation until it has this status. Returns it with the number of polls.
-    async fn poll(
+    pub(super) async fn poll(
         &self,
         path: &str,
         token: &str,

@@ -3,11 +3,13 @@
 //!
 //! `options` gives the size, `stadium` and `dates` the concerts, and `servers` the cluster. `sale`
 //! opens the waves and causes the faults while `watch` takes samples. `checks` has the guarantees
-//! that must hold. A step that fails is reported, and the later ones still run.
+//! that must hold. A step that fails is reported, and the later ones still run. `costs` measures
+//! single kinds of work on the same cluster.
 
 mod chart;
 mod checks;
 mod command;
+mod costs;
 mod dates;
 mod day_after;
 mod figures;

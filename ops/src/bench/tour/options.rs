@@ -42,6 +42,10 @@ pub struct TourOptions {
     /// Add the cost of each SQL statement to these logs. Needs pg_stat_statements
     #[arg(long)]
     pub(super) statements: bool,
+    /// Instead of the sale of `tour`, measure its parts one by one: a quiet cluster, mails, waiting
+    /// lists and the provider's limit. Needs pg_stat_statements
+    #[arg(long)]
+    pub(super) costs: bool,
     /// Leave the cluster of `tour` running at the end, until Ctrl-C
     #[arg(long)]
     pub(super) keep: bool,

@@ -6,6 +6,7 @@ use super::command::run_ops;
 use super::figures::SaleFigures;
 use crate::bench::report::{BenchLimit, BenchResult};
 use anyhow::{Context as _, Result, ensure};
+use cluster::layout::REGIONS;
 use serde_json::Value;
 use std::path::Path;
 
@@ -41,6 +42,10 @@ pub(super) async fn compare(home: &Path, sale: &SaleFigures) -> Result<Vec<Bench
         results.push(result(&format!("{} per order", usage.kind), 1e6 * time_s / orders, "µs"));
         measured_s += time_s;
     }
+
+    let per_node = orders / REGIONS.len() as f64 / sale.sold_out_s;
+    results.push(result("servers per order", 1e6 * measured_s / orders, "µs"));
+    results.push(result("orders of a node", per_node, "1/s"));
 
     let planned_s = planned("/processor_time/arrival_s")? + planned("/processor_time/purchases_s")?;
     let error = 100.0 * (planned_s / measured_s - 1.0).abs();

@@ -13,6 +13,8 @@ const SOLD_MIN_PERCENT: f64 = 99.9;
 #[derive(Default)]
 pub(super) struct TourReport {
     is_json: bool,
+    /// Whether its tables go to standard error.
+    is_note: bool,
     results: Vec<BenchResult>,
     printed: usize,
     failures: Vec<String>,
@@ -21,6 +23,10 @@ pub(super) struct TourReport {
 impl TourReport {
     pub(super) fn new(is_json: bool) -> Self {
         Self { is_json, ..Self::default() }
+    }
+
+    pub(super) fn as_notes() -> Self {
+        Self { is_note: true, ..Self::default() }
     }
 
     /// Prints JSON at once, so that an interrupted run keeps its results.
@@ -92,7 +98,9 @@ impl TourReport {
 
     /// Prints a table of the results that were added since the last call.
     pub(super) fn print(&mut self) {
-        if !self.is_json {
+        if self.is_note {
+            output::note(table(&self.results[self.printed..]));
+        } else if !self.is_json {
             output::line(table(&self.results[self.printed..]));
         }
         self.printed = self.results.len();

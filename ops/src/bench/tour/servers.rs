@@ -12,16 +12,18 @@ const SELLER: &str = "[seller]\nname = 'Tour'\naddress = 'Example Street 1'\nvat
 /// All buyers have addresses of this machine.
 const TLS_KEYS: &str = "[public.tls.clients]\nunlimited_networks = ['127.0.0.0/8']";
 
-/// Starts three regions whose nodes end TLS, and three arbiters.
+/// Starts three regions whose nodes end TLS, and three arbiters: of this build, or those in
+/// the folder `programs`.
 pub(super) async fn start(
     options: &BenchOptions,
     spec: TestClusterSpec,
     smtp: SocketAddr,
+    programs: Option<&Path>,
 ) -> Result<TestCluster> {
     let spec = TestClusterSpec { worker_threads: Some(worker_threads(options)), ..spec };
-    let mut cluster = TestCluster::prepare_shop(spec, smtp, SELLER, TLS_KEYS).await?;
+    let mut cluster = TestCluster::prepare_shop(spec, smtp, SELLER, TLS_KEYS, programs).await?;
     for at in 0..cluster.regions.len() {
-        if options.tour.statements {
+        if options.tour.statements || options.tour.costs {
             let postgres = &mut cluster.regions[at].postgres;
             record_statements(postgres).await.context("loading pg_stat_statements")?;
         }
