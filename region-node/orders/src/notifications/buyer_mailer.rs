@@ -424,23 +424,29 @@ impl NotificationSender for BuyerMailer {
             mail = self.adapt_to_offer(mail, *concert_id, &order).await?;
         }
 
-        let mut files = Vec::new();
+        // All reads come before the drawing, which would take the mails of a batch apart.
+        let (mut files, mut invoices) = (Vec::new(), Vec::new());
         let receipt = || self.link(&order.signed_id, "/receipt", &order.contact.email);
         mail.invoice = buyer_mail::write_invoice_link(*event, &order, receipt);
         if mail.invoice.is_some() {
             let may_wait = invoice_seller(&self.frame.brand.seller).is_some();
-            let invoices =
+            let loaded =
                 invoice_files::load(&self.db, &self.reads, notification, &order, may_wait).await;
-            let Some(invoices) = invoices else { return Ok(DeliveryResult::postponed()) };
-            let drawing = invoice_files::render(invoices, &order.language, &self.time_zone);
-            files.extend(self.drawing.run(drawing).await);
+            let Some(loaded) = loaded else { return Ok(DeliveryResult::postponed()) };
+            invoices = loaded;
         }
         if mail.has_tickets {
             self.advise_new_pass(*event, &mut mail);
             match self.add_order_tickets(&mut mail, &order, state).await {
-                Ok(file) => files.insert(0, file),
+                Ok(file) => files.push(file),
                 Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
             }
+        }
+        if !invoices.is_empty() {
+            let drawing = invoice_files::render(invoices, &order.language, &self.time_zone);
+            files.extend(self.drawing.run(drawing).await);
+        }
+        if mail.has_tickets {
             // Staff may have changed the address meanwhile. The former one must get no new code.
             let latest = self.reads.load_address(notification).await?;
             if latest.as_ref() != Some(&order.contact.email) {
