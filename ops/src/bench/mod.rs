@@ -154,8 +154,8 @@ pub struct BenchOptions {
     /// Put HAProxy with TLS before each region of `crowd`
     #[arg(long)]
     pub tls: bool,
-    /// Compare `crowd` or `tour` with the region-node and quota-arbiter in this folder, in alternating
-    /// rounds; `--visit` also needs its edge
+    /// Compare `crowd` or `tour` with the region-node and quota-arbiter in this folder, in
+    /// alternating rounds; `--visit` also needs its edge
     #[arg(long, value_name = "FOLDER", value_parser = crowd::parse_programs)]
     pub programs: Option<PathBuf>,
     /// Concerts of `fleet` and `console`; one in fifty is on sale

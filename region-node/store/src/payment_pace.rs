@@ -10,8 +10,8 @@
 //! [`PaymentPace`] works on the coordinator's node. The sync task stores the part of the calls that
 //! the arbiters assign to this region. When the limits change, the coordinator stores them for all
 //! nodes and moves the opening times of all waiting buyers. Holds that are being committed at that
-//! moment keep theirs, so a few payments may open closer together than the limit allows. While the limits
-//! stay, it passes on the `unused_openings`.
+//! moment keep theirs, so a few payments may open closer together than the limit allows. While
+//! the limits stay, it passes on the `unused_openings`.
 
 #[doc(hidden)]
 pub mod opening_watch;

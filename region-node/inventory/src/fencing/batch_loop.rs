@@ -1,5 +1,5 @@
-//! Common round of the recycler, the sales rollup and the numbering of invoices: one batch at a time
-//! of every concert that has work.
+//! Common round of the recycler, the sales rollup and the numbering of invoices: one batch at a
+//! time of every concert that has work.
 //!
 //! If the database or Redis is unavailable, the whole round is retried with increasing pauses. An
 //! error that concerns only one concert does not stop the others: that concert is retried with

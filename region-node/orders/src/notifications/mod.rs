@@ -215,8 +215,8 @@ impl<S: NotificationSender> DeliveryTask<'_, S> {
                 "interrupted"
             }
         };
-        counter!("boxoffice_notification_attempts_total", "channel" => channel, "outcome" => outcome)
-            .increment(1);
+        let labels = [("channel", channel), ("outcome", outcome)];
+        counter!("boxoffice_notification_attempts_total", &labels).increment(1);
     }
 
     /// Makes one attempt and records it. Returns the notification's new state, unless it was put

@@ -87,7 +87,8 @@ WHERE ctid = ANY (ARRAY(SELECT ctid FROM waiting))";
     RECORD_ALL finds ["notification_pkey(notification_id)"] = "
 UPDATE notification n SET (state, last_result, attempts, try_after) = (
     SELECT CASE WHEN n.state = 'waiting' THEN ($2::text[])[place] ELSE n.state END,
-           coalesce(($3::text[])[place], CASE WHEN NOT ($4::boolean[])[place] THEN n.last_result END),
+           coalesce(($3::text[])[place],
+                    CASE WHEN NOT ($4::boolean[])[place] THEN n.last_result END),
            greatest(n.attempts - (NOT ($4::boolean[])[place])::integer, 0),
            now() + make_interval(secs => ($5::double precision[])[place])
     FROM array_position($1::uuid[], n.notification_id) place

@@ -7,7 +7,7 @@ use store::db::{Db, DbError, seconds};
 
 statements! {
     /// Marks holds to end without a cool-down. Skips locked rows: their buyers try again.
-    /// An opening that was moved forward counts from the first failure, at most from its first time.
+    /// An opening that has moved counts from the first failure, at most from its first time.
     KEEP_UNOPENED finds ["reservation_pkey(concert_id, entry)"] = concat!("
 WITH hold AS MATERIALIZED (
     SELECT r.ctid, r.state, r.intent, c.length, CASE
