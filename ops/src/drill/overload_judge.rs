@@ -1,5 +1,6 @@
 //! The figures and further checks of the drill `overload`. Pure. A sale is one paid order.
 
+use super::drill_run::UNPAID_SHARE;
 use super::judge::{DrillCheck, NEVER, WINDOW_MS};
 use super::overload::HOLD;
 use super::record::{DrillRecord, RegionSales};
@@ -17,6 +18,8 @@ const QUICK_AFTER_MAX_MS: i64 = 30_000;
 const SALES_RATIO_MIN: f64 = 0.9;
 /// The same from its end to the last arrival. New buyers alone bring 0.7.
 const SALES_AFTER_RATIO_MIN: f64 = 0.5;
+/// Most buyers without a payment, as a multiple of those who do not mean to pay.
+const UNPAID_RATIO_MAX: f64 = 1.5;
 /// Start of the overload that does not count. Without a webhook, a region finds a payment a few
 /// seconds after the end of its hold.
 const UNMEASURED_MS: i64 = HOLD.as_millis() as i64 + 5_000;
@@ -75,9 +78,16 @@ pub(super) fn checks(record: &DrillRecord) -> Vec<DrillCheck> {
 
     let (period, after) = (measured_period(record), record.fault.repair_ms..record.arrivals_end_ms);
     let quick_ms = overload.quick_since_ms().map(|since| since - record.fault.repair_ms);
+    let unpaid = record.buyers.unpaid as f64 / record.buyers.arrived as f64 / UNPAID_SHARE;
     vec![
         keeps_speed("sales in overload ÷ at full load", &period, SALES_RATIO_MIN),
         keeps_speed("sales after it ÷ at full load", &after, SALES_AFTER_RATIO_MIN),
+        check(
+            "unpaid holds ÷ planned",
+            format!("{unpaid:.2}"),
+            format!("at most {UNPAID_RATIO_MAX}"),
+            unpaid <= UNPAID_RATIO_MAX,
+        ),
         no_region("regions without sales in overload", &|it| count_sales(it, &period) == 0),
         no_region("regions called silent", &|it| was_called(it, "silent")),
         no_region("regions taken out of DNS", &|it| was_called(it, "down")),
@@ -195,6 +205,12 @@ mod tests {
             }
         });
         assert_eq!(failed, ["sales after it ÷ at full load: 0.36"]);
+    }
+
+    #[test]
+    fn holds_that_end_before_their_buyers_can_pay_fail_the_overload() {
+        let failed = failed_checks(|run| (run.buyers.arrived, run.buyers.unpaid) = (1_000, 420));
+        assert_eq!(failed, ["unpaid holds ÷ planned: 4.20"]);
     }
 
     #[test]
