@@ -424,7 +424,7 @@ impl NotificationSender for BuyerMailer {
             mail = self.adapt_to_offer(mail, *concert_id, &order).await?;
         }
 
-        // All reads come before the drawing, which would take the mails of a batch apart.
+        // The files' data is read before any drawing, which takes the mails of a batch apart.
         let (mut files, mut invoices) = (Vec::new(), Vec::new());
         let receipt = || self.link(&order.signed_id, "/receipt", &order.contact.email);
         mail.invoice = buyer_mail::write_invoice_link(*event, &order, receipt);
