@@ -40,6 +40,7 @@ fn golden_concert() {
         admits_until: None,
         takes: Vec::new(),
         windows: Vec::new(),
+        sale_closes_at: None,
         availability: TierAvailability::NoneHere,
     };
     let definition = ConcertDefinition::new("Demo".into(), at(0), Vec::new());

@@ -29,6 +29,7 @@ pub(crate) fn concert() -> Concert {
         admits_until: None,
         takes: Vec::new(),
         windows: Vec::new(),
+        sale_closes_at: None,
         availability,
     };
     let opens = "2027-01-15T09:00:00Z".parse().unwrap();

@@ -277,6 +277,9 @@ pub struct ConcertTier {
     /// The windows in each of which a pass admits once.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub windows: Vec<AdmissionWindow>,
+    /// When its own sale ends, if it has a day or a departure. The concert's sale may end earlier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sale_closes_at: Option<Timestamp>,
     /// How many tickets are left.
     pub availability: TierAvailability,
 }

@@ -26,6 +26,8 @@ pub struct Product {
     pub windows: Vec<AdmissionWindow>,
     /// Its way, if it is a leg or a longer trip of a train.
     pub trip: Option<Trip>,
+    /// The earliest [end of sale](ConcertDefinition::tier_sale_end) of its pools.
+    pub sale_ends_at: Option<Timestamp>,
 }
 
 impl Product {
@@ -41,6 +43,7 @@ impl Product {
         availability: TierAvailability,
     ) -> ConcertTier {
         let mut public = ConcertTier::new(&self.body, availability);
+        public.sale_closes_at = self.sale_ends_at;
         if !self.is_tier() {
             let pools = self.pools.iter().filter_map(|&no| definition.tiers.get(usize::from(no)));
             public.takes = pools.filter(|it| !it.hidden).map(|it| it.tier.clone()).collect();
@@ -79,9 +82,9 @@ impl Products {
         self.by_number.get(index)
     }
 
-    /// Whether the product with this number has a day that is over.
+    /// Whether the sale of the product with this number has ended, while the concert's may go on.
     pub fn is_past(&self, number: ProductNo, now_ms: u64) -> bool {
-        self.get(number).is_some_and(|it| it.windows.iter().any(|window| window.is_over(now_ms)))
+        self.get(number).is_some_and(|it| it.sale_ends_at.is_some_and(|at| at.ms() <= now_ms))
     }
 
     /// The product with this name.
@@ -148,6 +151,12 @@ impl ConcertDefinition {
         tiers.chain(passes).filter_map(|number| self.product(number))
     }
 
+    /// From when a tier, and whatever takes it, is not sold any more: the end of its window.
+    #[doc(hidden)]
+    pub fn tier_sale_end(&self, tier: TierNo) -> Option<Timestamp> {
+        self.tiers.get(usize::from(tier))?.admits_until
+    }
+
     pub(super) fn tiers_taken_by(&self, pass: &PassDefinition) -> Vec<TierNo> {
         let tiers = (0..TierNo::MAX).zip(&self.tiers);
         tiers.filter(|(_, tier)| pass.takes.contains(&tier.tier)).map(|(no, _)| no).collect()
@@ -171,7 +180,8 @@ impl ConcertDefinition {
         let mut windows: Vec<_> = tiers.filter_map(TierDefinition::window).collect();
         windows.sort_unstable();
         windows.dedup();
-        Product { number, body, pools, windows, trip }
+        let sale_ends_at = pools.iter().filter_map(|&no| self.tier_sale_end(no)).min();
+        Product { number, body, pools, windows, trip, sale_ends_at }
     }
 }
 
@@ -222,7 +232,8 @@ impl Concert {
         windows.sort_unstable();
         windows.dedup();
         let tier = ConcertTier::new(&train.body(trip, &bodies)?, availability);
-        Some(Cow::Owned(ConcertTier { takes, windows, ..tier }))
+        let sale_closes_at = legs.iter().filter_map(|leg| leg.sale_closes_at).min();
+        Some(Cow::Owned(ConcertTier { takes, windows, sale_closes_at, ..tier }))
     }
 }
 
@@ -243,6 +254,7 @@ impl ConcertTier {
             admits_until: tier.admits_until,
             takes: Vec::new(),
             windows: Vec::new(),
+            sale_closes_at: tier.admits_until,
             availability,
         }
     }
@@ -256,10 +268,10 @@ impl ConcertTier {
         }
     }
 
-    /// Whether one of its windows has ended, so that buyers cannot get it any more.
+    /// Whether its own sale has ended, so that buyers cannot get it any more.
     #[doc(hidden)]
     pub fn is_past(&self, now: Timestamp) -> bool {
-        self.admission_windows().iter().any(|window| window.is_over(now.ms()))
+        self.sale_closes_at.is_some_and(|at| at <= now)
     }
 
     fn body(&self) -> TierDefinition {

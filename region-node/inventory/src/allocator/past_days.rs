@@ -1,16 +1,17 @@
-//! The tiers whose window of admission has ended. Buyers who still wait get none of their tickets.
+//! The tiers whose own sale has ended. Buyers who still wait get none of their tickets.
 
 use region_api::wire::{ConcertDefinition, Products};
 use region_api::{TierNo, unpack_products};
 
-/// Numbers of the tiers that admit nobody any more. Usually none.
+/// Numbers of the tiers that are not sold any more. Usually none.
 pub(super) struct PastDays(Vec<TierNo>);
 
 impl PastDays {
     pub(super) fn at(definition: &ConcertDefinition, now_ms: u64) -> Self {
-        let tiers = (0..TierNo::MAX).zip(&definition.tiers);
-        let past = tiers.filter(|(_, tier)| tier.window().is_some_and(|it| it.is_over(now_ms)));
-        Self(past.map(|(number, _)| number).collect())
+        let tiers = (0..TierNo::MAX).take(definition.tiers.len());
+        let is_past =
+            |no: &TierNo| definition.tier_sale_end(*no).is_some_and(|at| at.ms() <= now_ms);
+        Self(tiers.filter(is_past).collect())
     }
 
     /// The same tickets by tier number, with none for a past day.
