@@ -28,7 +28,7 @@ enum TicketSubcommand {
     Check(CheckArgs),
     /// Issue tickets for a guest or at the box office, as a PDF file
     Issue(Box<IssueArgs>),
-    /// Refund an order, or some of its tickets
+    /// Refund an order, some of its tickets, or an amount
     Refund(RefundArgs),
     /// Void and refund one ticket of a region that was written off
     RefundCopy(RefundCopyArgs),

@@ -1,13 +1,18 @@
-//! `ops ticket refund`: refunds an order, or some of its tickets, in the region that sold it.
+//! `ops ticket refund`: refunds an order, some of its tickets or an amount, in the region that
+//! sold it.
 
 use crate::confirmation::Confirmation;
+use crate::typed_price::TypedPrice;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::client::{AdminClient, ErrorAnswer};
-use region_api::wire::{OrderHistory, OrderStep, RefundOrderAnswer, RefundOrderRequest};
-use region_api::{ConcertName, OrderNumber};
+use region_api::wire::{
+    OrderHistory, OrderStep, RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest,
+};
+use region_api::{ConcertName, Money, OrderNumber};
 use reqwest::StatusCode;
+use uuid::Uuid;
 
 /// Beginnings of the names of those steps in a history by which an operator recognises the order.
 const SHOWN_STEPS: [&str; 5] = ["hold.", "payment.succeeded", "ticket", "refund.", "reservation."];
@@ -22,6 +27,12 @@ pub struct RefundArgs {
     /// Refund only this ticket: 2 for "Ticket 2 of 4". May be repeated [default: all]
     #[arg(long = "ticket", value_name = "NUMBER")]
     tickets: Vec<u16>,
+    /// Refund only this much in all, such as 12.50EUR. The tickets stay valid
+    #[arg(long, value_name = "PRICE", value_parser = parse_amount)]
+    amount: Option<Money>,
+    /// Repeat an earlier request for an amount, which is refunded once [default: a new id]
+    #[arg(long, value_name = "UUID", requires = "amount")]
+    request_id: Option<Uuid>,
     /// Reason for the refund. Stored in the region's audit log
     #[arg(long)]
     reason: String,
@@ -29,20 +40,36 @@ pub struct RefundArgs {
     confirmation: Confirmation,
 }
 
+/// Refuses `20EUR`, which other flags read as minor units and a person as €20.00.
+fn parse_amount(text: &str) -> Result<Money> {
+    let typed = TypedPrice::parse(text)?;
+    typed.warning("ambiguous").map_or(Ok(typed.money), |meanings| Err(anyhow::anyhow!(meanings)))
+}
+
 /// Runs the command. Fails if there was nothing to refund.
 pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
-    let RefundArgs { concert, order, tickets, reason, confirmation } = args;
+    let RefundArgs { concert, order, tickets, amount, request_id, reason, confirmation } = args;
     let cluster = ClusterFile::read(&context.home)?;
     let region = AdminClient::of(cluster.region(Some(&order.region))?)?;
     let entry = show_order(&region, &concert, &order).await?;
     let which =
         if tickets.is_empty() { "All tickets".into() } else { format!("Tickets {tickets:?}") };
-    let what = format!(
-        "{which} of this order will be refunded, also if they were used. They become void at once \
-         and are for sale again."
-    );
+    let what = match amount {
+        Some(amount) => {
+            format!("{which} of this order will get {amount} back in all, and stay valid.")
+        }
+        None => format!(
+            "{which} of this order will be refunded, also if they were used. They become void at \
+             once and are for sale again."
+        ),
+    };
     confirmation.ask(&what, concert.as_str())?;
     let ticket_numbers = (!tickets.is_empty()).then_some(tickets);
+    if let Some(amount) = amount {
+        let request_id = request_id.unwrap_or_else(Uuid::new_v4);
+        let body = RefundAmountRequest { request_id, entry, ticket_numbers, amount, reason };
+        return refund_amount(context, &region, &concert, &body).await;
+    }
     let body = RefundOrderRequest { entry, ticket_numbers, reason };
     let path = format!("/v1/concerts/{concert}/refund-order");
     let answer: RefundOrderAnswer = region.post(&path, &body).await?;
@@ -62,6 +89,29 @@ pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
             answer.tickets,
             crate::box_office::describe_refund(money, answer.paid_by)
         ));
+    }
+    Ok(())
+}
+
+/// Succeeds also if the request repeats an earlier one.
+async fn refund_amount(
+    context: &CommandContext,
+    region: &AdminClient,
+    concert: &ConcertName,
+    body: &RefundAmountRequest,
+) -> Result<()> {
+    // Before the request, because the command may be killed while it waits.
+    let id = body.request_id;
+    output::note(format_args!("If this is interrupted, repeat the command with --request-id {id}"));
+    let path = format!("/v1/concerts/{concert}/refund-amount");
+    let answer: RefundOrderAnswer = region.post(&path, body).await?;
+    if context.json {
+        return output::json(&answer);
+    }
+    let money = crate::box_office::describe_refund(body.amount, answer.paid_by);
+    match answer.refunded {
+        true => output::line(format_args!("✓ {money}; the tickets stay valid")),
+        false => output::line(format_args!("✓ an earlier request has refunded this: {money}")),
     }
     Ok(())
 }

@@ -228,6 +228,14 @@ pub enum LoggedOrder {
         /// Concert name.
         concert: ConcertId,
     },
+    /// Cancels one tier for good.
+    #[doc(hidden)]
+    CancelTier {
+        /// Concert name.
+        concert: ConcertId,
+        /// Tier name.
+        tier: region_api::TierName,
+    },
     /// Sets the message to everybody who waits.
     SetNotice {
         /// Concert name.

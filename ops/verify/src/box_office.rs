@@ -2,6 +2,7 @@
 //! provider, so only the seller can compare these sums with the till.
 
 use crate::concert_books::ConcertBooks;
+use crate::order_lines::parts_of;
 use crate::problems::ProblemList;
 use region_api::ConcertName;
 use region_api::wire::ledger::{ReservationRow, ReservationRowState};
@@ -24,7 +25,7 @@ pub struct BoxOfficeAccount {
     pub tickets_refunded: i64,
     /// Price of the sold tickets.
     pub received: i64,
-    /// Price of the refunded tickets, which staff pay back by hand.
+    /// Price of the refunded tickets, and refunded parts of others, which staff pay back by hand.
     pub refunded: i64,
 }
 
@@ -64,6 +65,8 @@ struct IssuedTicket<'a> {
     paid_by: PaidBy,
     currency: &'a str,
     price: i64,
+    /// The parts of the price that went back while it stayed valid.
+    parts: i64,
     is_refunded: bool,
 }
 
@@ -73,7 +76,7 @@ pub fn box_office_accounts(all: &[ConcertBooks]) -> Vec<BoxOfficeAccount> {
     for books in all {
         let products = Products::new(&books.state.definition);
         let concert = &books.state.concert;
-        for IssuedTicket { paid_by, currency, price, is_refunded } in
+        for IssuedTicket { paid_by, currency, price, parts, is_refunded } in
             issued_tickets(books, &products)
         {
             let key = (concert, paid_by, currency.to_owned());
@@ -90,8 +93,8 @@ pub fn box_office_accounts(all: &[ConcertBooks]) -> Vec<BoxOfficeAccount> {
             account.received += price;
             if is_refunded {
                 account.tickets_refunded += 1;
-                account.refunded += price;
             }
+            account.refunded += if is_refunded { price } else { parts };
         }
     }
     accounts.into_values().collect()
@@ -110,6 +113,7 @@ fn issued_tickets<'a>(books: &'a ConcertBooks, products: &'a Products) -> Vec<Is
             paid_by: order.paid_by?,
             currency: tier.price.currency.as_str(),
             price: line.map_or(equal_share, |line| line.amount),
+            parts: line.map_or(0, parts_of),
             is_refunded: ticket.refund_id.is_some(),
         })
     });
@@ -118,6 +122,7 @@ fn issued_tickets<'a>(books: &'a ConcertBooks, products: &'a Products) -> Vec<Is
             paid_by: copy.paid_by?,
             currency: &copy.currency,
             price: copy.price(),
+            parts: copy.line.as_ref().map_or(0, parts_of),
             is_refunded: copy.refunded,
         })
     });

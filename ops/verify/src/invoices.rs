@@ -4,6 +4,7 @@
 //! order as due, and only the documents that it has are checked.
 
 use crate::concert_books::ConcertBooks;
+use crate::order_lines::parts_of;
 use crate::problems::ProblemList;
 use region_api::money::amount_text;
 use region_api::wire::ledger::{InvoiceRow, ReservationRow, ReservationRowState};
@@ -190,8 +191,10 @@ impl<'a> TaxedSale<'a> {
             return Some(format!("tickets {refunded:?} are refunded, but {credited:?} credited"));
         }
 
-        let lines = (1..).zip(self.lines).filter(|(ticket, _)| refunded.contains(ticket));
-        let for_tickets: i64 = lines.map(|(_, line)| line.amount).sum();
+        let went_back = |(ticket, line): (u16, &OrderLine)| {
+            if refunded.contains(&ticket) { line.amount } else { parts_of(line) }
+        };
+        let for_tickets: i64 = (1..).zip(self.lines).map(went_back).sum();
         let kept = (self.amount - for_tickets.max(paid_back)).max(0);
         let documented: i64 = records.documents.iter().map(|row| row.kind.signed(row.amount)).sum();
         (documented != kept).then(|| {

@@ -2,6 +2,7 @@
 
 use crate::concert_books::ConcertBooks;
 use crate::problems::ProblemList;
+use region_api::wire::OrderLine;
 use region_api::wire::ledger::ReservationRow;
 use std::collections::HashSet;
 
@@ -13,7 +14,12 @@ pub(crate) fn refunded_numbers(books: &ConcertBooks) -> RefundedNumbers {
     refunded.map(|ticket| (ticket.entry, ticket.number)).collect()
 }
 
-/// The price of an order without its refunded tickets, minor units.
+/// The parts of a ticket's price that went back while it stayed valid, minor units.
+pub(crate) fn parts_of(line: &OrderLine) -> i64 {
+    line.refunds.iter().fold(0, |sum, part| sum.saturating_add(part.amount))
+}
+
+/// The price of an order without its refunded tickets and parts, minor units.
 pub(crate) fn price_of_kept_tickets(order: &ReservationRow, refunded: &RefundedNumbers) -> i64 {
     let amount = order.amount.unwrap_or(0);
     let Some(lines) = &order.lines else {
@@ -21,11 +27,11 @@ pub(crate) fn price_of_kept_tickets(order: &ReservationRow, refunded: &RefundedN
         return amount - each * i64::from(order.refunded_tickets);
     };
     let kept = (1..).zip(lines).filter(|(number, _)| !refunded.contains(&(order.entry, *number)));
-    kept.map(|(_, line)| line.amount).sum()
+    kept.map(|(_, line)| line.amount - parts_of(line)).sum()
 }
 
 /// Checks that an order with lines has one for each ticket, that they add up to its amount, and
-/// that each fee is a part of its price.
+/// that each fee, and what went back of a ticket, is a part of its price.
 pub fn invariant_lines(books: &ConcertBooks, problems: &mut ProblemList) {
     for order in &books.reservations {
         let (Some(lines), entry) = (&order.lines, order.entry) else { continue };
@@ -37,6 +43,8 @@ pub fn invariant_lines(books: &ConcertBooks, problems: &mut ProblemList) {
             format!("entry {entry} costs {amount} minor units, but its lines add up to {sum}")
         } else if lines.iter().any(|line| !(0..=line.amount).contains(&line.fee.unwrap_or(0))) {
             format!("entry {entry} has a line whose price is below 0 or below its fee")
+        } else if lines.iter().any(|line| !(0..=line.amount).contains(&parts_of(line))) {
+            format!("entry {entry} has a line whose refunded parts are not within its price")
         } else {
             continue;
         };

@@ -87,7 +87,7 @@ impl OrderMoney<'_> {
         self.provider.map_or_else(|| self.charged_in_books(), ProviderPayment::received)
     }
 
-    /// The part of the payment for which the buyer has no ticket.
+    /// The part of the payment that has to go back: for tickets, or for parts of their prices.
     pub(crate) fn without_ticket(&self) -> i64 {
         let refunds = self.refunds.values().filter(|row| row.promised_total.is_none());
         if refunds.clone().any(|row| row.is_last) {
@@ -97,8 +97,8 @@ impl OrderMoney<'_> {
             PaymentStatus::Succeeded if self.is_sold => refunds.map(|row| row.amount).sum::<i64>(),
             _ => self.charged(),
         });
-        let refunded = self.copies.values().filter(|ticket| ticket.refunded);
-        let in_copies = self.copy().map(|_| refunded.map(|ticket| ticket.price()).sum::<i64>());
+        let refunded = self.copies.values().map(|ticket| ticket.refunded_amount());
+        let in_copies = self.copy().map(|_| refunded.sum::<i64>());
         in_own_books.max(in_copies).unwrap_or(self.charged())
     }
 

@@ -204,6 +204,7 @@ impl LogReplay {
             | LoggedOrder::ChangeConcert { concert, .. }
             | LoggedOrder::CorrectCurrencies { concert, .. }
             | LoggedOrder::CancelConcert { concert }
+            | LoggedOrder::CancelTier { concert, .. }
             | LoggedOrder::MoveSeats { concert, .. }
             | LoggedOrder::Move { pool: PoolId { concert, .. }, .. }
             | LoggedOrder::Quota(QuotaCommand::SetTotal { pool: PoolId { concert, .. }, .. })
@@ -239,6 +240,7 @@ impl LogReplay {
             LoggedOrder::CancelConcert { concert } => {
                 self.cancelled.extend(self.concerts.contains_key(concert).then_some(*concert))
             }
+            LoggedOrder::CancelTier { concert, tier } => self.cancel_tier(concert, tier, at_ms),
             LoggedOrder::FreezeConcert { concert, frozen } => self.freeze(*concert, *frozen),
             LoggedOrder::Move {
                 pool,
@@ -333,6 +335,14 @@ impl LogReplay {
     }
 
     /// A new closing time becomes part of the definition, which a later change has to match.
+    /// Changes no quota, but a later change names the definition that it replaces.
+    fn cancel_tier(&mut self, concert: &ConcertId, tier: &region_api::TierName, at_ms: u64) {
+        let definition = self.concerts.get_mut(concert);
+        if let Some(definition) = definition.filter(|_| !self.cancelled.contains(concert)) {
+            let _refused = definition.cancel_tier(tier, Timestamp::from_ms(at_ms));
+        }
+    }
+
     fn reopen_concert(&mut self, concert: &ConcertId, closes_at: Option<Timestamp>, at_ms: u64) {
         let Some(definition) = self.concerts.get_mut(concert) else { return };
         let (opens_at, now) = (definition.sale_opens_at, Timestamp::from_ms(at_ms));
@@ -408,6 +418,7 @@ impl LogReplay {
     ) {
         let Ok(name) = ConcertName::new(concert.as_str()) else { return };
         let before = corrected.or(self.concerts.get(&concert));
+        let definition = &definition.clone().with_cancellations_of(before);
         let has_pools = self.issuer.pools_of(concert).next().is_some();
         let allowed = !self.issuer.is_removed(&concert)
             && definition.check_name(&name).is_ok()

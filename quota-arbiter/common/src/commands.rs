@@ -21,7 +21,7 @@ pub fn change_command(
     from: ConcertDefinition,
     to: ConcertDefinition,
 ) -> Result<OperatorCommand, Refusal> {
-    let to = to.with_limit_stock(Some(&from));
+    let to = to.with_limit_stock(Some(&from)).with_cancellations_of(Some(&from));
     let (replaces, definition) = (Box::new(from), Box::new(to));
     definition.check_prices(Some(&replaces))?;
     Ok(match replaces.with_corrected_currencies(&definition) {

@@ -250,8 +250,11 @@ fn check_gives_tickets(
     order: &ConcertOrder,
     pool: &PoolId,
 ) -> Result<(), Refusal> {
+    let tier = order.definition.tiers.iter().find(|it| it.tier.as_str() == pool.tier.as_str());
     let reason = if order.cancelled_at.is_some() {
         "is cancelled: stop selling its tickets, and refund those that are sold"
+    } else if tier.is_some_and(|tier| tier.cancelled_at.is_some()) {
+        "has cancelled this tier: stop selling its tickets, and refund those that are sold"
     } else if order.has_ended(view.meta().as_of) {
         "is no longer on sale; tickets can only be returned"
     } else if view.state().pool(pool).is_some_and(|pool| pool.frozen) {

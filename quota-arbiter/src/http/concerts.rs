@@ -92,7 +92,8 @@ pub(super) async fn import(
         let concerts = Vec::from_iter(concerts.into_iter().map(|new| {
             let id = new.concert.as_ref().and_then(|name| ConcertId::new(name.as_str()).ok());
             let before = id.and_then(|id| view.state().concert(&id));
-            new.with_limit_stock(before.map(|order| &order.definition))
+            let before = before.map(|order| &order.definition);
+            new.with_limit_stock(before).with_cancellations_of(before)
         }));
         let mut summary = view.state().preview_import(&concerts, read_version, view.meta().as_of);
         draw_rules::refuse_in_preview(view, &concerts, &vitals, &mut summary);

@@ -39,7 +39,8 @@ pub(super) async fn put_concert(mut request: CommandRequest) -> WarnedResponse {
         view.state().concert(&concert).map(|order| order.definition.clone())
     });
     let before = before.await?;
-    let definition = definition.with_limit_stock(before.as_ref());
+    let definition =
+        definition.with_limit_stock(before.as_ref()).with_cancellations_of(before.as_ref());
     // A stored price may stay, even if it would be refused today.
     definition.check_prices(before.as_ref())?;
     let definition = Box::new(ConcertDefinition { concert: Some(name), ..definition });
@@ -80,6 +81,12 @@ pub(super) async fn reopen_concert(mut request: CommandRequest) -> CommandRespon
 pub(super) async fn cancel_concert(request: CommandRequest) -> CommandResponse {
     let concert = request.path.get(0, "concert")?;
     request.execute(OperatorCommand::CancelConcert { concert }).await
+}
+
+/// `POST /v1/concerts/{concert}/tiers/{tier}/cancel`
+pub(super) async fn cancel_tier(request: CommandRequest) -> CommandResponse {
+    let (concert, tier) = (request.path.get(0, "concert")?, request.path.get(1, "tier")?);
+    request.execute(OperatorCommand::CancelTier { concert, tier }).await
 }
 
 /// `POST /v1/concerts/{concert}/messages`

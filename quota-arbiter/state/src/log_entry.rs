@@ -32,6 +32,7 @@ pub const VERSION: u32 = ConcertDefinition::FORMAT_VERSION;
 static NEWER_SETTINGS: LazyLock<String> = LazyLock::new(|| {
     let names = ConcertSetting::newer().map(|it| format!("{} (format {})", it.name, it.format));
     let others = [
+        "a cancelled tier (format 12)",
         "passes, stops, classes, admits_from and the limit of a code (format 11)",
         "personal_codes (format 10)",
         "seat maps with from_middle (format 10)",
@@ -205,6 +206,7 @@ impl OperatorRequest {
         let least = match &self.order {
             OperatorCommand::CorrectCurrencies { .. } => 2,
             OperatorCommand::MoveSeats { .. } => LogFeature::Seats.version(),
+            OperatorCommand::CancelTier { .. } => 12,
             _ => 1,
         };
         self.definitions().into_iter().map(ConcertDefinition::format_version).fold(least, u32::max)
@@ -307,6 +309,14 @@ pub enum OperatorCommand {
     CancelConcert {
         /// The concert.
         concert: ConcertId,
+    },
+    /// Cancels one tier for good: every region refunds it. Since version 12.
+    #[doc(hidden)]
+    CancelTier {
+        /// The concert.
+        concert: ConcertId,
+        /// The tier.
+        tier: region_api::TierName,
     },
     /// Sets the message to everybody who waits.
     SetNotice {

@@ -102,15 +102,21 @@ pub fn check_chargeable(price: Money) -> Result<(), Unchargeable> {
     if amount < minimum {
         return Err(Unchargeable::BelowMinimum(price, Money { amount: minimum, currency }));
     }
-    let step = match (AmountUnit::of_currency(currency.as_str()), currency.decimals()) {
-        (AmountUnit::Hundred, _) => 100,
-        (_, 3) => 10,
-        _ => 1,
-    };
+    let step = amount_step(currency);
     if amount % step != 0 {
         return Err(Unchargeable::NotAMultiple(price, Money { amount: step, currency }));
     }
     Ok(())
+}
+
+/// The provider charges and refunds only multiples of this many minor units.
+#[doc(hidden)]
+pub fn amount_step(currency: Currency) -> i64 {
+    match (AmountUnit::of_currency(currency.as_str()), currency.decimals()) {
+        (AmountUnit::Hundred, _) => 100,
+        (_, 3) => 10,
+        _ => 1,
+    }
 }
 
 /// The smallest charge for an account that is paid out in this currency. Other accounts have the

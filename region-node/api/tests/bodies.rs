@@ -41,6 +41,7 @@ fn golden_concert() {
         takes: Vec::new(),
         windows: Vec::new(),
         sale_closes_at: None,
+        cancelled: Vec::new(),
         availability: TierAvailability::NoneHere,
     };
     let definition = ConcertDefinition::new("Demo".into(), at(0), Vec::new());
@@ -427,7 +428,7 @@ fn golden_values_of_enums() {
     assert_eq!(json_words(&statuses), expected);
     let reasons = ReservationReason::ALL;
     let expected = "sold_out|limit|sale_closed|too_many_polls|late_payment|held_elsewhere|\
-         region_lost|concert_cancelled";
+         region_lost|concert_cancelled|day_cancelled";
     assert_eq!(json_words(&reasons), expected);
     assert!(reasons.iter().all(|reason| reason.as_str().parse() == Ok(*reason)));
     let chances = [Chance::Likely, Chance::Unlikely, Chance::Slight];

@@ -3,9 +3,10 @@
 //!
 //! Tickets are named by their positions in the order, from 1.
 
-use region_api::wire::{Ticket, TicketStatus};
+use region_api::wire::{Concert, Ticket, TicketStatus, Translations};
 use region_api::{Money, OrderNumber, ReservationId};
 
+use crate::price_texts::product_title;
 use crate::texts::{HtmlText, PageLanguage};
 
 /// The tickets and refunds of an order. Empty if it was never sold.
@@ -19,8 +20,40 @@ pub struct OrderState {
     pub given_and_refunded: Vec<u16>,
     /// The oldest first.
     pub refunds: Vec<OrderRefund>,
-    /// Money that went back without a ticket. The next refund is smaller by it.
+    /// Money that went back without a ticket. Later refunds are smaller by it.
     pub credit: Option<Money>,
+    /// Refunds that voided no ticket, the oldest first.
+    #[doc(hidden)]
+    pub parts: Vec<PartOfPrice>,
+}
+
+/// A refund of a part of the price.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PartOfPrice {
+    /// Id of the refund, as a number.
+    pub id: u128,
+    /// Its `numbers` are those of its tickets that are still valid.
+    pub refund: OrderRefund,
+}
+
+/// A tier or pass that was cancelled.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CancelledDay {
+    /// Its title in the seller's language.
+    pub title: String,
+    /// Those of its concert.
+    pub translations: Translations,
+}
+
+/// Says which days of the tier or pass with this name are cancelled.
+#[doc(hidden)]
+pub fn name_cancelled_days(language: &PageLanguage, concert: &Concert, name: &str) -> HtmlText {
+    let product = concert.product(name);
+    let days = product.iter().flat_map(|it| &it.cancelled).map(|day| product_title(concert, day));
+    let days = Vec::from_iter(days).join(&language.say("seat-names-gap").to_plain_text());
+    language.fill("day-cancelled", [("day", (&days).into())])
 }
 
 /// Tickets that were voided together.
@@ -34,6 +67,9 @@ pub struct OrderRefund {
     pub price: Money,
     /// The way of the money.
     pub payout: RefundPayout,
+    /// The tier or pass whose cancellation is the cause.
+    #[doc(hidden)]
+    pub day: Option<CancelledDay>,
 }
 
 /// The cause of a refund.
@@ -113,9 +149,10 @@ impl OrderState {
         kept.into_iter().chain(list_numbers(language, "order-given", &self.given)).collect()
     }
 
-    /// Describes each refund, the newest first.
+    /// Describes the refunds of tickets and then those of parts, each the newest first.
     pub fn describe_refunds(&self, language: &PageLanguage) -> Vec<OrderNotice> {
-        self.refunds.iter().rev().map(|refund| refund.describe(language)).collect()
+        let parts = self.parts.iter().rev().map(|part| part.describe(language));
+        self.refunds.iter().rev().map(|refund| refund.describe(language)).chain(parts).collect()
     }
 
     /// Describes the money that went back without a ticket.
@@ -144,6 +181,34 @@ impl OrderState {
 impl OrderRefund {
     /// Says who voided which tickets, and how much money is sent.
     pub fn describe(&self, language: &PageLanguage) -> OrderNotice {
+        let cause = match self.origin {
+            RefundOrigin::Buyer => "refund-by-buyer",
+            RefundOrigin::Seller => "refund-by-seller",
+            RefundOrigin::Cancellation => "concert-cancelled",
+            RefundOrigin::Reversal => "refund-by-reversal",
+            RefundOrigin::Unknown => "refund-by-unknown",
+        };
+        let heading = language.fill(cause, [("quantity", self.numbers.len().into())]);
+        let mut lines = Vec::from_iter(list_numbers(language, "order-voided", &self.numbers));
+        if self.price.amount == 0 {
+            lines.push(language.fill("refund-of-free", [("count", self.numbers.len().into())]));
+        }
+        self.complete(language, OrderNotice { heading, lines }, "refund-deducted")
+    }
+
+    /// Adds the cancelled day and the money. The text `deducted` names earlier money.
+    fn complete(
+        &self,
+        language: &PageLanguage,
+        notice: OrderNotice,
+        deducted: &str,
+    ) -> OrderNotice {
+        let OrderNotice { mut heading, mut lines } = notice;
+        if let Some(CancelledDay { title, translations }) = &self.day {
+            let title = translations.of(&language.tag).text(title);
+            heading = language.fill("day-cancelled", [("day", title.into())]);
+        }
+
         let money = |amount| language.money(Money { amount, ..self.price });
         let price = self.price.amount;
         let (sent, way) = match self.payout {
@@ -152,21 +217,9 @@ impl OrderRefund {
             RefundPayout::InTotal => (price, "refund-in-total"),
             RefundPayout::AtBoxOffice => (price, "refund-at-box-office"),
         };
-        let cause = match self.origin {
-            RefundOrigin::Buyer => "refund-by-buyer",
-            RefundOrigin::Seller => "refund-by-seller",
-            RefundOrigin::Cancellation => "concert-cancelled",
-            RefundOrigin::Reversal => "refund-by-reversal",
-            RefundOrigin::Unknown => "refund-by-unknown",
-        };
-
-        let mut heading = language.fill(cause, [("quantity", self.numbers.len().into())]);
-        let mut lines = Vec::from_iter(list_numbers(language, "order-voided", &self.numbers));
-        if price == 0 {
-            lines.push(language.fill("refund-of-free", [("count", self.numbers.len().into())]));
-        } else if sent < price {
+        if sent < price {
             let values = [("price", money(price).into()), ("earlier", money(price - sent).into())];
-            lines.push(language.fill("refund-deducted", values));
+            lines.push(language.fill(deducted, values));
         }
         if sent > 0 {
             let values = [("cause", heading.into()), ("price", money(sent).into())];
@@ -174,6 +227,17 @@ impl OrderRefund {
             lines.push(language.say(way));
         }
         OrderNotice { heading, lines }
+    }
+}
+
+impl PartOfPrice {
+    /// Says why how much money is sent, and which tickets stay valid.
+    pub fn describe(&self, language: &PageLanguage) -> OrderNotice {
+        let valid =
+            if self.refund.day.is_some() { "order-other-days" } else { "order-still-valid" };
+        let lines = Vec::from_iter(list_numbers(language, valid, &self.refund.numbers));
+        let notice = OrderNotice { heading: language.say("refund-of-part"), lines };
+        self.refund.complete(language, notice, "refund-part-deducted")
     }
 }
 
@@ -196,7 +260,8 @@ mod tests {
             (Reversal, 50, InTotal, "Your payment was reversed. You get €0.50 back", "counts"),
             (Unknown, 50, AtBoxOffice, "2 tickets were taken back. You get €0.50 back", "Ask"),
         ] {
-            let refund = OrderRefund { numbers: vec![1, 3], origin, price: euros(price), payout };
+            let refund =
+                OrderRefund { numbers: vec![1, 3], origin, price: euros(price), payout, day: None };
             let notice = refund.describe(&PageLanguage::all()[0]);
             assert_eq!(notice.heading.to_plain_text(), heading);
             assert_eq!(notice.lines[0].to_plain_text(), "No longer valid: tickets 1, 3");

@@ -30,6 +30,7 @@ pub(crate) fn concert() -> Concert {
         takes: Vec::new(),
         windows: Vec::new(),
         sale_closes_at: None,
+        cancelled: Vec::new(),
         availability,
     };
     let opens = "2027-01-15T09:00:00Z".parse().unwrap();

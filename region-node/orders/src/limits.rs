@@ -52,6 +52,11 @@ pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
 /// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of
 /// a second, so that buyers' payments do not wait long for their rows.
 pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
+/// Copied tickets in one transaction of a cancelled day. Each reads the concert's copies from their
+/// beginning, so there should be few.
+pub(crate) const CANCELLED_DAY_COPIES_MAX: i64 = 2_000;
+/// Refunds of an amount for one ticket. Its line lists them all, and goes into every copy and page.
+pub(crate) const PART_REFUNDS_MAX: usize = 20;
 /// Entries of its waiting list in one: a full list would come close to the statement timeout.
 pub(crate) const CANCELLED_ENTRIES_MAX: i64 = 5_000;
 /// Buyers' returns in one transaction: as many orders as in one of a cancellation.

@@ -67,6 +67,8 @@ pub struct TaxedOrder {
     pub refunds: Vec<Vec<u16>>,
     /// Money that the buyer has back or was promised, with or without a ticket.
     pub paid_back: i64,
+    /// Parts of the prices of unrefunded tickets that the seller has decided to pay back.
+    pub refunded_parts: i64,
 }
 
 impl TaxedOrder {
@@ -92,7 +94,7 @@ fn line_without_ticket(amount: i64) -> LineAmounts {
 ///
 /// Each refund of tickets gets a credit note, unless all of them were free. Money that went back
 /// without a ticket gets one too, and counts for the tickets that are refunded later, as it does at
-/// the provider.
+/// the provider. So does a refunded part of a price, but only for its own ticket.
 pub fn missing_documents(order: &TaxedOrder, issued: &[DocumentAmounts]) -> Vec<DocumentAmounts> {
     let total: i64 = order.prices.iter().sum();
     let mut kept: i64 = issued.iter().map(DocumentAmounts::signed_amount).sum();
@@ -106,6 +108,7 @@ pub fn missing_documents(order: &TaxedOrder, issued: &[DocumentAmounts]) -> Vec<
     let is_credited = |ticket: &u16| issued.iter().any(|document| document.credits(*ticket));
     let credited = order.refunds.iter().flatten().filter(|ticket| is_credited(ticket));
     let mut unrefunded = total - credited.map(|it| order.ticket_line(*it).amount).sum::<i64>();
+    unrefunded -= order.refunded_parts;
     for refund in &order.refunds {
         let tickets = refund.iter().filter(|ticket| !is_credited(ticket));
         let mut lines: Vec<_> = tickets.map(|ticket| order.ticket_line(*ticket)).collect();

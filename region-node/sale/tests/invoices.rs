@@ -35,7 +35,7 @@ fn the_tax_is_the_part_of_a_price_that_its_rate_has_added() {
 #[test]
 fn the_tax_is_rounded_once_and_each_refund_has_its_credit_note() {
     let (prices, refunds) = (vec![1_000; 3], vec![vec![2], vec![1, 3]]);
-    let order = TaxedOrder { rate: 19_000, prices, refunds, paid_back: 0 };
+    let order = TaxedOrder { rate: 19_000, prices, refunds, ..TaxedOrder::default() };
     assert_eq!(
         Vec::from_iter(missing_documents(&order, &[]).iter().map(figures)),
         [
@@ -50,10 +50,27 @@ fn the_tax_is_rounded_once_and_each_refund_has_its_credit_note() {
 fn free_tickets_are_credited_only_together_with_paid_ones() {
     let (prices, refunds) = (vec![1_000, 0, 0], vec![vec![2], vec![1, 3]]);
     let mut issued = Vec::new();
-    issue(&TaxedOrder { rate: 19_000, prices, refunds, paid_back: 0 }, &mut issued);
+    issue(&TaxedOrder { rate: 19_000, prices, refunds, ..TaxedOrder::default() }, &mut issued);
     assert_eq!(
         Vec::from_iter(issued[1..].iter().map(figures)),
         [(CreditNote, vec![(Some(1), 1_000), (Some(3), 0)], 160)]
+    );
+}
+
+#[test]
+fn a_part_of_a_price_is_credited_at_once_and_deducted_only_from_its_own_ticket() {
+    let mut order = TaxedOrder { rate: 25_000, prices: vec![5_000; 2], ..TaxedOrder::default() };
+    let mut issued = Vec::new();
+    order.refunded_parts = 2_000;
+    issue(&order, &mut issued);
+    (order.refunds, order.refunded_parts, order.paid_back) = (vec![vec![2]], 1_000, 2_000);
+    issue(&order, &mut issued);
+    assert_eq!(
+        Vec::from_iter(issued[1..].iter().map(figures)),
+        [
+            (CreditNote, vec![(None, 2_000)], 400),
+            (CreditNote, vec![(Some(2), 5_000), (None, -1_000)], 800),
+        ]
     );
 }
 

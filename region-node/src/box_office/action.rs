@@ -357,7 +357,7 @@ async fn check_same_billing_address(
 
 /// The refusal for a reservation that has no tickets and never will.
 fn explain_end(reservation: &Reservation) -> Refusal {
-    use ReservationReason::{ConcertCancelled, Limit, SaleClosed, SoldOut};
+    use ReservationReason::{ConcertCancelled, DayCancelled, Limit, SaleClosed, SoldOut};
     let waited = format!(
         "none came within {} s, because buyers are ahead in the queue or hold the rest",
         ISSUE_WAIT.as_secs()
@@ -371,6 +371,7 @@ fn explain_end(reservation: &Reservation) -> Refusal {
         (_, Some(Limit)) => (Code::LimitExceeded, "they are over a limit of the concert"),
         (_, Some(SaleClosed)) => (Code::SaleClosed, "the sale is over"),
         (_, Some(ConcertCancelled)) => (Code::SaleClosed, "the concert is cancelled"),
+        (_, Some(DayCancelled)) => (Code::SaleClosed, "a day of these tickets is cancelled"),
         (ReservationStatus::Cancelled, _) if was_queued => (Code::Conflict, waited.as_str()),
         _ => (Code::Conflict, "their hold has ended"),
     };

@@ -30,9 +30,13 @@ pub(super) fn check_allowed(
     let windows = view.products().named(name.as_str()).map(|product| &product.windows);
     let last_day_ends = windows.and_then(|all| all.iter().map(|window| window.until).max());
 
+    let pools = view.products().named(name.as_str()).map_or(&[][..], |product| &product.pools);
+
     let state = view.state(now_ms);
     let (code, detail) = if state == ConcertState::Cancelled {
         (Code::SaleClosed, "the concert is cancelled".to_owned())
+    } else if let Some(day) = definition.cancelled_pools(pools).next() {
+        (Code::SaleClosed, format!("{} is cancelled", day.tier))
     } else if let (ConcertState::Closed, Some(at)) = (state, ended_at) {
         (Code::SaleClosed, format!("the sale is over, and the concert ended at {at}"))
     } else if let Some(at) = last_day_ends.filter(|at| at.ms() <= now_ms) {

@@ -81,6 +81,7 @@ impl TicketBox {
             price: language.money(tier.price),
             notes: tier_notes(clock, concert, tier),
             left: match tier.is_past(concert.as_of) {
+                true if tier.cancelled.contains(&tier.tier) => language.say("left-cancelled"),
                 true => language.say("left-over"),
                 false => tickets_left(language, tier.availability),
             },

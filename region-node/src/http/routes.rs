@@ -126,6 +126,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/close", post(sale_changes::close_concert))
         .route("/v1/concerts/{concert}/reopen", post(sale_changes::reopen_sale))
         .route("/v1/concerts/{concert}/cancel", post(sale_changes::cancel_concert))
+        .route("/v1/concerts/{concert}/tiers/{tier}/cancel", post(sale_changes::cancel_tier))
         .route("/v1/concerts/{concert}/mail-preview", post(messages::preview_mails))
         .route(
             "/v1/concerts/{concert}/messages",
@@ -140,6 +141,11 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/door-tokens/revoke", post(door::access::revoke_door_tokens))
         .merge(guests_at_door())
         .route("/v1/concerts/{concert}/refund-order", post(refunds::api::refund_order))
+        .route("/v1/concerts/{concert}/refund-amount", post(refunds::api::refund_amount))
+        .route(
+            "/v1/concerts/{concert}/tiers/{tier}/cancellation",
+            get(refunds::api::get_day_cancellation),
+        )
         .route("/v1/concerts/{concert}/cancellation", get(refunds::api::get_cancellation))
         .route("/v1/concerts/{concert}/export", get(export::get_export))
         .route("/v1/concerts/{concert}/waiting-list", get(export::get_list_counts))

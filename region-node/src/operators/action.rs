@@ -25,7 +25,8 @@ pub(super) async fn define_concert(
     }
     definition.concert = Some(concert.clone());
     let before = concerts::load(&app.db, concert).await?;
-    let definition = definition.with_limit_stock(before.as_ref().map(|row| &row.definition));
+    let before = before.as_ref().map(|row| &row.definition);
+    let definition = definition.with_limit_stock(before).with_cancellations_of(before);
     let (shards, services) = (app.config.intake.shards, &app.services);
     let key = app.keys.load().current(region_api::KeyPurpose::User);
     let row =

@@ -19,7 +19,7 @@ use super::settlement::{require_changeable, require_stage_before};
 use crate::app::AppState;
 use crate::concerts::lookup::parse_concert_name;
 use crate::requests::credentials::OperatorName;
-use crate::requests::handler_helpers::{PathParam, json_response};
+use crate::requests::handler_helpers::{PathParam, TierPath, json_response};
 
 /// `GET /v1/concerts/{concert}/definition`: also in a region under arbiters, where the totals are
 /// those of its own slice.
@@ -57,6 +57,19 @@ pub(crate) async fn cancel_concert(
     let concert = parse_concert_name(&concert)?;
     require_changeable(&app, &concert).await?;
     concerts::cancel(&app.db, &concert, &operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert).await
+}
+
+/// `POST /v1/concerts/{concert}/tiers/{tier}/cancel`
+pub(crate) async fn cancel_tier(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    TierPath { concert, tier }: TierPath,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(&concert)?;
+    require_standalone(&app)?;
+    concerts::cancel_tier(&app.db, &concert, &tier, &operator).await?;
     app.catalog.refresh_now().await;
     respond_with_concert(&app, &concert).await
 }

@@ -153,7 +153,7 @@ pub(super) async fn refund_copy(
         let detail = "the ticket's payment is disputed, or its concert is cancelled or settled";
         return Err(Refusal::new(Code::Conflict, detail));
     }
-    let price = Money { amount: copy.price(), currency: copy.currency };
+    let price = Money { amount: copy.price_left(), currency: copy.currency };
     Ok(CopyRefundAnswer { changed: !copy.refunded, price, paid_by: copy.paid_by })
 }
 

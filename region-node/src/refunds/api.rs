@@ -4,7 +4,7 @@ use super::action::{self, refund, refund_owned};
 use crate::app::AppState;
 use crate::concerts::lookup::parse_concert_name;
 use crate::requests::credentials::OperatorName;
-use crate::requests::handler_helpers::{PathParam, json_response};
+use crate::requests::handler_helpers::{PathParam, TierPath, json_response};
 use crate::reservation::home::change_owned;
 use axum::Extension;
 use axum::extract::State;
@@ -13,12 +13,15 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
+use orders::payments::refunds::sql::amount_refund::{self, RefundedAmount};
 use orders::payments::refunds::sql::cancellation;
 use orders::payments::refunds::sql::manual_refund::RefundRequester;
 use orders::payments::sql::box_office;
 use region_api::Entry;
 use region_api::wire::ticket_copies::CopyRefundRequest;
-use region_api::wire::{RefundOrderAnswer, RefundOrderRequest, RefundRequest, Reservation};
+use region_api::wire::{
+    RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest, RefundRequest, Reservation,
+};
 use std::sync::Arc;
 use store::concerts::{self, ConcertRow};
 
@@ -75,6 +78,44 @@ pub(crate) async fn refund_order(
         paid_by,
     };
     Ok(json_response(StatusCode::OK, &answer))
+}
+
+/// Operators' `POST /v1/concerts/{concert}/refund-amount`
+pub(crate) async fn refund_amount(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let request: RefundAmountRequest = region_api::body::parse(&body)?;
+    let (concert_id, services) = (load_concert(&app, &concert).await?.concert_id, &*app.services);
+    let entry = Entry::from_i64(request.entry);
+    let entry = entry.ok_or_else(|| Refusal::invalid("entry", "is no entry"))?;
+    let paid_by = box_office::load_paid_by(&app.db, concert_id, request.entry).await?;
+
+    let refund = amount_refund::refund_amount(&app.db, concert_id, &request, &operator, services);
+    let refund = refund.await;
+    app.status_reader.invalidate(concert_id, entry);
+    let RefundedAmount { commit_seq, tickets } = refund?;
+    if let Some(commit_seq) = commit_seq {
+        services.note_commit_seq(concert_id, commit_seq);
+    }
+    let (refunded, amount) = (commit_seq.is_some(), Some(request.amount));
+    Ok(json_response(StatusCode::OK, &RefundOrderAnswer { refunded, tickets, amount, paid_by }))
+}
+
+/// Operators' `GET /v1/concerts/{concert}/tiers/{tier}/cancellation`
+pub(crate) async fn get_day_cancellation(
+    State(app): State<Arc<AppState>>,
+    TierPath { concert, tier }: TierPath,
+) -> Result<Response, Refusal> {
+    let concert = load_concert(&app, &concert).await?;
+    let day = concert.definition.product_named(tier.as_str()).filter(|it| it.is_tier());
+    let day = day.ok_or_else(|| Refusal::not_found("tier"))?;
+    let (region, written_off) = (app.config.region.clone(), app.backups.written_off());
+    let account =
+        cancellation::load_day_account(&app.db, region, &concert, &day, &written_off).await?;
+    Ok(json_response(StatusCode::OK, &account))
 }
 
 /// Operators' `GET /v1/concerts/{concert}/cancellation`

@@ -20,6 +20,22 @@ impl<S: Send + Sync> FromRequestParts<S> for PathParam {
     }
 }
 
+/// The parameters of a route below `/v1/concerts/{concert}/tiers/{tier}`.
+#[derive(serde::Deserialize)]
+pub(crate) struct TierPath {
+    pub(crate) concert: String,
+    pub(crate) tier: region_api::TierName,
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for TierPath {
+    type Rejection = Refusal;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Refusal> {
+        let path = Path::<Self>::from_request_parts(parts, state).await;
+        path.map(|Path(value)| value).map_err(|_| Refusal::not_found("tier"))
+    }
+}
+
 /// A JSON response that must not be cached.
 pub(crate) fn json_response<T: serde::Serialize>(status: StatusCode, answer: &T) -> Response {
     let mut buffer = Vec::with_capacity(768);

@@ -5,7 +5,7 @@
 
 use askama::Template;
 use common::http::Refusal;
-use documents::order_state::{OrderNotice, OrderState};
+use documents::order_state::{OrderNotice, OrderState, name_cancelled_days};
 use documents::texts::HtmlText;
 use inventory::catalog::status::CardChargeState;
 use region_api::wire::{
@@ -288,6 +288,11 @@ fn explain_end(
             if is_cancelled =>
         {
             free("concert-cancelled", say("ended-cancelled-why"))
+        }
+        (ReservationStatus::Cancelled, Some(ReservationReason::DayCancelled)) => {
+            let tier = reservation.tier.as_ref().map_or("", |tier| tier.as_str());
+            let heading = name_cancelled_days(language, facts.concert, tier);
+            (heading, vec![say("not-charged"), say("ended-cancelled-why")])
         }
         (_, Some(ReservationReason::LatePayment)) => money_back("ended-late"),
         (ReservationStatus::Refunded, _) => money_back("ended-refunded"),

@@ -27,6 +27,8 @@ mod tier_rows;
 #[doc(hidden)]
 pub mod usage;
 
+#[doc(hidden)]
+pub use sale_changes::cancel_tier;
 pub use sale_changes::{cancel, close, reopen, set_details, set_notice, set_sale_paused};
 pub use seating::{move_seats, set_seats};
 
@@ -154,7 +156,7 @@ SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
        (extract(epoch FROM c.refundable_until) * 1000)::bigint AS refundable_until,
        CASE WHEN c.draw_name IS NOT NULL
            THEN (SELECT state FROM draw d WHERE d.draw = c.draw_name) END AS draw_state,
-       t.admits_from, t.admits_until,
+       t.admits_from, t.admits_until, t.tiers_cancelled_at,
        t.names, t.titles, t.amounts, t.currencies, t.totals, t.fees, t.prices, t.hidden, ",
     concert_lock::halt_reason!(),
     " AS halt_reason
@@ -170,6 +172,7 @@ JOIN LATERAL (
            array_agg(t.wheelchair IS TRUE ORDER BY t.tier) AS wheelchair,
            array_agg(t.admits_from ORDER BY t.tier) AS admits_from,
            array_agg(t.admits_until ORDER BY t.tier) AS admits_until,
+           array_agg(t.cancelled_at ORDER BY t.tier) AS tiers_cancelled_at,
            array_agg(coalesce(c.gate_capacity, q.granted - q.returned) ORDER BY t.tier) AS totals
     FROM tier t JOIN quota q USING (concert_id, tier) WHERE t.concert_id = c.concert_id
 ) t ON true"
@@ -198,6 +201,17 @@ pub async fn load_these(db: &Db, concert_ids: &[i32]) -> Result<Vec<ConcertRow>,
 pub async fn load(db: &Db, concert: &ConcertName) -> Result<Option<ConcertRow>, DbError> {
     let select = format!("{SELECT} WHERE c.concert = $1");
     db.query_opt(&select, &[&concert.as_str()]).await?.as_ref().map(concert_row).transpose()
+}
+
+/// Loads a concert's definition as a transaction sees it.
+#[doc(hidden)]
+pub async fn load_definition(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+) -> Result<ConcertDefinition, DbError> {
+    let select = format!("{SELECT} WHERE c.concert_id = $1");
+    let row = tx.query_opt(&select, &[&concert_id]).await?.ok_or(DbError::NoConcert)?;
+    Ok(concert_row(&row)?.definition)
 }
 
 pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {

@@ -56,6 +56,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V29__list_batches_compatible",
         include_str!("../../../migrations/V29__list_batches_compatible.sql"),
     ),
+    ("V30__part_refunds", include_str!("../../../migrations/V30__part_refunds.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -385,6 +385,55 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_cancelled_day_is_refunded_once_by_the_selling_region_or_by_its_heir() {
+    let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
+    let test_cluster = &mut start_cluster(spec).await;
+    let ops = OpsProgram::of(&test_cluster.cluster_file());
+    let create = "concert create far --opens 2020-01-01T00:00:00Z --tier fri=40@80.00EUR \
+                  --tier sat=40@90.00EUR --tier sun=40@30.00EUR --pass all=fri+sat+sun@150.00EUR";
+    ops.text(create).await;
+    wait_until_stocked(test_cluster, "far").await;
+    for tier in ["all", "sat"] {
+        let (buyer, id) = crate::support::join(test_cluster, WEST, "far", tier, 2).await;
+        buyer.until(&id, &["held"]).await;
+        pay(test_cluster.http(), &test_cluster.sandbox_url, &buyer.payment(&id).await).await;
+        buyer.until(&id, &["sold"]).await;
+    }
+
+    // West refunds Friday itself. Neither a repeated definition nor the end of the sale matters.
+    let friday = ops.json("concert cancel far --tier fri --yes").await;
+    assert_eq!(friday["totals"][0]["refunded_amount"], 12_000, "{friday}");
+    ops.refused("concert cancel far --tier all --yes", "it is a pass").await;
+    ops.text(create).await;
+    ops.text("concert close far").await;
+    let east = test_cluster.sql(EAST).await.unwrap();
+    let wait_for = async |rows: &str, expected| {
+        wait_until(rows, async || count(&east, rows).await == expected).await;
+    };
+    wait_for("ticket_copy WHERE refunded_parts(line) = 6000", 2).await;
+    wait_for("concert WHERE closed_at IS NOT NULL", 1).await;
+    test_cluster.regions[WEST].node.kill();
+
+    ops.refused("concert cancel far --tier sat --yes --patience 0s", "west gave no account").await;
+    wait_for("ticket_copy WHERE status = 'void'", 2).await;
+    assert_eq!(count(&east, "refund").await, 0, "west may return");
+    let sold = "--sold far/fri=2 --sold far/sat=4 --sold far/sun=2";
+    ops.text(&format!("region write-off west --yes --fenced wiped {sold}")).await;
+    wait_for("refund WHERE done_at IS NOT NULL", 3).await;
+    assert_eq!(ops.json("concert cancel far --tier sat --yes").await["done"], true);
+    assert_eq!(count(&east, "ticket_copy WHERE status = 'valid'").await, 2);
+
+    wait_for("payment_search WHERE first_opened_after IS NULL", 1).await;
+    let money =
+        json!({"received": 48_000, "refunded": 43_500, "kept": 4_500, "at_provider": 4_500});
+    let account = json!({"tickets_sold": 4, "tickets_refunded": 2, "money": {"EUR": money}});
+    assert_eq!(ops.json("concert settle far").await["settled"]["far"], account);
+    east.execute("UPDATE payment_search SET try_after = 'infinity'", &[]).await.unwrap();
+    ops.text("concert archive far --into books --yes").await;
+    assert_eq!(ops.json("verify --archive books/far.archive").await["account"], account);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_write_off_after_a_restore_counts_a_sale_that_the_backup_knows_as_announced() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
     let test_cluster = &mut start_cluster(spec).await;

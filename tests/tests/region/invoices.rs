@@ -14,7 +14,7 @@ use tests::crowd::verify_books;
 use tests::raw_http::ask;
 use tests::wait_until;
 
-const SELLER: &str =
+pub(super) const SELLER: &str =
     "\n[seller]\nname = 'Tide Concerts'\naddress = 'Example Pier 2'\nvat_id = 'XX123'\n";
 
 async fn ops(region: &TestRegion, command: &str) -> Value {

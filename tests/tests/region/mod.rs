@@ -9,6 +9,7 @@ mod box_office;
 mod cache;
 mod cancellations;
 mod cancelled_concert;
+mod cancelled_day;
 mod clocks;
 mod cluster;
 mod code_limits;

@@ -1,5 +1,5 @@
-//! `ops concert cancel`: cancels a concert, follows its refunds in all regions, and prints the
-//! account.
+//! `ops concert cancel`: cancels a concert or one of its tiers, follows the refunds in all regions,
+//! and prints the account.
 //!
 //! The regions do the work, also if this command is interrupted. For a concert that is cancelled
 //! already, it only follows and prints.
@@ -12,7 +12,7 @@ use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess};
 use region_api::wire::{CancellationAccount, RefundTotals};
-use region_api::{ConcertName, Currency, Money, RegionName};
+use region_api::{ConcertName, Currency, Money, RegionName, TierName};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -25,6 +25,9 @@ const POLL: Duration = Duration::from_secs(1);
 pub struct CancelArgs {
     /// Name of the concert
     name: ConcertName,
+    /// Cancel only this tier, such as a day of a festival. Passes get its share of their price back
+    #[arg(long)]
+    tier: Option<TierName>,
     /// Without arbiters, the region that sells it [default: the first]
     #[arg(long)]
     region: Option<RegionName>,
@@ -44,8 +47,9 @@ struct ClusterAccount {
 }
 
 impl ClusterAccount {
-    async fn read(regions: &[&RegionAccess], name: &ConcertName) -> Self {
-        let path = format!("/v1/concerts/{name}/cancellation");
+    /// `subject` is the path of the concert or the tier.
+    async fn read(regions: &[&RegionAccess], subject: &str) -> Self {
+        let path = format!("{subject}/cancellation");
         let read = async |region: &&RegionAccess| AdminClient::of(region)?.get(&path).await;
         let answers: Vec<Result<_>> = futures::future::join_all(regions.iter().map(read)).await;
         let mut all = Self::default();
@@ -114,22 +118,32 @@ impl ClusterAccount {
 pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: CancelArgs) -> Result<()> {
     let name = &args.name;
     let regions = selling_regions(cluster, args.region.as_ref()).await?;
-    let before = ClusterAccount::read(&regions, name).await;
+    let (subject, title, effect) = match &args.tier {
+        None => (
+            format!("/v1/concerts/{name}"),
+            name.to_string(),
+            "its sale ends, all its tickets become void, and every buyer gets the money back",
+        ),
+        Some(tier) => (
+            format!("/v1/concerts/{name}/tiers/{tier}"),
+            format!("{tier} of {name}"),
+            "its tickets become void and are refunded, its passes get its share of their price \
+             back, and neither is sold any more",
+        ),
+    };
+    let before = ClusterAccount::read(&regions, &subject).await;
     if before.regions.iter().all(|account| account.cancelled_at.is_none()) {
-        let what = format!(
-            "{name} will be cancelled for good: its sale ends, all its tickets become void, and \
-             every buyer gets the money back. This cannot be undone."
-        );
+        let what = format!("{title} will be cancelled for good: {effect}. This cannot be undone.");
         args.confirmation.ask(&what, name.as_str())?;
     }
-    let path = format!("/v1/concerts/{name}/cancel");
+    let path = format!("{subject}/cancel");
     if cluster.arbiters.is_empty() {
         let region = cluster.region(args.region.as_ref())?;
         let _: Value = AdminClient::of(region)?.post(&path, &json!({})).await?;
     } else {
         let _: CommandReply = ArbiterClient::of(cluster)?.post(&path, &json!({})).await?;
     }
-    let account = follow(&regions, name, args.patience).await;
+    let account = follow(&regions, &subject, args.patience).await;
     let open = account.open_work();
     if context.json {
         output::json(&json!({
@@ -137,7 +151,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: CancelAr
             "regions": account.regions, "open": open,
         }))?;
     } else {
-        print_account(name, &account);
+        print_account(&title, &account);
     }
     if open.is_empty() {
         return Ok(());
@@ -161,15 +175,11 @@ async fn selling_regions<'a>(
 }
 
 /// Reads the accounts until all is done, or nothing has changed for the time `patience`.
-async fn follow(
-    regions: &[&RegionAccess],
-    name: &ConcertName,
-    patience: Duration,
-) -> ClusterAccount {
+async fn follow(regions: &[&RegionAccess], subject: &str, patience: Duration) -> ClusterAccount {
     let step = output::ProgressStep::begin("refunds");
     let (mut account, mut changed_at) = (ClusterAccount::default(), Instant::now());
     loop {
-        let now = ClusterAccount::read(regions, name).await;
+        let now = ClusterAccount::read(regions, subject).await;
         if now.regions != account.regions {
             changed_at = Instant::now();
         }
@@ -191,8 +201,8 @@ async fn follow(
     }
 }
 
-fn print_account(name: &ConcertName, account: &ClusterAccount) {
-    output::line(format_args!("{name} is cancelled"));
+fn print_account(title: &str, account: &ClusterAccount) {
+    output::line(format_args!("{title} is cancelled"));
     let mut table =
         output::table(&["region", "orders", "other refunds", "sent back", "open", "still owed"]);
     let of_regions = account.regions.iter().flat_map(|of_region| {

@@ -90,7 +90,7 @@ enum ConcertSubcommand {
         #[command(flatten)]
         confirmation: Confirmation,
     },
-    /// Cancel the concert for good and refund all orders. Run it again to see the account
+    /// Cancel the concert or one tier for good, and refund it. Run it again to see the account
     Cancel(CancelArgs),
     /// Show a message to everybody who waits, on the pages and in the API
     Notice {

@@ -52,6 +52,7 @@ pub(super) fn keep_passes(
     old: &ConcertDefinition,
     is_given: impl Fn(Option<&TierName>, &str) -> bool,
 ) {
+    *new = new.clone().with_cancellations_of(Some(old));
     if !is_given(None, "passes") {
         new.passes.clone_from(&old.passes);
     }
@@ -96,6 +97,7 @@ pub(super) fn settings(
     for tier in &d.tiers {
         let value = tier.window().map(|it| format!("{} to {}", time(it.from), time(it.until)));
         all.extend(value.map(|value| (format!("window of tier {}", tier.tier), value)));
+        all.extend(tier.cancelled_at.map(|at| (format!("tier {} cancelled", tier.tier), time(at))));
     }
     if d.is_train() {
         let stops = (1..).zip(&d.stops).map(|(number, stop)| format!("{number} {stop}"));

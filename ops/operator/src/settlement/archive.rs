@@ -7,8 +7,8 @@
 use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
 use super::concert_archive::{
     CATALOGUE_FORMAT_VERSION, CORRECTION_FORMAT_VERSION, ConcertArchive, DRAW_FORMAT_VERSION,
-    FORMAT_VERSION, GATE_FORMAT_VERSION, LIST_FORMAT_VERSION, SEAT_FORMAT_VERSION,
-    needs_latest_format,
+    FORMAT_VERSION, GATE_FORMAT_VERSION, LIST_FORMAT_VERSION, PARTS_FORMAT_VERSION,
+    SEAT_FORMAT_VERSION, has_refunded_parts, needs_latest_format,
 };
 use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
@@ -178,7 +178,9 @@ fn new_archive(
         !books.list_entries.is_empty() || books.reservations.iter().any(|it| it.exchanges > Some(0))
     });
     let listed = listed.map(|_| LIST_FORMAT_VERSION);
-    let format = formats.chain(corrections).chain(voided).chain(listed).max().unwrap_or(1);
+    let parts = records.books.iter().any(has_refunded_parts).then_some(PARTS_FORMAT_VERSION);
+    let format =
+        formats.chain(corrections).chain(voided).chain(listed).chain(parts).max().unwrap_or(1);
     ConcertArchive {
         version: match has_draw {
             _ if format > SEAT_FORMAT_VERSION => format,

@@ -40,6 +40,15 @@ pub const SEAT_FORMAT_VERSION: u32 = 6;
 pub(super) const CORRECTION_FORMAT_VERSION: u32 = 7;
 /// The version for books with a waiting list or exchanged seats, even if the setting was removed.
 pub(super) const LIST_FORMAT_VERSION: u32 = 10;
+/// The version for books with refunded parts of prices, which earlier readers would overlook.
+pub(super) const PARTS_FORMAT_VERSION: u32 = 12;
+
+/// Whether a line of the books has a refunded part.
+pub(super) fn has_refunded_parts(books: &ConcertBooks) -> bool {
+    let own = books.reservations.iter().flat_map(|order| order.lines.iter().flatten());
+    let copied = books.written_off_tickets.iter().filter_map(|ticket| ticket.line.as_ref());
+    own.chain(copied).any(|line| !line.refunds.is_empty())
+}
 
 /// Whether the books have something that a reader of version 4 would refuse or overlook.
 pub fn needs_latest_format(books: &ConcertBooks) -> bool {

@@ -45,6 +45,7 @@ pub(super) fn ticket_facts(order: &OrderDetails, ticket: &OrderedTicket) -> Stri
         ticket.seat.as_ref().map(ToString::to_string),
         state.map(str::to_owned),
         ticket.used_at.map(|at| format!("Used on {}", moment_text(order.time_zone.as_ref(), at))),
+        ticket.refunded_parts.map(|sum| format!("{sum} of its price refunded separately")),
         ticket.transferred.then(|| "Given to somebody else".to_owned()),
     ];
     facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
@@ -58,6 +59,8 @@ pub(super) fn mail_text(mail: &OrderMail) -> String {
         "link.requested" => "Link from “Find my tickets”",
         "concert.moved" => "New date or venue",
         "order.refunded" | "tickets.refunded" | "payment.returned" => "Refund",
+        "amount.refunded" => "Refund of a part of the price",
+        "owner.day_cancelled" => "To the new owner: a day is cancelled",
         "tickets.voided" => "Tickets voided",
         "ticket.given" | "owner.gave" => "To the giver: the ticket was accepted",
         "owner.received" => "To the new owner: the ticket",

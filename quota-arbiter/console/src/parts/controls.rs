@@ -93,6 +93,9 @@ pub(crate) async fn run_control(
     let next = match form.text("then") {
         "watch" if result.is_ok() => String::new(),
         tab @ ("overview" | "cancellation") if result.is_ok() => format!("/{tab}"),
+        "tier" if result.is_ok() && path.text(1) == "cancel-tier" => {
+            format!("/cancellation?tier={}", form.text("tier"))
+        }
         _ => return Ok(result_page(result)),
     };
     Ok(Redirect::to(&format!("/console/concerts/{concert}{next}")).into_response())
@@ -115,7 +118,12 @@ fn command(
         "cancel" if form.text("concert") == concert.as_str() => {
             OperatorCommand::CancelConcert { concert }
         }
-        "cancel" => {
+        "cancel-tier" if form.text("concert") == concert.as_str() => {
+            let tier =
+                form.text("tier").parse().map_err(|error| Refusal::invalid("tier", error))?;
+            OperatorCommand::CancelTier { concert, tier }
+        }
+        "cancel" | "cancel-tier" => {
             let detail = format!("type {concert} to confirm; nothing was done");
             return Err(Refusal::new(Code::InvalidRequest, detail));
         }
@@ -142,6 +150,7 @@ mod tests {
         let concert = "demo".parse().unwrap();
         let run =
             |action, field, text| command(concert, action, &ConsoleForm::of(&[(field, text)])).ok();
+        assert_eq!(run("cancel-tier", "tier", "sat"), None);
         assert_eq!(run("cancel", "concert", "demo"), Some(CancelConcert { concert }));
         assert_eq!(run("cancel", "concert", "dem"), None);
         assert_eq!(run("notice", "notice", " "), Some(SetNotice { concert, notice: None }));

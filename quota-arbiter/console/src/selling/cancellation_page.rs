@@ -1,14 +1,22 @@
 //! `/console/concerts/{concert}/cancellation`: the orders and the money that a cancellation
-//! concerns, before and after it.
+//! concerns, before and after it. With `?tier=`, that of one tier.
 
 use std::sync::Arc;
 
 use arbiter_common::body::PathSegments;
-use axum::{extract::State, response::Response};
+use axum::{
+    extract::{Query, State, rejection::QueryRejection},
+    response::Response,
+};
 use common::http::Refusal;
 use http::StatusCode;
 use quota_protocol::ConcertId;
-use region_api::{revenue::RevenueGrouping, wire::messages::MailedChange};
+use region_api::{
+    Money, TierName, Timestamp,
+    revenue::RevenueGrouping,
+    wire::{CancelTierRefused, ConcertDefinition, TierDefinition, messages::MailedChange},
+};
+use serde::Deserialize;
 
 use crate::{
     contents::layout::{count_text, page},
@@ -32,6 +40,88 @@ struct CancellationPage {
     /// `None` once it is cancelled.
     mails: Option<MailNotice>,
     missing: Vec<String>,
+    /// The tiers that are cancelled, or can be cancelled alone.
+    days: Vec<TierDefinition>,
+}
+
+#[derive(askama::Template)]
+#[template(path = "day_cancellation.html")]
+struct DayCancellationPage {
+    head: ConcertHead,
+    day: TierDefinition,
+    /// A sentence for the tier, and for each pass that takes it. Empty if no region has answered.
+    accounts: Vec<String>,
+    missing: Vec<String>,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct CancellationQuery {
+    tier: Option<TierName>,
+}
+
+/// Says what the cancellation of a day gives back. `after` has that day as cancelled.
+fn day_accounts(
+    after: &ConcertDefinition,
+    day: &TierName,
+    takings: &ConcertTakings,
+) -> Vec<String> {
+    let mut accounts = Vec::new();
+    for product in after.listed_products().filter(|it| !it.body.is_code_limit()) {
+        let Some(day) = after.cancelled_pools(&product.pools).find(|it| it.tier == *day) else {
+            continue;
+        };
+        let (title, price) = (product.body.title(), product.body.price);
+        let sums = takings.sum(|row| row.key == product.body.tier.as_str());
+        accounts.push(if product.body.cancelled_at.is_some() {
+            format!("{title}: {}", account_text(&sums))
+        } else if after.days_to_refund(&product).contains(&day) {
+            let share = Money { amount: after.share_of_day(&product, day, price), ..price };
+            format!(
+                "{title}: {}, valid for the other days. One for {price} gets {share} back.",
+                count_text(sums.tickets(), "ticket")
+            )
+        } else {
+            format!("{title}: its sale ends, and sold passes stay as they are.")
+        });
+    }
+    accounts
+}
+
+/// The definition after a tier's cancellation.
+fn with_cancelled(
+    definition: &ConcertDefinition,
+    tier: &TierName,
+) -> Result<ConcertDefinition, CancelTierRefused> {
+    let mut after = definition.clone();
+    // The command checks the time.
+    after.cancel_tier(tier, Timestamp::MAX)?;
+    Ok(after)
+}
+
+fn list_days(definition: &ConcertDefinition) -> Vec<TierDefinition> {
+    let days = definition.tiers.iter().filter(|it| with_cancelled(definition, &it.tier).is_ok());
+    let days: Vec<_> = days.cloned().collect();
+    if days.len() > 1 { days } else { Vec::new() }
+}
+
+fn list_missing(takings: &ConcertTakings) -> Vec<String> {
+    let behind = takings.is_behind().then_some("The latest sales and refunds are not counted yet.");
+    takings.missing.iter().cloned().chain(behind.map(str::to_owned)).collect()
+}
+
+fn show_day(
+    head: ConcertHead,
+    tier: &TierName,
+    takings: &ConcertTakings,
+) -> Result<Response, Refusal> {
+    let definition = &head.order.definition;
+    let after = with_cancelled(definition, tier);
+    let after = after.map_err(|refused| Refusal::new(refused.code(), refused.to_string()))?;
+    let day = definition.tiers.iter().find(|it| it.tier == *tier).cloned();
+    let day = day.ok_or_else(|| Refusal::not_found("tier"))?;
+    let accounts = takings.report.as_ref().map(|_| day_accounts(&after, tier, takings));
+    let (accounts, missing) = (accounts.unwrap_or_default(), list_missing(takings));
+    Ok(page(StatusCode::OK, &DayCancellationPage { head, day, accounts, missing }))
 }
 
 fn account_text(sums: &CurrencySums) -> String {
@@ -57,22 +147,27 @@ pub(crate) async fn show_cancellation(
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
+    query: Result<Query<CancellationQuery>, QueryRejection>,
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
+    let Query(CancellationQuery { tier }) =
+        query.map_err(|error| Refusal::invalid("tier", error))?;
     let head = ConcertHead::read(&context, concert, role, "cancellation").await?;
+    let tier = tier.filter(|_| head.order.cancelled_at.is_none());
     let mails = async {
-        match head.order.cancelled_at {
-            Some(_) => None,
-            None => Some(MailNotice::ask(&relay, concert, MailedChange::Cancellation).await),
+        match head.order.cancelled_at.is_some() || tier.is_some() {
+            true => None,
+            false => Some(MailNotice::ask(&relay, concert, MailedChange::Cancellation).await),
         }
     };
     let names = [concert.as_str()];
     let takings = ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names);
     let (mails, takings) = tokio::join!(mails, takings);
+    if let Some(tier) = tier {
+        return show_day(head, &tier, &takings);
+    }
 
     let account = takings.report.is_some().then(|| account_text(&takings.sum(|_| true)));
-    let is_behind = takings.is_behind();
-    let mut missing = takings.missing;
-    missing.extend(is_behind.then(|| "The latest sales and refunds are not counted yet.".into()));
-    Ok(page(StatusCode::OK, &CancellationPage { head, account, mails, missing }))
+    let (missing, days) = (list_missing(&takings), list_days(&head.order.definition));
+    Ok(page(StatusCode::OK, &CancellationPage { head, account, mails, missing, days }))
 }

@@ -75,6 +75,7 @@ impl TierSummary {
             ));
         }
         prices.extend(tier.hidden.then(|| "hidden".to_owned()));
+        prices.extend(tier.cancelled_at.map(|_| "cancelled".to_owned()));
         let (name, title) = (tier.tier.to_string(), tier.title().to_owned());
         Self { name, title, prices: prices.join(", "), tickets, revenue: String::new() }
     }

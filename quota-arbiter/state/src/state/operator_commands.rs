@@ -67,6 +67,10 @@ pub enum OperatorCommandRefused {
     /// A map cannot be stored, or seats cannot move.
     #[error(transparent)]
     Seats(#[from] SeatCommandRefused),
+    /// A tier cannot be cancelled.
+    #[doc(hidden)]
+    #[error(transparent)]
+    Tier(#[from] region_api::wire::CancelTierRefused),
     /// The present state does not allow it, as explained.
     #[error("{0}")]
     Conflict(String),
@@ -95,6 +99,7 @@ impl OperatorCommandRefused {
             | Self::Total(TotalRefused::EmptyGate) => Code::InvalidRequest,
             Self::NoSuchConcert(_) | Self::Channel(ChannelRefused::NoSuchTier(_)) => Code::NotFound,
             Self::Pool { reason, .. } => code_of(reason),
+            Self::Tier(refused) => refused.code(),
             Self::Conflict(_) | Self::Channel(_) | Self::Total(_) | Self::Seats(_) => {
                 Code::Conflict
             }
@@ -205,6 +210,9 @@ impl ReplicatedState {
             OperatorCommand::CancelConcert { concert } => {
                 self.cancel_concert(concert, now, changes)
             }
+            OperatorCommand::CancelTier { concert, tier } => {
+                self.cancel_tier(concert, tier, now, changes)
+            }
             OperatorCommand::SendMessage { concert, mail } => {
                 self.send_message(concert, mail, now, changes)
             }
@@ -310,6 +318,7 @@ impl ReplicatedState {
         definition.check()?;
         let definition = ConcertDefinition { concert: Some(name), ..definition.clone() };
         let before = self.concerts.get(concert);
+        let definition = definition.with_cancellations_of(before.map(|order| &order.definition));
         if let Some(before) = before {
             let present = corrected.unwrap_or(&before.definition);
             check_replacement(&self.issuer, &self.channels, *concert, present, &definition)?;

@@ -1,10 +1,10 @@
-//! Operators' commands that reopen a sale, cancel a concert, and set the message to waiting buyers.
-//! They change only the concert's order; the regions do the work.
+//! Operators' commands that reopen a sale, cancel a concert or a tier, and set the message to
+//! waiting buyers. They change only the concert's order; the regions do the work.
 
 use arbiter_api::ConcertOrder;
 use quota_protocol::ConcertId;
 use region_api::{
-    InvalidField, Timestamp,
+    InvalidField, TierName, Timestamp,
     body::Checked as _,
     wire::{ConcertDefinition, NoticeRequest, ReopenRequest},
 };
@@ -69,6 +69,28 @@ impl ReplicatedState {
         Ok(CommandEffect::changed(
             "cancelled; each region voids its tickets and refunds them after its next heartbeat",
         ))
+    }
+
+    pub(super) fn cancel_tier(
+        &mut self,
+        concert: &ConcertId,
+        tier: &TierName,
+        now: Timestamp,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let known = self.concerts.get_mut(concert);
+        let known = known.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        check_not_settling(known)?;
+        if known.cancelled_at.is_some() {
+            return Err(OperatorCommandRefused::Conflict(format!("all of {concert} is cancelled")));
+        }
+        if !known.definition.cancel_tier(tier, now)? {
+            return Ok(CommandEffect::unchanged("it was cancelled before"));
+        }
+        self.note_concert_change(concert, changes);
+        Ok(CommandEffect::Changed(format!(
+            "{tier} is cancelled; each region refunds it after its next heartbeat"
+        )))
     }
 
     pub(super) fn set_notice(

@@ -280,6 +280,10 @@ pub struct ConcertTier {
     /// When its own sale ends, if it has a day or a departure. The concert's sale may end earlier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sale_closes_at: Option<Timestamp>,
+    /// The tier itself if it is cancelled, or the cancelled tiers of a pass. With one, it is not
+    /// sold.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cancelled: Vec<TierName>,
     /// How many tickets are left.
     pub availability: TierAvailability,
 }

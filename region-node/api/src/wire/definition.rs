@@ -365,6 +365,9 @@ pub struct TierDefinition {
     /// End of that window.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub admits_until: Option<Timestamp>,
+    /// When the tier was cancelled. Only its cancellation sets this; other changes ignore it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cancelled_at: Option<Timestamp>,
 }
 
 impl TierDefinition {
@@ -382,6 +385,7 @@ impl TierDefinition {
             wheelchair: false,
             admits_from: None,
             admits_until: None,
+            cancelled_at: None,
         }
     }
 
@@ -490,6 +494,9 @@ impl ConcertDefinition {
     }
 
     fn format_of_other_fields(&self) -> u32 {
+        if self.tiers.iter().any(|tier| tier.cancelled_at.is_some()) {
+            return 12;
+        }
         if self.uses_passes() {
             return 11;
         }

@@ -10,6 +10,7 @@ pub mod admission_days;
 pub mod admitted_codes;
 mod box_office;
 pub mod buyer_tickets;
+mod cancelled_days;
 mod catalogue;
 mod code_limits;
 mod code_series;
@@ -83,6 +84,8 @@ pub use box_office::{HandRefund, IssueRequest, PaidBy, UnknownPaidBy};
 pub use buyer_tickets::{
     BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsMessage, BuyerTicketsRequest,
 };
+#[doc(hidden)]
+pub use cancelled_days::CancelTierRefused;
 pub use code_series::{CodeNumbers, CodeNumbersError, CodeSeries};
 pub use concert::{
     Concert, ConcertList, ConcertState, ConcertTier, QueueSummary, TierAvailability,
@@ -114,13 +117,14 @@ pub use order_list::{
 pub use pass::{AdmissionWindow, PassDefinition};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
 pub use price_category::{
-    CategoryName, FULL_PRICE, OrderLine, PriceCategory, PricesRequest, price_of_ticket,
+    CategoryName, FULL_PRICE, OrderLine, PartRefund, PriceCategory, PricesRequest, price_of_ticket,
 };
 #[doc(hidden)]
 pub use products::{Product, Products};
 pub use queue_progress::{ProgressLink, QueueProgress, TierProgress, UndecidedEntries};
 pub use refund::{
-    CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,
+    CancellationAccount, RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest, RefundRequest,
+    RefundTotals,
 };
 pub use reservation::{
     Chance, JoinAnswer, JoinRequest, LastPayment, Reservation, ReservationReason, ReservationStatus,

@@ -82,6 +82,9 @@ pub struct OrderedTicket {
     pub category: Option<String>,
     /// Its price.
     pub price: Money,
+    /// The part of it that went back while the ticket stayed valid; missing if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refunded_parts: Option<Money>,
 }
 
 /// A mail about an order.

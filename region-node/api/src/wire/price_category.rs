@@ -73,6 +73,44 @@ pub struct OrderLine {
     /// Rate of the tax that `amount` includes. Only orders with a rate get an invoice.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vat_rate: Option<VatRate>,
+    /// Parts of `amount` that went back while the ticket stayed valid, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refunds: Vec<PartRefund>,
+}
+
+/// One ticket's part of a refund that voids no ticket.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PartRefund {
+    /// Id of the refund, which the tickets of an order share.
+    pub id: uuid::Uuid,
+    /// Minor units; 0 for a free ticket.
+    pub amount: i64,
+    /// When it was decided.
+    pub at: crate::Timestamp,
+    /// The cancelled tier whose share of a pass it is; missing for an operator's refund.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub day: Option<crate::TierName>,
+}
+
+impl OrderLine {
+    /// The sum of its `refunds`, minor units.
+    pub fn refunded_parts(&self) -> i64 {
+        self.refunds.iter().map(|part| part.amount).sum()
+    }
+
+    /// The money that a refund of the ticket gives back, minor units.
+    pub fn price_left(&self) -> i64 {
+        self.amount - self.refunded_parts()
+    }
+
+    /// Whether no part is negative, and all together stay within the price.
+    #[doc(hidden)]
+    pub fn has_sound_parts(&self) -> bool {
+        let take = |left: i64, part: &PartRefund| {
+            (0..=left).contains(&part.amount).then(|| left - part.amount)
+        };
+        self.refunds.iter().try_fold(self.amount, take).is_some()
+    }
 }
 
 /// The price that was paid for one ticket, in minor units. The tickets of an order without lines

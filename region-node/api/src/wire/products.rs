@@ -49,6 +49,8 @@ impl Product {
             public.takes = pools.filter(|it| !it.hidden).map(|it| it.tier.clone()).collect();
             public.windows.clone_from(&self.windows);
         }
+        public.cancelled =
+            definition.cancelled_pools(&self.pools).map(|it| it.tier.clone()).collect();
         public
     }
 }
@@ -151,10 +153,12 @@ impl ConcertDefinition {
         tiers.chain(passes).filter_map(|number| self.product(number))
     }
 
-    /// From when a tier, and whatever takes it, is not sold any more: the end of its window.
+    /// From when a tier, and whatever takes it, is not sold any more: the end of its window, or its
+    /// cancellation.
     #[doc(hidden)]
     pub fn tier_sale_end(&self, tier: TierNo) -> Option<Timestamp> {
-        self.tiers.get(usize::from(tier))?.admits_until
+        let tier = self.tiers.get(usize::from(tier))?;
+        tier.admits_until.into_iter().chain(tier.cancelled_at).min()
     }
 
     pub(super) fn tiers_taken_by(&self, pass: &PassDefinition) -> Vec<TierNo> {
@@ -177,7 +181,11 @@ impl ConcertDefinition {
     ) -> Product {
         let tiers = pools.iter().map(|&no| &self.tiers[usize::from(no)]);
         body.total = tiers.clone().map(|tier| tier.total).min().unwrap_or(0);
-        let mut windows: Vec<_> = tiers.filter_map(TierDefinition::window).collect();
+        body.cancelled_at = self.last_day_cancelled_at(&pools);
+        // A product without a day left keeps its windows, because none would mean any time.
+        let admits =
+            |tier: &&TierDefinition| tier.cancelled_at.is_none() || body.cancelled_at.is_some();
+        let mut windows: Vec<_> = tiers.filter(admits).filter_map(TierDefinition::window).collect();
         windows.sort_unstable();
         windows.dedup();
         let sale_ends_at = pools.iter().filter_map(|&no| self.tier_sale_end(no)).min();
@@ -255,6 +263,7 @@ impl ConcertTier {
             takes: Vec::new(),
             windows: Vec::new(),
             sale_closes_at: tier.admits_until,
+            cancelled: Vec::new(),
             availability,
         }
     }

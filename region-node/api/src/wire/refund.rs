@@ -4,6 +4,7 @@ use super::admin::check_reason;
 use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::{ConcertName, RegionName};
+use crate::provider_amounts::amount_step;
 use crate::units::{Currency, Money, Timestamp};
 use crate::wire::{HandRefund, PaidBy};
 use serde::{Deserialize, Serialize};
@@ -45,9 +46,50 @@ pub struct RefundOrderRequest {
 
 impl Checked for RefundOrderRequest {
     fn check(&self) -> Result<(), InvalidField> {
-        if self.ticket_numbers.as_ref().is_some_and(Vec::is_empty) {
-            let message = "must not be empty; leave it out to refund all tickets";
-            return Err(InvalidField::new("ticket_numbers", message));
+        check_ticket_numbers(self.ticket_numbers.as_deref())?;
+        check_reason(&self.reason)
+    }
+
+    fn clean_texts(&mut self) {
+        self.reason = crate::title::clean_paragraphs(&self.reason);
+    }
+}
+
+fn check_ticket_numbers(numbers: Option<&[u16]>) -> Result<(), InvalidField> {
+    if numbers.is_some_and(<[u16]>::is_empty) {
+        let message = "must not be empty; leave it out to refund all tickets";
+        return Err(InvalidField::new("ticket_numbers", message));
+    }
+    Ok(())
+}
+
+/// Body of `POST /v1/concerts/{concert}/refund-amount`: returns a part of an order's money. The
+/// tickets stay valid.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RefundAmountRequest {
+    /// Chosen by the client. A request that repeats it for the same order refunds nothing.
+    pub request_id: Uuid,
+    /// Queue entry of the order, as in the ledger.
+    pub entry: i64,
+    /// Positions of the tickets in the order, from 1. By default all that are left.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ticket_numbers: Option<Vec<u16>>,
+    /// For all these tickets together. They share it in proportion to what is left of their prices.
+    #[serde(deserialize_with = "crate::body::object")]
+    pub amount: Money,
+    /// Reason for the refund. Stored for ever.
+    pub reason: String,
+}
+
+impl Checked for RefundAmountRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        check_ticket_numbers(self.ticket_numbers.as_deref())?;
+        let step = Money { amount: amount_step(self.amount.currency), ..self.amount };
+        if self.amount.amount <= 0 {
+            return Err(InvalidField::new("amount", "must be more than 0"));
+        } else if self.amount.amount % step.amount != 0 {
+            return Err(InvalidField::new("amount", format!("must be a multiple of {step}")));
         }
         check_reason(&self.reason)
     }
@@ -57,7 +99,7 @@ impl Checked for RefundOrderRequest {
     }
 }
 
-/// Answer to `POST /v1/concerts/{concert}/refund-order`.
+/// Answer to `POST /v1/concerts/{concert}/refund-order` and `refund-amount`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct RefundOrderAnswer {
     /// Whether this request refunded tickets. False if the order is not sold, or they were refunded
@@ -65,7 +107,7 @@ pub struct RefundOrderAnswer {
     pub refunded: bool,
     /// How many.
     pub tickets: u16,
-    /// Their price; null if there are none.
+    /// The money that goes back for them; null if there are none.
     pub amount: Option<Money>,
     /// Present for an order of the box office: no money is sent, and staff pay it back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -73,7 +115,7 @@ pub struct RefundOrderAnswer {
 }
 
 /// Answer to `GET /v1/concerts/{concert}/cancellation`: how far a region is with a cancelled
-/// concert.
+/// concert. `GET /v1/concerts/{concert}/tiers/{tier}/cancellation` gives the same for one tier.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct CancellationAccount {
     /// Name of the concert.

@@ -242,11 +242,13 @@ pub enum ReservationReason {
     RegionLost,
     /// The concert was cancelled.
     ConcertCancelled,
+    /// The tier of its tickets, or a day of its passes, was cancelled.
+    DayCancelled,
 }
 
 impl ReservationReason {
     /// All reasons.
-    pub const ALL: [ReservationReason; 8] = [
+    pub const ALL: [ReservationReason; 9] = [
         ReservationReason::SoldOut,
         ReservationReason::Limit,
         ReservationReason::SaleClosed,
@@ -255,6 +257,7 @@ impl ReservationReason {
         ReservationReason::HeldElsewhere,
         ReservationReason::RegionLost,
         ReservationReason::ConcertCancelled,
+        ReservationReason::DayCancelled,
     ];
 
     /// The spelling in JSON and in the database.
@@ -268,6 +271,7 @@ impl ReservationReason {
             ReservationReason::HeldElsewhere => "held_elsewhere",
             ReservationReason::RegionLost => "region_lost",
             ReservationReason::ConcertCancelled => "concert_cancelled",
+            ReservationReason::DayCancelled => "day_cancelled",
         }
     }
 }

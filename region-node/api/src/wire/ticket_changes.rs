@@ -149,6 +149,16 @@ impl SoldTicket {
         price_of_ticket(self.line.as_ref(), self.amount, self.quantity)
     }
 
+    /// Parts of its price that went back while it stayed valid, minor units.
+    pub fn refunded_parts(&self) -> i64 {
+        self.line.as_ref().map_or(0, OrderLine::refunded_parts)
+    }
+
+    /// Its price without these parts.
+    pub fn price_left(&self) -> i64 {
+        self.price() - self.refunded_parts()
+    }
+
     /// Whether somebody else than its buyer has the ticket.
     pub fn is_given_away(&self) -> bool {
         self.owner_hash.is_some_and(|owner| owner != self.user_hash)

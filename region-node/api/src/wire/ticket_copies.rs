@@ -86,6 +86,7 @@ impl Checked for TicketImportRequest {
         let is_wrong = |it: &SoldTicket| {
             !(1..=it.quantity).contains(&it.number)
                 || !(0..=it.amount).contains(&it.price())
+                || it.line.as_ref().is_some_and(|line| !line.has_sound_parts())
                 || it.seat.is_some_and(|seat| seat >= SEAT_NUMBERS)
         };
         match self.tickets.iter().position(is_wrong) {

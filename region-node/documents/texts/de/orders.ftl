@@ -36,3 +36,12 @@ mail-order-lost = Ihre Bestellung ging verloren. Sie erhalten { $price } zurück
 mail-order-lost-why = Es tut uns leid: Eine schwere Störung hat die Daten Ihrer Bestellung zerstört. Falls Sie für diese Zahlung Tickets erhalten haben, sind sie nicht mehr gültig. Andere Bestellungen sind von dieser Erstattung nicht betroffen.
 mail-order-lost-payment = Zahlung: { $payment }
 mail-order-lost-again = Wenn es noch Tickets gibt, können Sie erneut bestellen:
+
+## Parts of a price, and cancelled days
+day-cancelled = Abgesagt: { $day }
+refund-of-part = Teilerstattung
+order-still-valid = Weiterhin gültig: { order-tickets }
+order-other-days = Weiterhin gültig für die übrigen Tage: { order-tickets }
+refund-part-deducted = Die Erstattung beträgt { $price }. Davon haben Sie { $earlier } bereits zurückerhalten.
+mail-other-days = Ihr Ticket bleibt für die übrigen Tage gültig. Eine etwaige Erstattung geht an die Person, die es gekauft hat.
+left-cancelled = Abgesagt

@@ -36,3 +36,12 @@ mail-order-lost = Your order was lost. You get { $price } back
 mail-order-lost-why = We are sorry: a serious fault destroyed our records of your order. If you got tickets for this payment, they are no longer valid. Other orders of yours are not affected by this refund.
 mail-order-lost-payment = Payment: { $payment }
 mail-order-lost-again = If tickets are left, you can order again:
+
+## Parts of a price, and cancelled days
+day-cancelled = Cancelled: { $day }
+refund-of-part = Partial refund
+order-still-valid = Still valid: { order-tickets }
+order-other-days = Still valid for the other days: { order-tickets }
+refund-part-deducted = The refund is { $price }, and you already got { $earlier } of it back.
+mail-other-days = Your ticket stays valid for the other days. Any refund goes to the person who bought it.
+left-cancelled = Cancelled

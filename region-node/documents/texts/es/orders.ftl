@@ -36,3 +36,12 @@ mail-order-lost = Su pedido se ha perdido. Le reembolsamos { $price }
 mail-order-lost-why = Lo sentimos: una avería grave ha destruido los datos de su pedido. Si recibió entradas por este pago, ya no son válidas. Este reembolso no afecta a sus otros pedidos.
 mail-order-lost-payment = Pago: { $payment }
 mail-order-lost-again = Si quedan entradas, puede hacer otro pedido:
+
+## Parts of a price, and cancelled days
+day-cancelled = Se ha cancelado: { $day }
+refund-of-part = Reembolso parcial
+order-still-valid = Sin cambios en su validez: { order-tickets }
+order-other-days = Con validez para los demás días: { order-tickets }
+refund-part-deducted = El reembolso es de { $price } y ya le habíamos devuelto { $earlier }.
+mail-other-days = Su entrada sigue siendo válida para los demás días. Si hay reembolso, lo recibe quien la compró.
+left-cancelled = Cancelado

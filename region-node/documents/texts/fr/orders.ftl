@@ -42,3 +42,12 @@ mail-order-lost = Votre commande a été perdue. Nous vous remboursons { $price 
 mail-order-lost-why = Nous sommes désolés : une panne grave a détruit les données de votre commande. Si vous avez reçu des billets pour ce paiement, ils ne sont plus valables. Ce remboursement ne concerne pas vos autres commandes.
 mail-order-lost-payment = Paiement : { $payment }
 mail-order-lost-again = S’il reste des billets, vous pouvez commander à nouveau :
+
+## Parts of a price, and cancelled days
+day-cancelled = Annulation : { $day }
+refund-of-part = Remboursement partiel
+order-still-valid = Toujours en cours de validité : { order-tickets }
+order-other-days = Toujours en cours de validité pour les autres jours : { order-tickets }
+refund-part-deducted = Le remboursement est de { $price }, et nous vous avons déjà versé { $earlier }.
+mail-other-days = Votre billet reste valable pour les autres jours. Tout remboursement revient à la personne qui l’a acheté.
+left-cancelled = Annulé

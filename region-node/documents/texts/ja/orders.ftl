@@ -27,3 +27,12 @@ mail-order-lost = ご注文の記録が失われました。{ $price }を返金�
 mail-order-lost-why = 誠に申し訳ありません。重大な障害により、ご注文の記録が失われました。このお支払いで受け取ったチケットは無効です。この返金は、ほかのご注文には影響しません。
 mail-order-lost-payment = お支払い：{ $payment }
 mail-order-lost-again = チケットが残っていれば、改めてご注文いただけます：
+
+## Parts of a price, and cancelled days
+day-cancelled = 中止：{ $day }
+refund-of-part = 一部返金
+order-still-valid = 引き続き有効：{ order-tickets }
+order-other-days = ほかの日は引き続き有効：{ order-tickets }
+refund-part-deducted = 返金額{ $price }のうち、{ $earlier }は返金済みです。
+mail-other-days = チケットはほかの日には引き続き有効です。返金がある場合は、購入した方に返金します。
+left-cancelled = 中止

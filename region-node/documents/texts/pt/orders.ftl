@@ -36,3 +36,12 @@ mail-order-lost = Seu pedido foi perdido. Você recebe { $price } de volta
 mail-order-lost-why = Pedimos desculpas: uma falha grave destruiu os registros do seu pedido. Se você recebeu ingressos por este pagamento, eles não valem mais. Este reembolso não afeta seus outros pedidos.
 mail-order-lost-payment = Pagamento: { $payment }
 mail-order-lost-again = Se ainda houver ingressos, você pode fazer um novo pedido:
+
+## Parts of a price, and cancelled days
+day-cancelled = Cancelamento: { $day }
+refund-of-part = Reembolso parcial
+order-still-valid = Ainda na validade: { order-tickets }
+order-other-days = Ainda na validade para os outros dias: { order-tickets }
+refund-part-deducted = O reembolso é de { $price }, e você já recebeu { $earlier } de volta.
+mail-other-days = Seu ingresso continua válido para os outros dias. Um eventual reembolso vai para quem o comprou.
+left-cancelled = Cancelado

@@ -27,3 +27,12 @@ mail-order-lost = 您的订单已丢失，退款金额 { $price }
 mail-order-lost-why = 非常抱歉，一次严重故障损毁了您的订单记录。如果您已凭这笔付款获得票，这些票已失效。此次退款不影响您的其他订单。
 mail-order-lost-payment = 付款编号：{ $payment }
 mail-order-lost-again = 如仍有余票，您可以重新订购：
+
+## Parts of a price, and cancelled days
+day-cancelled = 已取消：{ $day }
+refund-of-part = 部分退款
+order-still-valid = 仍然有效：{ order-tickets }
+order-other-days = 其他日期仍然有效：{ order-tickets }
+refund-part-deducted = 应退 { $price }，其中 { $earlier } 此前已退还给您。
+mail-other-days = 您的票在其他日期仍然有效。如有退款，将退还给购票人。
+left-cancelled = 已取消

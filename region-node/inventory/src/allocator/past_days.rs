@@ -9,8 +9,11 @@ pub(super) struct PastDays(Vec<TierNo>);
 impl PastDays {
     pub(super) fn at(definition: &ConcertDefinition, now_ms: u64) -> Self {
         let tiers = (0..TierNo::MAX).take(definition.tiers.len());
-        let is_past =
-            |no: &TierNo| definition.tier_sale_end(*no).is_some_and(|at| at.ms() <= now_ms);
+        // No hold may follow a cancellation, also if the arbiters' clock is ahead.
+        let is_past = |no: &TierNo| {
+            definition.tier_sale_end(*no).is_some_and(|at| at.ms() <= now_ms)
+                || definition.cancelled_pools(&[*no]).next().is_some()
+        };
         Self(tiers.filter(is_past).collect())
     }
 

@@ -136,7 +136,8 @@ impl StaffOrder {
             (details.refunded.amount, details.owed.amount) = (money.refunded, money.owed);
         }
         // In a rush, the summary may lack the latest refund.
-        let due: i64 = self.tickets.iter().filter(|it| it.refunded).map(SoldTicket::price).sum();
+        let due = |it: &SoldTicket| if it.refunded { it.price() } else { it.refunded_parts() };
+        let due: i64 = self.tickets.iter().map(due).sum();
         details.owed.amount = details.owed.amount.max(due - details.refunded.amount);
         if self.is_inherited {
             return Ok(details);
@@ -189,6 +190,7 @@ impl StaffOrder {
             seat: view.seat_of(sold),
             category: sold.line.as_ref().and_then(|line| line.title.clone()),
             price: money(sold.price()),
+            refunded_parts: Some(sold.refunded_parts()).filter(|sum| *sum > 0).map(money),
         };
         let tickets: Vec<OrderedTicket> = self.tickets.iter().map(describe).collect();
         let [refunded, disputed] = [ExportedState::Refunded, ExportedState::Disputed]

@@ -4,13 +4,14 @@
 //! its codes stay valid. Invariant: a ticket only moves forward, because a copy may be the older.
 
 use super::holds::{self, RestoredHold};
+use crate::payments::refunds::sql::part_refunds;
 use crate::payments::refunds::sql::reconcile::KNOWN_PAYMENT;
 use crate::payments::refunds::sql::ticket_refunds::{OrdersToRefund, RefundCause, refund_tickets};
 use crate::payments::sql::checkout::REPLACE_SESSION_IDS;
 use crate::payments::sql::sell::{HoldToSell, SUCCEEDED, sell};
 use crate::payments::sql::settle::{LOCK_RESERVATION, STORE_PAYMENT};
 use arbiter_api::continuation::RestoredTickets;
-use region_api::wire::{ConcertDefinition, SoldTicket};
+use region_api::wire::{ConcertDefinition, PartRefund, SoldTicket};
 use region_api::{ProductNo, ReservationId, SeatRun, SeatSet, unpack_products};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -20,13 +21,17 @@ use store::holder::continuation::{ContinuedConcert, ContinuedQuota};
 use uuid::Uuid;
 
 statements! {
-    BOOKED_TICKETS finds ["ticket_pkey(ticket_id)"] returns BookedTicket {
+    BOOKED_TICKETS finds [
+        "ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)",
+    ] returns BookedTicket {
         ticket_id: Uuid, is_refunded: bool, is_voided: bool, transfers: Option<i32>,
-        used_at: Option<time::OffsetDateTime>,
+        used_at: Option<time::OffsetDateTime>, parts: Option<i32>,
     } = "
 SELECT ticket_id, refund_id IS NOT NULL AS is_refunded, voided_at IS NOT NULL AS is_voided,
-       transfers, used_at
-FROM ticket WHERE ticket_id = ANY ($1::uuid[])";
+       transfers, used_at, (
+           SELECT jsonb_array_length(r.lines -> (t.number - 1) -> 'refunds') FROM reservation r
+           WHERE r.concert_id = t.concert_id AND r.entry = t.entry) AS parts
+FROM ticket t WHERE ticket_id = ANY ($1::uuid[])";
 
     /// `$5` is the copy of the first ticket. Changes nothing if the entry is another order by now.
     /// Other seats than those of its hold count as one exchange.
@@ -81,7 +86,12 @@ impl BookedTicket {
             || copy.used_at > self.used_at.map(region_api::Timestamp::from_datetime)
             || copy.voided_at.is_some() && !self.is_voided
             || copy.transfers > self.transfers.map(i32::unsigned_abs)
+            || parts_of(copy).len() > self.parts.unwrap_or(0) as usize
     }
+}
+
+fn parts_of(copy: &SoldTicket) -> &[PartRefund] {
+    copy.line.as_ref().map_or(&[], |line| &line.refunds)
 }
 
 /// Books copies, one order in a transaction. They must be in the order of their sale, so that a
@@ -126,6 +136,13 @@ pub async fn restore_tickets(
         }
         apply_changes(&quota, order, &booked).await?;
         tx.commit().await?;
+    }
+    if result.added > 0 {
+        // The batches of a cancelled day may have passed these orders.
+        let repeat = "
+            UPDATE concert SET days_voided_to_entry = -1, voiding_due_at = now()
+            WHERE concert = $1 AND days_voided_to_entry IS NOT NULL";
+        execute(&client, repeat, &[&first.concert.as_str()]).await?;
     }
     Ok(result)
 }
@@ -218,6 +235,8 @@ async fn apply_changes(
     let entry = order[0].entry;
     query_one(tx, LOCK_RESERVATION.sql, &[&concert_id, &entry]).await?;
 
+    restore_parts(quota, order).await?;
+
     let mut refunds: BTreeMap<Uuid, Vec<Uuid>> = BTreeMap::new();
     for copy @ SoldTicket { ticket_id, owner_hash, .. } in order {
         let count = copy.transfers.unwrap_or(0).cast_signed();
@@ -248,4 +267,23 @@ async fn apply_changes(
         refund_tickets(tx, commit_seq, &refund).await?;
     }
     Ok(())
+}
+
+/// Books the refunded parts of prices that the copies of a locked order have.
+async fn restore_parts(quota: &ContinuedQuota<'_>, copies: &[SoldTicket]) -> Result<(), DbError> {
+    if copies.iter().all(|copy| parts_of(copy).is_empty()) {
+        return Ok(());
+    }
+    let ContinuedQuota { tx, concert_id, .. } = *quota;
+    let mut orders = part_refunds::lock_own(tx, concert_id, &[copies[0].entry]).await?;
+    for ticket in orders.iter_mut().flat_map(|order| &mut order.tickets) {
+        let copy = copies.iter().filter(|copy| copy.ticket_id == ticket.id);
+        for part in copy.flat_map(parts_of) {
+            let is_new = ticket.line.refunds.iter().all(|known| known.id != part.id);
+            if is_new && part.amount <= ticket.line.price_left() {
+                ticket.line.refunds.push(part.clone());
+            }
+        }
+    }
+    part_refunds::store_own(tx, concert_id, &orders).await
 }

@@ -1,7 +1,8 @@
 //! Divides the money of an order among its tickets, so that each column adds up to the order's.
 //!
-//! The provider knows only payments. Money that went back counts first for the refunded tickets,
-//! then for the others in their order. Pure. Amounts are in minor units.
+//! The provider knows only payments. Money that went back counts first for refunded parts of
+//! prices, then for the refunded tickets, and then for the others in their order.
+//! Pure. Amounts are in minor units.
 
 use region_api::export::{ExportedState, TicketMoney};
 use region_api::wire::reversal::ReversalSums;
@@ -21,12 +22,19 @@ pub(super) struct PaymentRecords {
 pub(super) struct PricedTicket {
     pub(super) price: i64,
     pub(super) fee: i64,
+    /// Parts of the price that went back while the ticket stayed valid.
+    pub(super) parts: i64,
     pub(super) state: ExportedState,
 }
 
 impl PricedTicket {
     fn goes_back(&self) -> bool {
         matches!(self.state, ExportedState::Refunded | ExportedState::NoTicket)
+    }
+
+    /// The money that the seller has decided to pay back.
+    fn due(&self) -> i64 {
+        if self.goes_back() { self.price } else { self.parts }
     }
 }
 
@@ -45,7 +53,7 @@ impl ExportedOrder {
     pub(super) fn shares(&self) -> Vec<TicketMoney> {
         let prices: Vec<i64> = self.tickets.iter().map(|ticket| ticket.price).collect();
         let total: i64 = prices.iter().sum();
-        let due: i64 = self.tickets.iter().filter(|it| it.goes_back()).map(|it| it.price).sum();
+        let due: i64 = self.tickets.iter().map(PricedTicket::due).sum();
         let PaymentRecords { reversals, unsent, paid_otherwise } = self.payment.unwrap_or_default();
 
         // The books have no reversals of the box office, of a lost region or of release 76d8c98.
@@ -82,12 +90,17 @@ impl ExportedOrder {
         let mut order: Vec<usize> = (0..self.tickets.len()).collect();
         order.sort_by_key(|&at| !self.tickets[at].goes_back());
 
+        let parts = self.tickets.iter().map(|it| it.parts).enumerate();
+        let rests = order.iter().map(|&at| (at, self.tickets[at].price - self.tickets[at].parts));
+
         let mut shares = vec![0; order.len()];
-        for &at in &order {
-            let price = self.tickets[at].price;
-            let is_last = order.last() == Some(&at);
-            shares[at] = if is_last { amount } else { amount.min((price - taken).max(0)) };
-            (taken, amount) = ((taken - price).max(0), amount - shares[at]);
+        for (at, room) in parts.chain(rests) {
+            let share = amount.min((room - taken).max(0));
+            shares[at] += share;
+            (taken, amount) = ((taken - room).max(0), amount - share);
+        }
+        if let Some(&last) = order.last() {
+            shares[last] += amount;
         }
         shares
     }
@@ -102,7 +115,8 @@ mod tests {
     use sale::tax::included_tax;
 
     fn order(tickets: &[(i64, ExportedState)], payment: Option<PaymentRecords>) -> ExportedOrder {
-        let tickets = tickets.iter().map(|&(price, state)| PricedTicket { price, fee: 0, state });
+        let tickets =
+            tickets.iter().map(|&(price, state)| PricedTicket { price, fee: 0, parts: 0, state });
         ExportedOrder { tickets: tickets.collect(), payment, vat_rate: 19_000, documented: None }
     }
 
@@ -128,6 +142,22 @@ mod tests {
         ] {
             let shares = order(&[(60, states[0]), (30, states[1])], payment).shares();
             let found = shares.iter().map(|it| [it.refunded, it.owed, it.disputed, it.at_provider]);
+            assert_eq!(found.collect::<Vec<_>>(), expected, "{case}");
+        }
+    }
+
+    #[test]
+    fn a_refunded_part_counts_for_its_own_ticket() {
+        // Refunded and owed, for tickets of 60 and 30 with parts of 6 and 3.
+        for (case, second, payment, expected) in [
+            ("sent", Valid, paid(9, 0, 0, 0), [[6, 0], [3, 0]]),
+            ("unsent", Valid, paid(0, 0, 9, 0), [[0, 6], [0, 3]]),
+            ("cash", Valid, None, [[6, 0], [3, 0]]),
+            ("returned later", Refunded, paid(9, 0, 27, 0), [[6, 0], [3, 27]]),
+        ] {
+            let mut order = order(&[(60, Valid), (30, second)], payment);
+            order.tickets.iter_mut().for_each(|ticket| ticket.parts = ticket.price / 10);
+            let found = order.shares().into_iter().map(|it| [it.refunded, it.owed]);
             assert_eq!(found.collect::<Vec<_>>(), expected, "{case}");
         }
     }

@@ -124,7 +124,7 @@ impl TicketReader<'_> {
         let mut lines = Vec::new();
         for row in &rows {
             let (state, payment) = (ExportedState::NoTicket, payment_of(row, &payments));
-            let tickets = vec![PricedTicket { price: row.get("amount"), fee: 0, state }];
+            let tickets = vec![PricedTicket { price: row.get("amount"), fee: 0, parts: 0, state }];
             let order = ExportedOrder { tickets, payment, vat_rate: 0, documented: None };
             for money in order.shares() {
                 if money.at_provider != 0 || money.owed != 0 {
@@ -164,6 +164,7 @@ impl TicketReader<'_> {
         let priced = |line: &ExportedTicket| PricedTicket {
             price: line.money.price,
             fee: line.money.fee,
+            parts: line.money.refunded,
             state: line.state,
         };
         let order = ExportedOrder {
@@ -178,12 +179,13 @@ impl TicketReader<'_> {
         Ok(lines)
     }
 
-    /// Of its money, this line has only price and fee.
+    /// Of its money, this line has only price, fee, and the refunded parts of its price.
     fn ticket_line(&self, row: &Row) -> Result<ExportedTicket, DbError> {
         let line: Option<OrderLine> = row.json_or_null("line")?;
         let line = line.as_ref();
         let price = price_of_ticket(line, row.get("amount"), row.small("quantity"));
         let fee = line.and_then(|line| line.fee).unwrap_or(0);
+        let refunded = line.map_or(0, OrderLine::refunded_parts);
         let category = line.and_then(|line| line.category.as_ref());
 
         let region = RegionName::new(row.get("region")).map_err(corrupt)?;
@@ -209,7 +211,7 @@ impl TicketReader<'_> {
             tier: row.get("tier"),
             seat: self.name_seat(row),
             category: Some(category.map_or(FULL_PRICE, |name| name.as_str()).to_owned()),
-            money: TicketMoney { price, fee, ..TicketMoney::default() },
+            money: TicketMoney { price, fee, refunded, ..TicketMoney::default() },
             currency: read_currency(row)?,
             vat_rate: line.and_then(|line| line.vat_rate),
             invoice: row.get("invoice"),

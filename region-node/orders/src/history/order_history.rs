@@ -157,6 +157,11 @@ UNION ALL
 SELECT changed_at, 10, 'reservation.' || state, coalesce(reason, '')
 FROM r WHERE state NOT IN ('held', 'expiring', 'sold')
 UNION ALL
+SELECT part.at, 10, 'ticket.part_refunded',
+       concat(format('number %s, %s minor units', number, part.amount), ', for ' || part.day)
+FROM r, tickets, jsonb_to_recordset(r.lines -> (number - 1) -> 'refunds')
+    part (at timestamptz, amount bigint, day text)
+UNION ALL
 SELECT created_at, 11, 'refund.requested', reason FROM refunds
 UNION ALL
 SELECT done_at, 12, 'refund.confirmed', coalesce(provider_refund, '')

@@ -149,6 +149,24 @@ impl DueOrder {
         })
     }
 
+    fn is_refunded(&self, index: usize) -> bool {
+        self.refund_ids.get(index).is_some_and(Option::is_some)
+    }
+
+    /// The refunded parts of the tickets that are left.
+    fn refunded_parts(&self) -> i64 {
+        let left = self.lines.iter().enumerate().filter(|(index, _)| !self.is_refunded(*index));
+        left.map(|(_, line)| line.refunded_parts()).sum()
+    }
+
+    /// Whether the mail about the sale or about a refund brings this document.
+    pub(super) fn has_own_mail(&self, document: &DocumentAmounts) -> bool {
+        let refunded = self.lines.iter().enumerate().filter(|(index, _)| self.is_refunded(*index));
+        let decided = refunded.map(|(_, line)| line.amount).sum::<i64>() + self.refunded_parts();
+        document.lines.iter().any(|line| line.ticket.is_some())
+            || document.kind == DocumentKind::CreditNote && self.paid_back <= decided
+    }
+
     pub(super) fn missing_documents(&self) -> Vec<DocumentAmounts> {
         // The ids of refunds begin with their time.
         let mut refunds: BTreeMap<Uuid, Vec<u16>> = BTreeMap::new();
@@ -162,6 +180,7 @@ impl DueOrder {
             prices: self.lines.iter().map(|line| line.amount).collect(),
             refunds: refunds.into_values().collect(),
             paid_back: self.paid_back,
+            refunded_parts: self.refunded_parts(),
         };
         // The two halves of a correction cancel each other.
         let about_money = self.issued.iter().filter(|document| !document.is_correction);

@@ -165,7 +165,7 @@ pub(super) async fn store_mails(
 }
 
 /// Issues the documents that these orders lack; needs the numbering's lock. Returns the orders that
-/// got one without tickets, which no mail about a sale or a refund brings.
+/// got one which no mail about a sale or a refund brings.
 pub(super) async fn issue_missing(
     tx: &Transaction<'_>,
     concert_id: i32,
@@ -189,7 +189,7 @@ pub(super) async fn issue_missing(
         for amounts in documents {
             order.issue(&amounts, batch.next_number(), batch.taken_at, terms);
             batch.add_newest(order.entry, Some(order.user.to_uuid()), &order.issued);
-            if amounts.lines.iter().all(|line| line.ticket.is_none()) {
+            if !order.has_own_mail(&amounts) {
                 to_mail.insert(order.entry);
             }
         }

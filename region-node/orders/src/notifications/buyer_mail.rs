@@ -38,7 +38,8 @@ pub(crate) fn write_mail(
         button: Some(order_button(language, state, link)),
         notes: notes.map(|id| language.say(id).to_plain_text()).collect(),
         has_tickets: !state.kept.is_empty()
-            && matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved),
+            && (matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved)
+                || event == NotificationEvent::AmountRefunded && has_lost_a_day(state)),
         ..BuyerMail::new(language, heading.to_plain_text(), describe_concert(order, clock))
     })
 }
@@ -93,6 +94,7 @@ pub(crate) fn write_invoice_link(
         NotificationEvent::OrderPaid | NotificationEvent::LinkRequested => "mail-invoice",
         _ if were_free => return None,
         NotificationEvent::OrderRefunded | NotificationEvent::TicketsRefunded => "mail-credit-note",
+        NotificationEvent::AmountRefunded => "mail-credit-note",
         _ => return None,
     };
     let language = order.texts();
@@ -129,6 +131,7 @@ fn explain(
         }
         (NotificationEvent::OrderRefunded, ReservationState::Refunded)
         | (NotificationEvent::TicketsRefunded, _) => explain_refund(order, state, language)?,
+        (NotificationEvent::AmountRefunded, _) => explain_part(state, language)?,
         (NotificationEvent::PaymentReturned, _) => {
             let id = if order.is_cancelled { "ended-cancelled" } else { "mail-returned" };
             let heading = language.fill(id, [("price", language.money(order.returned?).into())]);
@@ -231,6 +234,22 @@ fn explain_refund(
     Some((heading, join_lines(first, lines)))
 }
 
+/// Whether the latest refund of a part is for a cancelled day, so that the tickets have changed.
+fn has_lost_a_day(state: &OrderState) -> bool {
+    state.parts.last().is_some_and(|part| part.refund.day.is_some())
+}
+
+/// Heading and explanation of a mail about the latest refund of a part.
+fn explain_part(state: &OrderState, language: &PageLanguage) -> Option<(HtmlText, HtmlText)> {
+    let OrderNotice { heading, mut lines } = state.parts.last()?.describe(language);
+    if has_lost_a_day(state) {
+        lines.extend((!state.kept.is_empty()).then(|| language.say("mail-attached")));
+        lines.extend((!state.given.is_empty()).then(|| language.say("mail-tell-owners")));
+    }
+    let mut lines = lines.into_iter();
+    Some((heading, join_lines(lines.next()?, lines)))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -293,7 +312,7 @@ mod tests {
 
     fn refund(number: u16, origin: RefundOrigin, sent: i64) -> OrderRefund {
         let payout = RefundPayout::Sent(sent);
-        OrderRefund { numbers: vec![number], origin, price: euros(12_000), payout }
+        OrderRefund { numbers: vec![number], origin, price: euros(12_000), payout, day: None }
     }
 
     fn write(event: NotificationEvent, order: &ReservedOrder) -> Option<BuyerMail> {

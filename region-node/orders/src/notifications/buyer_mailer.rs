@@ -323,8 +323,10 @@ impl BuyerMailer {
 
     /// A pass in a wallet keeps the former date and venue until it is added again.
     fn advise_new_pass(&self, event: NotificationEvent, mail: &mut BuyerMail) {
-        use NotificationEvent::{ConcertMoved, OwnerMoved};
-        if self.frame.brand.has_wallets && matches!(event, ConcertMoved | OwnerMoved) {
+        use NotificationEvent::{AmountRefunded, ConcertMoved, OwnerDayCancelled, OwnerMoved};
+        let has_new_times =
+            matches!(event, ConcertMoved | OwnerMoved | AmountRefunded | OwnerDayCancelled);
+        if self.frame.brand.has_wallets && has_new_times {
             let advice = PageLanguage::or_default(&mail.language).say("wallet-moved");
             mail.explanation = format!("{}\n\n{}", mail.explanation, advice.to_plain_text());
         }
@@ -411,7 +413,8 @@ impl NotificationSender for BuyerMailer {
             return Ok(self.deliver_documents(notification, &order).await);
         }
         let link = self.link(&order.signed_id, "", &order.contact.email);
-        let state = self.reads.load_state(&order.tickets).await?;
+        let mut state = self.reads.load_state(&order.tickets).await?;
+        state.parts.retain(|part| notification.refund_id == Some(Uuid::from_u128(part.id)));
         let shop_zone = &self.time_zone;
         let mail = if *event == NotificationEvent::ConcertMessage {
             let message = MessageMail { order: &order, state: &state, link: &link, shop_zone };

@@ -2,6 +2,7 @@
 
 use documents::concert_times::VenueClock;
 use documents::mail::{BuyerMail, MailLink, MailedConcert};
+use documents::order_state::name_cancelled_days;
 use documents::price_texts::product_title;
 use documents::texts::PageLanguage;
 use jiff::tz::TimeZone;
@@ -19,11 +20,15 @@ pub(super) fn write_mail(
     shop_url: &str,
     shop_zone: &TimeZone,
 ) -> Option<BuyerMail> {
-    use NotificationEvent::{OwnerGave, OwnerMessage, OwnerMoved, OwnerReceived, OwnerVoided};
+    use NotificationEvent::{
+        OwnerDayCancelled, OwnerGave, OwnerMessage, OwnerMoved, OwnerReceived, OwnerVoided,
+    };
     let language = PageLanguage::or_default(&owner.language).about(concert);
     let say = |id: &str| language.say(id).to_plain_text();
     let is_owner = ticket.transfers == Some(owner.transfers.unsigned_abs());
     let is_valid = is_owner && ticket.status == TicketStatus::Valid && !owner.is_cancelled;
+    let day_cancelled =
+        || name_cancelled_days(language, concert, ticket.tier.as_str()).to_plain_text();
     let (heading, explanation) = match event {
         OwnerReceived if is_valid => {
             let how = language.fill("sold-how", [("quantity", 1_u64.into())]).to_plain_text();
@@ -32,6 +37,10 @@ pub(super) fn write_mail(
         OwnerMoved if is_valid => (say("mail-moved"), say("mail-moved-sold")),
         OwnerGave => (say("mail-given"), say("transfer-given-why")),
         OwnerVoided if owner.is_cancelled => (say("concert-cancelled"), say("mail-received-void")),
+        OwnerVoided if owner.is_day_cancelled => (day_cancelled(), say("mail-received-void")),
+        OwnerDayCancelled if is_owner && ticket.status != TicketStatus::Void => {
+            (day_cancelled(), format!("{}\n{}", say("mail-other-days"), say("mail-attached")))
+        }
         OwnerVoided => (say("mail-received-ended"), say("mail-received-void")),
         OwnerMessage if owner.is_due_reminder && is_valid => {
             (say("mail-reminder"), say("mail-reminder-text"))
@@ -39,7 +48,7 @@ pub(super) fn write_mail(
         OwnerMessage => (owner.subject.clone()?, owner.text.clone()?),
         _ => return None,
     };
-    let has_tickets = matches!(event, OwnerReceived | OwnerMoved);
+    let has_tickets = matches!(event, OwnerReceived | OwnerMoved | OwnerDayCancelled);
 
     let clock = VenueClock { language, zone: concert.time_zone.as_ref(), shop_zone };
     let head = MailedConcert::new(concert.concert.as_str(), &concert.title);

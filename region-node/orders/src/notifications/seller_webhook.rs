@@ -76,7 +76,7 @@ struct SellerMessageData<'a> {
     /// The seat of each of `tickets`; missing in a tier without seats.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     seats: Vec<TicketSeat>,
-    /// Price of the whole order, or of the refunded tickets.
+    /// Price of the whole order, or the money of the refund.
     amount: Money,
     /// Category and price of each of `tickets`; missing if the order has no lines.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -151,7 +151,11 @@ fn write_message(
     let checked_in_at =
         sold.used_at.filter(|_| notification.event == NotificationEvent::TicketCheckedIn);
     let amount = match notification.refund_id {
-        Some(_) => all.iter().map(SoldTicket::price).sum(),
+        Some(id) if notification.event == NotificationEvent::AmountRefunded => {
+            let parts = all.iter().filter_map(|it| it.line.as_ref()).flat_map(|it| &it.refunds);
+            parts.filter(|part| part.id == id).map(|part| part.amount).sum()
+        }
+        Some(_) => all.iter().map(SoldTicket::price_left).sum(),
         None => sold.amount,
     };
     serde_json::to_string(&SellerMessage {

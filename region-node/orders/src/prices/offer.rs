@@ -171,6 +171,7 @@ fn line_of(category: &PriceCategory, vat_rate: Option<VatRate>) -> OrderLine {
         proof: Some(category.proof.clone()).filter(|proof| !proof.is_empty()),
         needs_full_price: category.needs_full_price,
         vat_rate,
+        refunds: Vec::new(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Tests of payments with a real PostgreSQL and the sandbox provider: every decision about a
 //! payment, faults of the provider, races, and the check of tickets at the venue.
 
+mod amounts;
 mod checkout;
 mod contacts;
 mod disputes;

@@ -1,7 +1,7 @@
-//! A seeded mix of payments, returns, outside refunds, failed refunds, disputes and a cancellation,
-//! with repeated and reordered events, for orders with equal and with unequal prices. Runs the
-//! node's payment service, PostgreSQL, the sandbox and the audit. Odd seeds have invoices and
-//! corrections. `BOXOFFICE_MONEY_SEEDS=100` tries more seeds.
+//! A seeded mix of payments, returns, refunds of amounts, outside refunds, failed refunds, disputes
+//! and a cancellation, with repeated and reordered events, for orders with equal and with unequal
+//! prices. Runs the node's payment service, PostgreSQL, the sandbox and the audit. Odd seeds have
+//! invoices and corrections. `BOXOFFICE_MONEY_SEEDS=100` tries more seeds.
 
 use super::invoices::audit_invoices;
 use super::paid_order::PaidOrder;
@@ -13,12 +13,16 @@ use ops::verify::order_lines::invariant_lines;
 use ops::verify::payments::{invariant_payments, invariant_provider};
 use ops::verify::problems::ProblemList;
 use orders::invoices::correction::CorrectionError::{FullyCredited, NoInvoice};
+use orders::payments::refunds::sql::amount_refund::AmountRefundError::{
+    NotSold, Refunded, TooMuch,
+};
 use orders::payments::refunds::sql::open_refunds::FailedRefundDecision::{PaidOtherwise, Retry};
 use rand::rngs::StdRng;
 use rand::{RngExt as _, SeedableRng as _};
 use region_api::wire::ledger::{LedgerCursor, LedgerTable};
 use region_api::wire::reversal::{PaymentReversal, ReversalSums};
 use serde_json::json;
+use std::cell::RefCell;
 use store::ledger::load_page;
 
 const ROUNDS: usize = 6;
@@ -28,6 +32,8 @@ struct WatchedOrder<'a> {
     order: PaidOrder<'a>,
     /// The price of each ticket.
     prices: Vec<i64>,
+    /// The amounts that went back for single tickets, each after the ticket's number.
+    parts: RefCell<Vec<(u16, i64)>>,
     /// The provider's state at the last check.
     reversals: Vec<PaymentReversal>,
 }
@@ -38,21 +44,36 @@ impl<'a> WatchedOrder<'a> {
         let quantity: usize = random.random_range(1..=4);
         if random.random_ratio(1, 3) {
             let order = region.pay_order(quantity as i16).await;
-            return Self { order, prices: vec![PRICE; quantity], reversals: Vec::new() };
+            return Self::new(order, vec![PRICE; quantity]);
         }
         // The last category is free, and the order must not be.
         let choices = |index: usize| CATEGORIES.len() - usize::from(index == 0);
         let chosen = (0..quantity).map(|index| CATEGORIES[random.random_range(0..choices(index))]);
         let (names, prices): (Vec<&str>, Vec<i64>) = chosen.unzip();
         let order = region.pay_hold(region.hold_at(&names).await).await;
-        Self { order, prices, reversals: Vec::new() }
+        Self::new(order, prices)
+    }
+
+    fn new(order: PaidOrder<'a>, prices: Vec<i64>) -> Self {
+        Self { order, prices, parts: RefCell::default(), reversals: Vec::new() }
+    }
+
+    async fn refund_part(&self, request_id: u128, number: u16, amount: i64) {
+        match self.order.refund_amount(request_id, amount, Some(vec![number])).await {
+            Ok(_) => self.parts.borrow_mut().push((number, amount)),
+            Err(refused) => {
+                assert!(matches!(refused, NotSold | Refunded(_) | TooMuch(_)), "{refused}")
+            }
+        }
     }
 
     async fn price_of_kept_tickets(&self) -> i64 {
         let mut sum = 0;
         for (price, number) in self.prices.iter().zip(1..) {
             let is_kept = format!("number = {number} AND refund_id IS NULL");
-            sum += price * self.order.count_tickets(&is_kept).await;
+            let parts: i64 =
+                self.parts.borrow().iter().filter(|it| it.0 == number).map(|it| it.1).sum();
+            sum += (price - parts) * self.order.count_tickets(&is_kept).await;
         }
         sum
     }
@@ -61,7 +82,11 @@ impl<'a> WatchedOrder<'a> {
     async fn take_step(&self, random: &mut StdRng) {
         let amount = [1, 500, PRICE, PRICE + 700][random.random_range(0..4)];
         let quantity = self.prices.len() as u16;
-        let action = match random.random_range(0..24) {
+        let action = match random.random_range(0..28) {
+            24.. => {
+                let number = random.random_range(1..=quantity);
+                return self.refund_part(random.random(), number, amount).await;
+            }
             0..6 => return self.order.return_ticket(random.random_range(1..=quantity)).await,
             6..9 => format!("refund?amount={amount}"),
             9 => "refund".to_owned(),

@@ -1,11 +1,15 @@
 //! A paid order in a [`PaymentRegion`], for tests of its refunds and disputes.
 
 use super::payment_region::{LONG_HOLD_MS, PaymentRegion};
+use orders::payments::refunds::sql::amount_refund::{
+    AmountRefundError, RefundedAmount, refund_amount,
+};
 use orders::payments::refunds::sql::manual_refund::{RefundRequester, refund_order};
 use orders::payments::refunds::sql::open_refunds::{self, FailedRefundDecision};
-use region_api::Entry;
 use region_api::payment_provider::reversals::StripeReversal;
+use region_api::wire::RefundAmountRequest;
 use region_api::wire::reversal::{OpenRefund, OpenRefundStatus, PaymentReversal, ReversalSums};
+use region_api::{Currency, Entry, Money};
 use serde_json::Value;
 use tests::wait_until;
 use uuid::Uuid;
@@ -76,6 +80,24 @@ impl PaidOrder<'_> {
         let PaymentRegion { db, concert_id, context, .. } = self.region;
         let by = RefundRequester::Operator { name: "ann", why: "ill", numbers: Some(&[number]) };
         refund_order(db, *concert_id, self.entry.to_i64(), by, &**context).await.unwrap();
+    }
+
+    /// Refunds an amount for the tickets with these numbers, or for all.
+    pub(super) async fn refund_amount(
+        &self,
+        request_id: u128,
+        amount: i64,
+        ticket_numbers: Option<Vec<u16>>,
+    ) -> Result<RefundedAmount, AmountRefundError> {
+        let PaymentRegion { db, concert_id, context, .. } = self.region;
+        let request = RefundAmountRequest {
+            request_id: Uuid::from_u128(request_id),
+            entry: self.entry.to_i64(),
+            ticket_numbers,
+            amount: Money { amount, currency: Currency::new("EUR").unwrap() },
+            reason: "rain".to_owned(),
+        };
+        refund_amount(db, *concert_id, &request, "ann", &**context).await
     }
 
     /// Changes the payment at the provider. Returns whether its state allowed that.

@@ -118,6 +118,23 @@ async fn a_copied_order_replaces_a_hold_but_no_sale_and_is_booked_once() {
 }
 
 #[tokio::test]
+async fn a_refunded_part_in_a_copy_is_booked_once_and_before_the_refund_of_its_ticket() {
+    let (_database, db, concert) = halted_sale(ADD_SEATS).await;
+    let part = json!({"id": Uuid::new_v4(), "amount": 300, "at": "2020-01-02T12:00:00Z"});
+    let line = serde_json::from_value(json!({"amount": 1000, "refunds": [part]})).unwrap();
+    let sold = copy(30, 200);
+    let with_part = SoldTicket { line, ..sold.clone() };
+    let returned = SoldTicket { refund_id: Some(Uuid::now_v7()), ..with_part.clone() };
+
+    let refunds = "SELECT coalesce(array_agg(amount ORDER BY amount), '{}') FROM refund
+                   WHERE intent = 'pi_30'";
+    for (copy, amounts) in [(sold, vec![]), (with_part, vec![300]), (returned, vec![300, 700])] {
+        restore_tickets(&db, concert, &[copy], "sandbox", &|_| true).await.unwrap();
+        assert_eq!(db.query_one(refunds, &[]).await.unwrap().get::<_, Vec<i64>>(0), amounts);
+    }
+}
+
+#[tokio::test]
 async fn a_copied_order_keeps_the_seats_that_were_chosen_after_the_backup() {
     let (_database, db, concert) = halted_sale(ADD_SEATS).await;
     let first = SoldTicket { quantity: 2, ..copy(1, 7) };

@@ -22,7 +22,8 @@ const SERIES_KEY: &str = "personal_codes";
 pub(super) const PASS_KEYS: [&str; 4] = ["passes", "stops", "classes", "trip_prices"];
 /// Columns of the table `tier` besides its numbers and its name.
 pub(crate) const TIER_COLUMNS: &str = "title, price_amount, price_currency, fee, prices, hidden, \
-                                       seats, wheelchair, admits_from, admits_until, takes";
+                                       seats, wheelchair, admits_from, admits_until, takes, \
+                                       cancelled_at";
 
 /// The columns of `concert` that a definition sets.
 pub(crate) struct ChangingColumns {

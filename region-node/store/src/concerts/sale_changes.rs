@@ -2,11 +2,13 @@
 //! moves tickets.
 
 use super::concert_columns::{self, ChangingColumns, of_table};
-use super::{ConcertRow, concert_lock, load};
-use crate::db::{Db, DbError};
+use super::tier_rows::store_cancellations;
+use super::{ConcertRow, PutConcertError, concert_lock, load, load_definition};
+use crate::db::{Db, DbError, query_opt};
+use common::http::Refusal;
 use region_api::wire::ConcertDefinition;
 use region_api::wire::setting::ConcertSetting;
-use region_api::{ConcertName, Timestamp};
+use region_api::{Code, ConcertName, TierName, Timestamp};
 use serde_json::json;
 use tokio_postgres::types::ToSql;
 
@@ -39,8 +41,55 @@ pub async fn cancel(db: &Db, concert: &ConcertName, operator: &str) -> Result<Co
     change_sale(db, concert, operator, "cancel concert", "cancelled_at IS NULL", set, &[]).await
 }
 
-/// Takes from a definition what still matters after the sale: title, venue, dates, and whether
-/// tickets can be returned. Idempotent.
+/// Cancels one tier in a standalone region. A background task then ends the holds and refunds the
+/// orders that have it. Idempotent.
+pub async fn cancel_tier(
+    db: &Db,
+    concert: &ConcertName,
+    tier: &TierName,
+    operator: &str,
+) -> Result<(), Refusal> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await.map_err(DbError::from)?;
+    let lock = "
+        SELECT concert_id, now(), cancelled_at IS NOT NULL AS is_cancelled,
+               settling_since IS NOT NULL AS is_final
+        FROM concert WHERE concert = $1 FOR NO KEY UPDATE";
+    let row = query_opt(&tx, lock, &[&concert.as_str()]).await?;
+    let row = row.ok_or_else(|| Refusal::not_found("concert"))?;
+    if row.get("is_final") {
+        return Err(PutConcertError::Final.into());
+    } else if row.get("is_cancelled") {
+        return Err(Refusal::new(Code::Conflict, format!("all of {concert} is cancelled")));
+    }
+
+    let concert_id = row.get("concert_id");
+    let mut definition = load_definition(&tx, concert_id).await?;
+    let cancelled = definition.cancel_tier(tier, Timestamp::from_datetime(row.get("now")));
+    if cancelled.map_err(|refused| Refusal::new(refused.code(), refused.to_string()))? {
+        store_cancellations(&tx, concert_id, &definition).await?;
+        let details = json!({ "concert": concert, "tier": tier });
+        concert_lock::record_operator_action(&tx, operator, "cancel tier", &details).await?;
+    }
+    Ok(tx.commit().await.map_err(DbError::from)?)
+}
+
+/// Takes the cancelled tiers from the arbiters' definition.
+async fn follow_cancellations(
+    db: &Db,
+    concert_id: i32,
+    definition: &ConcertDefinition,
+) -> Result<(), DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    tx.execute("SELECT FROM concert WHERE concert_id = $1 FOR NO KEY UPDATE", &[&concert_id])
+        .await?;
+    store_cancellations(&tx, concert_id, definition).await?;
+    Ok(tx.commit().await?)
+}
+
+/// Takes from a definition what still matters after the sale: title, venue, dates, cancelled tiers,
+/// and whether tickets can be returned. Idempotent.
 pub async fn set_details(
     db: &Db,
     concert: &ConcertName,
@@ -54,7 +103,13 @@ pub async fn set_details(
     let only_if = format!("SELECT ({old}) IS DISTINCT FROM ({new}) FROM {given}");
     let set = format!("(search_text, {columns}) = (SELECT search_text, {new} FROM {given})");
     let values = concert_columns::changing_values(definition, ConcertSetting::changes_after_sale);
-    let row = change_sale(db, concert, operator, "put concert", &only_if, &set, &[&values]).await?;
+    let mut row =
+        change_sale(db, concert, operator, "put concert", &only_if, &set, &[&values]).await?;
+    let mut tiers = row.definition.tiers.iter().zip(&definition.tiers);
+    if tiers.any(|(old, new)| old.cancelled_at.is_none() && new.cancelled_at.is_some()) {
+        follow_cancellations(db, row.concert_id, definition).await?;
+        row = load(db, concert).await?.ok_or(DbError::NoConcert)?;
+    }
 
     let mut tiers = row.definition.tiers.iter().zip(&definition.tiers);
     if tiers.all(|(old, new)| old.window() == new.window()) {

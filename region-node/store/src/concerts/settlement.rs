@@ -38,7 +38,7 @@ FROM repeated WHERE concert_id = $1";
     STATUS finds [
         "payment_reservation(concert_id)", "refund_concert(concert_id)", "payment_search",
         "notification_reservation(concert_id)", "ticket_copy_ended(concert)",
-        "invoice_due_pkey(concert_id)",
+        "invoice_due_pkey(concert_id)", "ticket_copy_parts_due(region, issued_at)",
     ] = "
 SELECT c.concert, c.starts_at, c.ends_at, c.archive_sha256,
        c.cancelled_at IS NOT NULL AS cancelled,
@@ -75,7 +75,12 @@ SELECT c.concert, c.starts_at, c.ends_at, c.archive_sha256,
        (SELECT count(*) FILTER (WHERE (refund_owed OR refunded AND refund_checked IS NULL)
             AND issued_at
             <= (SELECT written_off_at FROM copied_write_off w WHERE w.region = t.region))
-        FROM ticket_copy t WHERE t.concert = c.concert AND status <> 'valid') AS owed_copies,
+        FROM ticket_copy t WHERE t.concert = c.concert AND status <> 'valid')
+       + (SELECT count(*) FILTER (WHERE t.concert = c.concert) FROM copied_write_off w
+          CROSS JOIN LATERAL (
+            SELECT concert FROM ticket_copy
+            WHERE region = w.region AND issued_at <= w.written_off_at AND parts_due
+            ORDER BY issued_at OFFSET 0) t) AS owed_copies,
        greatest((SELECT count(*) FROM payment_search WHERE try_after < 'infinity'), (
             SELECT count(*) FROM copied_write_off
             WHERE copied_since <= written_off_at AND written_off_at <> ALL (ARRAY(

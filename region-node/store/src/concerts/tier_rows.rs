@@ -24,6 +24,7 @@ pub(super) fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError
         stored.into_iter().map(|at| at.map(Timestamp::from_datetime)).collect()
     };
     let (admits_from, admits_until) = (times("admits_from"), times("admits_until"));
+    let cancelled_at = times("tiers_cancelled_at");
     let mut tiers = Vec::with_capacity(names.len());
     for (index, (title, prices)) in titles.into_iter().zip(prices).enumerate() {
         let currency = Currency::new(currencies[index]).map_err(corrupt)?;
@@ -39,6 +40,7 @@ pub(super) fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError
             wheelchair: wheelchair[index],
             admits_from: admits_from[index],
             admits_until: admits_until[index],
+            cancelled_at: cancelled_at[index],
         });
     }
     Ok(tiers)
@@ -124,4 +126,24 @@ pub(super) async fn set_windows(
         WHERE concert_id = (SELECT min(concert_id) FROM moved)";
     db.execute(update, &[&concert.as_str(), &json!(definition.tiers)]).await?;
     Ok(())
+}
+
+/// Marks the stored tiers and passes that a definition has as cancelled. A trigger then begins
+/// their refunds. Requires the lock on the concert's row. Returns whether any is new.
+pub(super) async fn store_cancellations(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    definition: &ConcertDefinition,
+) -> Result<bool, DbError> {
+    let update = "
+        UPDATE tier t SET cancelled_at = given.cancelled_at
+        FROM jsonb_to_recordset($2) AS given (tier text, cancelled_at timestamptz)
+        WHERE t.concert_id = $1 AND t.name = given.tier
+          AND t.cancelled_at IS NULL AND given.cancelled_at IS NOT NULL";
+    let products = Vec::from_iter(definition.listed_products().map(|it| it.body));
+    let has_changed = tx.execute(update, &[&concert_id, &json!(products)]).await? > 0;
+    if has_changed {
+        super::raise_version(tx, concert_id).await?;
+    }
+    Ok(has_changed)
 }

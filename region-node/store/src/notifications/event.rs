@@ -87,10 +87,16 @@ pub enum NotificationEvent {
     /// The concert of an entry in a waiting list was cancelled.
     #[doc(hidden)]
     ListCancelled,
+    /// A part of the price of some tickets goes back, and they stay valid.
+    #[doc(hidden)]
+    AmountRefunded,
+    /// A day of a new owner's pass was cancelled.
+    #[doc(hidden)]
+    OwnerDayCancelled,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 25] = [
+    const ALL: [Self; 27] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::ConcertMoved,
@@ -116,6 +122,8 @@ impl NotificationEvent {
         Self::InvoiceIssued,
         Self::ListEntered,
         Self::ListCancelled,
+        Self::AmountRefunded,
+        Self::OwnerDayCancelled,
     ];
 
     /// Name in the database and in logs.
@@ -146,6 +154,8 @@ impl NotificationEvent {
             Self::InvoiceIssued => "invoice.issued",
             Self::ListEntered => "list.entered",
             Self::ListCancelled => "list.cancelled",
+            Self::AmountRefunded => "amount.refunded",
+            Self::OwnerDayCancelled => "owner.day_cancelled",
         }
     }
 
@@ -164,6 +174,7 @@ impl NotificationEvent {
                 | Self::OwnerMoved
                 | Self::OwnerVoided
                 | Self::OwnerMessage
+                | Self::OwnerDayCancelled
         )
     }
 
@@ -183,6 +194,8 @@ impl NotificationEvent {
             Self::OwnerGave | Self::OwnerMoved | Self::OwnerVoided | Self::OwnerMessage => {
                 (true, false)
             }
+            Self::AmountRefunded => (true, true),
+            Self::OwnerDayCancelled => (true, false),
             Self::TicketCheckedIn => (false, true),
         };
         let mail = (enabled.mail && by_mail).then_some(NotificationChannel::Mail);

@@ -1,4 +1,5 @@
-//! The revenue is what buyers have paid, and a period has each document once.
+//! The revenue is what buyers have paid, a period has each document once, and a day can be
+//! cancelled.
 
 use super::office::Office;
 use crate::support::{run_ops, run_ops_json, run_ops_text};
@@ -24,6 +25,35 @@ pub(super) async fn run(office: &mut Office) {
 
     the_revenue_keeps_the_prices_that_were_paid(office).await;
     a_period_has_the_documents_of_a_correction(office).await;
+    a_day_is_cancelled_after_a_confirmation(office).await;
+}
+
+async fn a_day_is_cancelled_after_a_confirmation(office: &Office) {
+    let euros = |amount: i64| json!({"amount": amount * 100, "currency": "EUR"});
+    let day = |(name, title, price)| json!({"tier": name, "title": title, "price": euros(price), "total": 90});
+    let days = [("fri", "Friday", 80), ("sat", "Saturday", 90)].map(day);
+    let pass = json!({"tier": "weekend", "price": euros(150), "takes": ["fri", "sat"]});
+    let festival = json!({"tiers": days, "passes": [pass]});
+    office.open_concert("storm", festival.clone()).await;
+    let (buyer, sold) = office.buy(0, "storm", "weekend", 1, "sam@example.org").await;
+
+    let admin = office.log_in("admin").await;
+    let (page, action) =
+        ("/console/concerts/storm/cancellation", "/console/concerts/storm/cancel-tier");
+    admin.get(page).await.assert_shows(200, "?tier=sat");
+    admin.get(&format!("{page}?tier=sat")).await.assert_shows(200, "gets €79.41 back");
+    let form = |typed| [("concert", typed), ("tier", "sat"), ("then", "tier")];
+    admin.post(action, &form("sat")).await.assert_shows(400, "type storm to confirm");
+    let next = admin.post(action, &form("storm")).await.location;
+
+    office.cluster.create_concert("storm", festival).await.unwrap();
+    admin.get(&next).await.assert_shows(200, "Saturday is cancelled");
+    let ticket = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
+    wait_until("the pass has its share", async || {
+        let shown = buyer.call("GET", &ticket, &Value::Null).await.json();
+        shown["line"]["refunds"][0]["amount"] == 7_941 && shown["status"] == "valid"
+    })
+    .await;
 }
 
 async fn buy_with_code(Office { cluster, .. }: &Office) {

@@ -167,6 +167,7 @@ impl RowReader<'_> {
             wheelchair: false,
             admits_from: None,
             admits_until: None,
+            cancelled_at: None,
         };
         Ok(TierDefinition { fee: self.fee(tier.price.currency)?, ..tier })
     }

@@ -277,7 +277,7 @@ async fn change(
     // Its last digit may have changed on the way through JSON.
     form.base.waitlist_factor = saved.waitlist_factor;
     let mut reader = FormReader::new(form);
-    let typed = reader.read(form.facts.is_sale_over);
+    let typed = reader.read(form.facts.is_sale_over).with_cancellations_of(Some(&form.base));
     if !reader.mistakes.is_empty() {
         return Ok(mistakes_page(form, &reader.mistakes));
     }

@@ -471,4 +471,13 @@ impl WrittenOffTicketRow {
     pub fn price(&self) -> i64 {
         price_of_ticket(self.line.as_ref(), self.amount, self.quantity)
     }
+
+    /// The money that its buyer gets back: its price, or parts of it. Minor units.
+    pub fn refunded_amount(&self) -> i64 {
+        if self.refunded {
+            self.price()
+        } else {
+            self.line.as_ref().map_or(0, OrderLine::refunded_parts)
+        }
+    }
 }

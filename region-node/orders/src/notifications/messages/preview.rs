@@ -73,7 +73,7 @@ fn write_sample(
                 false => RefundPayout::Sent(price.amount),
             };
             let origin = RefundOrigin::Cancellation;
-            state.refunds.push(OrderRefund { numbers, origin, price, payout });
+            state.refunds.push(OrderRefund { numbers, origin, price, payout, day: None });
             order.state = ReservationState::Refunded;
             NotificationEvent::OrderRefunded
         }

@@ -26,10 +26,16 @@ UPDATE notification SET state = 'waiting', attempts = 0, try_after = now()
 WHERE notification_id = ANY ($1::uuid[]) AND channel = $2
 RETURNING notification_id";
 
-    /// `$3` is a refund, or NULL for all tickets.
-    TICKETS finds ["ticket_concert_id_entry_number_key(concert_id, entry)"] = "
+    /// `$3` is a refund of tickets or of parts of their prices, or NULL for all tickets.
+    TICKETS finds [
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+        "reservation_pkey(concert_id, entry)",
+    ] = "
 SELECT ticket_id FROM ticket
-WHERE concert_id = $1 AND entry = $2 AND ($3::uuid IS NULL OR refund_id = $3) ORDER BY number";
+WHERE concert_id = $1 AND entry = $2 AND ($3::uuid IS NULL OR refund_id = $3
+    OR (SELECT lines FROM reservation WHERE concert_id = $1 AND entry = $2) -> (number - 1)
+        -> 'refunds' @> jsonb_build_array(jsonb_build_object('id', $3::uuid)))
+ORDER BY number";
 }
 
 fn read(row: &Row) -> Result<WebhookMessage, DbError> {

@@ -7,8 +7,8 @@
 //! The progress is in the database, so one node at a time works on a page, and another one can
 //! continue.
 
-use super::sql::cancellation;
 use super::sql::written_off::{self, LostPayment, PaymentSearch, RefundedCopy};
+use super::sql::{cancellation, day_cancellation};
 use crate::payments::service::PaymentService;
 use crate::provider::{
     PaymentPage, ProviderError, ProviderPayment, ProviderRefusal, ProviderStatus,
@@ -60,7 +60,7 @@ impl PaymentService {
         .await;
     }
 
-    /// Deals with the next copied tickets of cancelled concerts, or else with the next page of
+    /// Deals with the next copied tickets that lack a refund, or else with the next page of
     /// payments, or else with the next refunded order. Returns whether there were any.
     async fn search_page(&self, backups: &BackupRegions) -> Result<bool, SearchError> {
         let inner = &*self.0;
@@ -71,7 +71,9 @@ impl PaymentService {
         }
         for (region, written_off_at) in &regions {
             written_off::begin_search(&inner.db, region, *written_off_at).await?;
-            if cancellation::refund_copies(&inner.db, region, *written_off_at).await? > 0 {
+            if day_cancellation::refund_copied_parts(&inner.db, region, *written_off_at).await?
+                || cancellation::refund_copies(&inner.db, region, *written_off_at).await? > 0
+            {
                 inner.db.wake(WorkKind::Refunds);
                 return Ok(true);
             }

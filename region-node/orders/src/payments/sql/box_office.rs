@@ -2,7 +2,7 @@
 
 use super::sell::{HoldToSell, sell};
 use super::settle::LOCK_RESERVATION;
-use crate::payments::refunds::sql::price::price_of_ticket;
+use crate::payments::refunds::sql::price::price_left;
 use region_api::wire::{HandRefund, PaidBy};
 use region_api::{Currency, Money, OrderNumber, RegionName, ReservationId, Timestamp};
 use sale::reservation_state::ReservationState;
@@ -38,7 +38,7 @@ FROM (
     WHERE concert_id = $1 ORDER BY entry OFFSET 0
 ) r
 CROSS JOIN LATERAL (
-    SELECT sum(", price_of_ticket!("r.lines -> (t.number - 1)", "r"), ")::bigint AS amount
+    SELECT sum(", price_left!("r.lines -> (t.number - 1)", "r"), ")::bigint AS amount
     FROM (
         SELECT number, refund_id FROM ticket t WHERE t.concert_id = $1 AND t.entry = r.entry
         ORDER BY number OFFSET 0
@@ -46,13 +46,17 @@ CROSS JOIN LATERAL (
 ) voided
 WHERE r.paid_by IS NOT NULL AND r.reason = 'concert_cancelled' AND voided.amount > 0");
 
-    /// A copy that was refunded before the cancellation has the id of that refund.
+    /// A copy that was refunded before the cancellation has the id of that refund. Those of a
+    /// cancelled day are in that day's list.
     CANCELLED_COPIES finds ["ticket_copy_ended(concert)"] = concat!("
-SELECT reservation, paid_by, currency, sum(", price_of_ticket!("line", "t"), ")::bigint AS amount
+SELECT reservation, paid_by, currency, sum(", price_left!("line", "t"), ")::bigint AS amount
 FROM (
     SELECT * FROM ticket_copy
     WHERE concert = $1 AND status <> 'valid' AND region = $2 AND issued_at <= $3 OFFSET 0
-) t WHERE paid_by IS NOT NULL AND refund_id IS NULL
+) t WHERE paid_by IS NOT NULL AND refund_id IS NULL AND (
+    SELECT n.cancelled_at FROM tier n
+    WHERE n.concert_id = (SELECT concert_id FROM concert WHERE concert = $1) AND n.name = t.tier
+) IS NULL
 GROUP BY reservation, paid_by, currency");
 }
 
@@ -127,6 +131,11 @@ pub(crate) async fn load_hand_refunds(
         let (name, lost, until) = (concert.concert.as_str(), lost.as_str(), at.to_datetime());
         rows.extend(db.query(CANCELLED_COPIES.sql, &[&name, &lost, &until]).await?);
     }
+    read_hand_refunds(&rows)
+}
+
+/// Reads the orders that get money back, from `reservation`, `paid_by`, `amount` and `currency`.
+pub(crate) fn read_hand_refunds(rows: &[Row]) -> Result<Vec<HandRefund>, DbError> {
     let owed = rows.iter().filter(|row| row.get::<_, i64>("amount") > 0);
     let mut refunds = owed.map(read_hand_refund).collect::<Result<Vec<_>, _>>()?;
     refunds.sort_by(|one, other| one.order.cmp(&other.order));

@@ -34,7 +34,10 @@ macro_rules! paid_columns {
         "r.state::text, r.intent, r.quantity, r.amount, r.prices_id, r.revived,
        (SELECT price_currency FROM tier t
         WHERE t.concert_id = r.concert_id AND t.tier = r.tier) AS currency,
-       (SELECT cancelled_at IS NULL FROM concert c WHERE c.concert_id = r.concert_id) AS selling"
+       (SELECT cancelled_at IS NULL AND (days_voided_to_entry IS NULL OR NOT EXISTS (
+            SELECT FROM tier d WHERE d.concert_id = r.concert_id AND d.cancelled_at IS NOT NULL
+                AND d.tier = ANY (coalesce(r.pools, ARRAY[r.tier]))))
+        FROM concert c WHERE c.concert_id = r.concert_id) AS selling"
     };
 }
 pub(crate) use paid_columns;
@@ -231,7 +234,7 @@ pub(super) struct PaidReservation {
     prices_id: Option<Uuid>,
     currency: Option<String>,
     revived: bool,
-    /// The concert is not cancelled.
+    /// Neither the concert nor a day of these tickets is cancelled.
     selling: bool,
 }
 

@@ -72,6 +72,16 @@ ON CONFLICT (ticket_id) DO UPDATE SET owner_hash = excluded.owner_hash, code = e
     holder_hash = excluded.holder_hash, transfers = excluded.transfers
 WHERE excluded.transfers > coalesce(known.transfers, 0)
 RETURNING ticket_id";
+
+    /// Adds refunded parts of prices.
+    MERGE_PARTS finds [] = "
+INSERT INTO ticket_copy AS known
+SELECT DISTINCT ON (ticket_id) * FROM json_populate_recordset(NULL::ticket_copy, $1::json) copied
+WHERE line ? 'refunds'
+    AND (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
+ON CONFLICT (ticket_id) DO UPDATE SET line = excluded.line
+WHERE has_more_parts(excluded.line, known.line)
+RETURNING ticket_id";
 }
 
 /// How far the tickets of a written-off region are copied from its heir.
@@ -182,7 +192,8 @@ pub async fn merge(
     // Transfers come first, so that the new owner's admission replaces that of a former code.
     let transferred = ids(query(&tx, MERGE_TRANSFERS.sql, &[&tickets]).await?);
     let reopened = admitted_codes::reopen_copies(&tx, &transferred).await?;
-    let others = ids(query(&tx, MERGE_COPIES.sql, &[&tickets]).await?);
+    let mut others = ids(query(&tx, MERGE_COPIES.sql, &[&tickets]).await?);
+    others.extend(ids(query(&tx, MERGE_PARTS.sql, &[&tickets]).await?));
 
     let changed = BTreeSet::from_iter(transferred.iter().chain(&others)).len() as u64;
     if let Some(operator) = operator.filter(|_| changed > 0) {

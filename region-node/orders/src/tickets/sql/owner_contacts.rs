@@ -44,17 +44,22 @@ WHERE m.event IS NOT NULL AND m.email <> ''";
 
     OWNER_OF_MAIL finds [
         "notification_pkey(notification_id)", "owner_contact_pkey(ticket_id, transfers)",
+        "ticket_pkey(ticket_id)",
     ] returns OwnerContactRow {
         ticket_id: Uuid, transfers: i32, email: String, language: String, is_cancelled: bool,
         /// Of the seller's message; `None` in other mails, also in a reminder.
         subject: Option<String>, text: Option<String>,
         /// Whether the mail is a reminder of the present start, which is still ahead.
         is_due_reminder: bool,
+        /// Whether the ticket was refunded because its day is cancelled.
+        is_day_cancelled: bool,
     } = "
 SELECT o.ticket_id, o.transfers, o.email, o.language, c.cancelled_at IS NOT NULL AS is_cancelled,
        CASE WHEN NOT m.is_reminder THEN m.subject END AS subject,
        CASE WHEN NOT m.is_reminder THEN m.text END AS text,
-       (m.is_reminder AND m.at = c.starts_at AND m.at > now()) IS TRUE AS is_due_reminder
+       (m.is_reminder AND m.at = c.starts_at AND m.at > now()) IS TRUE AS is_due_reminder,
+       (SELECT refund_reason = 'day_cancelled' FROM ticket t WHERE t.ticket_id = n.ticket_id)
+           IS TRUE AS is_day_cancelled
 FROM notification n CROSS JOIN LATERAL (
     SELECT * FROM owner_contact o WHERE o.ticket_id = n.ticket_id AND o.transfers = n.transfers
     LIMIT 1

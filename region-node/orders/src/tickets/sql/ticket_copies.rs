@@ -104,7 +104,9 @@ ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = exclud
     intent = excluded.intent, code = excluded.code, refunded = excluded.refunded,
     refund_id = excluded.refund_id, owner_hash = excluded.owner_hash,
     holder_hash = excluded.holder_hash, transfers = excluded.transfers,
-    voided_at = coalesce(known.voided_at, excluded.voided_at)
+    voided_at = coalesce(known.voided_at, excluded.voided_at),
+    line = CASE WHEN has_more_parts(known.line, excluded.line) THEN known.line
+                ELSE coalesce(excluded.line, known.line) END
 WHERE known.use_to_report IS NULL AND (excluded.refunded, coalesce(excluded.transfers, 0))
     >= (known.refunded, coalesce(known.transfers, 0))";
 

@@ -5,14 +5,20 @@
 //!   [`disputes`]: voids the tickets of a disputed payment.
 //! - [`ticket_refunds`]: takes sold tickets back, for [`manual_refund`] (by an operator),
 //!   `return_batch` (by buyers) and [`cancellation`] (of a concert). `refundable_order`: the rules.
+//! - `part_refunds`: pays back parts of prices, for `amount_refund` (by an operator) and
+//!   `day_cancellation` (of one tier).
 //! - [`waiting_buyers`]: whether somebody wants returned tickets.
 //! - [`written_off`]: payments to regions that were written off. [`copy_refund`]: their tickets.
 
+#[doc(hidden)]
+pub mod amount_refund;
 pub mod cancellation;
 pub mod copy_refund;
+pub(crate) mod day_cancellation;
 pub mod disputes;
 pub mod manual_refund;
 pub mod open_refunds;
+pub(crate) mod part_refunds;
 pub(crate) mod price;
 pub(crate) mod reconcile;
 pub(crate) mod refundable_order;

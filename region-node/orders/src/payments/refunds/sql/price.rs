@@ -1,13 +1,15 @@
 //! The price of a single ticket in SQL.
 
-/// Like [`region_api::wire::price_of_ticket`], for a ticket's line and the row of its reservation
-/// or copy.
-macro_rules! price_of_ticket {
+/// Like [`region_api::wire::SoldTicket::price_left`], for a ticket's line and the row of its
+/// reservation or copy.
+macro_rules! price_left {
     ($line:literal, $row:literal) => {
         concat!(
             "coalesce((",
             $line,
-            " ->> 'amount')::bigint, ",
+            " ->> 'amount')::bigint - refunded_parts(",
+            $line,
+            "), ",
             $row,
             ".amount / ",
             $row,
@@ -15,4 +17,4 @@ macro_rules! price_of_ticket {
         )
     };
 }
-pub(crate) use price_of_ticket;
+pub(crate) use price_left;

@@ -217,6 +217,7 @@ async fn apply_to_tickets(
 
     // A restored database, or a copy, may lack the return of tickets that the provider has paid.
     for refund in history {
+        order.restore_parts(tx, refund).await?;
         let tickets = order.remaining_ids(Some(&refund.ticket_numbers));
         if refund.refund_id.is_none() || tickets.is_empty() {
             continue;

@@ -2,13 +2,16 @@
 //! whether its tickets are this region's or copies from a region that was written off.
 
 use super::disputes::{NOTE_DISPUTE, SET_VOID};
-use super::price::price_of_ticket;
+use super::part_refunds;
+use super::price::price_left;
 use super::reconcile::ProviderReading;
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_locked_tickets};
 use crate::limits::REFUND_LOCK_WAIT_MAX;
+use crate::payments::refunds::parts::is_refund_of_parts;
 use crate::payments::sql::settle::{FIND, LOCK_RESERVATION, REVERSED};
 use crate::tickets::sql::door_events::find_exited;
 use deadpool_postgres::Transaction;
+use region_api::wire::reversal::PaymentReversal;
 use store::concerts::concert_lock::{self, FencingSource};
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, execute, query, query_one, query_opt};
@@ -23,7 +26,7 @@ FROM ticket WHERE concert_id = $1 AND entry = $2 ORDER BY number FOR NO KEY UPDA
 
     LOCK_COPIES finds ["ticket_copy_intent(intent)"] = concat!("
 SELECT ticket_id, number, refund_id, refunded, status, used_at,
-       ", price_of_ticket!("line", "ticket_copy"), " AS price
+       ", price_left!("line", "ticket_copy"), " AS price
 FROM ticket_copy WHERE intent = $1 FOR NO KEY UPDATE");
 
     TAKE_COPIES finds ["ticket_copy_pkey(ticket_id)"] = "
@@ -208,6 +211,38 @@ impl<'a> ReversedOrder<'a> {
         for ticket in self.tickets.iter_mut().filter(|ticket| tickets.contains(&ticket.id)) {
             (ticket.state, ticket.refund_id) = (OrderTicketState::Refunded, refund_id);
         }
+        Ok(())
+    }
+
+    /// Books the refund of an amount that a lost database had made. The provider does not know for
+    /// which tickets, so all that are left share it.
+    pub(super) async fn restore_parts(
+        &mut self,
+        tx: &Transaction<'_>,
+        refund: &PaymentReversal,
+    ) -> Result<(), DbError> {
+        let id = refund.refund_id.filter(is_refund_of_parts);
+        let (Some(id), Some(ticket)) = (id, self.remaining().next()) else { return Ok(()) };
+        if refund.status.is_unpaid_refund() || part_refunds::is_known(tx, id).await? {
+            return Ok(());
+        }
+
+        let order = match self.source {
+            OrderSource::Own => {
+                part_refunds::lock_own(tx, self.concert_id, &[self.entry]).await?.pop()
+            }
+            _ => part_refunds::lock_copied(tx, ticket.id).await?,
+        };
+        let Some(mut order) = order else { return Ok(()) };
+        if order.amount_of(id).is_none() && order.add_amount(id, refund.amount, None).is_err() {
+            return Ok(());
+        }
+        if self.source == OrderSource::Own {
+            return part_refunds::store_own(tx, self.concert_id, &[order]).await;
+        }
+        part_refunds::store_copied(tx, self.concert_id, order, false).await?;
+        let rows = query(tx, LOCK_COPIES.sql, &[&self.intent]).await?;
+        self.tickets = rows.iter().map(OrderTicket::read).collect();
         Ok(())
     }
 

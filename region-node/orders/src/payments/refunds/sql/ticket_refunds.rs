@@ -4,7 +4,7 @@
 //! Invariants: a ticket is refunded once; an order stays `sold` until its last ticket is refunded;
 //! the refunds of an order add up to its price.
 
-use super::price::price_of_ticket;
+use super::price::price_left;
 use deadpool_postgres::{PoolError, TimeoutType, Transaction};
 use region_api::wire::ReservationReason;
 use region_api::{Currency, Money};
@@ -43,7 +43,7 @@ WITH chosen AS MATERIALIZED (
         SELECT ctid, * FROM reservation r WHERE r.concert_id = $1 AND r.entry = o.entry LIMIT 1
     ) r
     CROSS JOIN LATERAL (
-        SELECT coalesce(sum(", price_of_ticket!("r.lines -> (t.number - 1)", "r"), "), 0)::bigint
+        SELECT coalesce(sum(", price_left!("r.lines -> (t.number - 1)", "r"), "), 0)::bigint
                    AS amount,
                range_agg(seat_run(t.seat, 1)) AS seats, count(*) AS tickets
         FROM (
@@ -120,6 +120,7 @@ pub(crate) enum RefundCause {
     Operator,
     Buyer,
     ConcertCancelled,
+    DayCancelled,
 }
 
 impl RefundCause {
@@ -131,6 +132,7 @@ impl RefundCause {
             Self::Operator => Some("operator"),
             Self::Buyer => Some("buyer"),
             Self::ConcertCancelled => Some(ReservationReason::ConcertCancelled.as_str()),
+            Self::DayCancelled => Some(ReservationReason::DayCancelled.as_str()),
         }
     }
 }
@@ -155,7 +157,7 @@ pub struct TicketRefund {
     is_last: bool,
     /// Number of tickets.
     pub tickets: u16,
-    /// Their price.
+    /// Their price, without the parts that went back before.
     pub amount: Money,
 }
 
@@ -210,7 +212,8 @@ pub(super) async fn refund_locked_tickets(
 ) -> Result<Vec<TicketRefund>, DbError> {
     let OrdersToRefund { concert_id, entries, refund_ids, only, cause } = orders;
     let refund_reason = cause.refund_reason();
-    let order_reason = refund_reason.filter(|_| *cause == RefundCause::ConcertCancelled);
+    let is_cancelled = matches!(cause, RefundCause::ConcertCancelled | RefundCause::DayCancelled);
+    let order_reason = refund_reason.filter(|_| is_cancelled);
     let values: [&(dyn ToSql + Sync); 7] =
         [concert_id, &commit_seq, entries, refund_ids, only, &refund_reason, &order_reason];
     query(tx, REFUND_TICKETS.sql, &values).await?.iter().map(TicketRefund::read).collect()

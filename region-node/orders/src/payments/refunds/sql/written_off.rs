@@ -1,7 +1,7 @@
 //! Payments to regions that were written off: the progress of the search for them at the provider,
 //! their refunds, and the refunds that such a region decided and may not have sent.
 
-use super::price::price_of_ticket;
+use super::price::price_left;
 use super::refunds::notify_lost_orders;
 use crate::limits;
 use crate::tickets::sql::inherited_tickets;
@@ -59,7 +59,7 @@ WITH checked AS (
     UPDATE ticket_copy SET refund_checked = true
     WHERE intent = $1 AND coalesce(refund_checked, NOT refunded) IS FALSE
     RETURNING concert, entry, quantity,
-       ", price_of_ticket!("line", "ticket_copy"), " AS price, currency, refund_id
+       ", price_left!("line", "ticket_copy"), " AS price, currency, refund_id
 ), decided AS (
     SELECT concert, entry, currency, is_last,
            CASE WHEN NOT is_last THEN refund_id END AS partial_id,
