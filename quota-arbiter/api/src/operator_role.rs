@@ -32,6 +32,9 @@ impl OperatorRole {
     pub fn hide_codes(self, definition: &mut ConcertDefinition) {
         if !matches!(self, Self::Admin | Self::Programme) {
             definition.codes.clear();
+            // The digest of a removed code would confirm a guess.
+            let limits = definition.tiers.iter_mut().filter(|tier| tier.is_code_limit());
+            limits.for_each(|tier| tier.title.clear());
             definition.personal_codes.iter_mut().for_each(|series| series.secret.clear());
         }
     }
@@ -83,6 +86,18 @@ impl RouteRoles {
 mod tests {
     use super::OperatorRole::{Admin, BoxOffice, Finance, Programme};
     use super::*;
+
+    #[test]
+    fn a_role_without_codes_gets_no_digest_of_a_removed_code() {
+        let definition = serde_json::json!({"title": "T", "sale_opens_at": "2031-03-01T10:00:00Z",
+            "tiers": [{"tier": "code-limit.1", "title": "removed code 0a", "total": 2,
+                "price": {"amount": 0, "currency": "EUR"}}]});
+        for (role, title) in [(Programme, "removed code 0a"), (Finance, "")] {
+            let mut shown: ConcertDefinition = serde_json::from_value(definition.clone()).unwrap();
+            role.hide_codes(&mut shown);
+            assert_eq!(shown.tiers[0].title, title);
+        }
+    }
 
     #[test]
     fn a_refusal_names_the_roles_of_the_row_and_without_a_row_only_admin() {

@@ -1,7 +1,7 @@
 //! The tiers and passes that a server adds for the limit of a shared code.
 
 use region_api::body::Checked as _;
-use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::wire::{AccessCode, ConcertDefinition, TierDefinition};
 use region_api::{SeatSet, TierName};
 use serde_json::json;
 
@@ -75,6 +75,45 @@ fn a_seller_changes_tiers_prices_and_codes_without_naming_the_stock_of_limits() 
     }
     assert_eq!((pools(&stored, 0, "sun"), stored.tiers[3].total), (Some(vec![3, 5]), 30));
     assert_eq!(stored.product_named("code-limit.1-0").unwrap().body.price.amount, 6000);
+}
+
+#[test]
+fn a_removed_code_continues_its_count_however_it_comes_back() {
+    let mut typed = festival();
+    let radio = typed.codes.pop().unwrap();
+    let stored = festival().with_limit_stock(None);
+    let removed = typed.clone().with_limit_stock(Some(&stored));
+    removed.check().unwrap();
+    assert_eq!(removed.format_version(), 11, "a code can be stopped during an upgrade");
+    assert!(!json!(removed).to_string().to_lowercase().contains("radio"));
+    // Other changes come in between, with or without the stock.
+    let removed = typed.clone().with_limit_stock(Some(&removed)).with_limit_stock(None);
+    assert_eq!(festival().with_limit_stock(Some(&removed)), stored);
+
+    let crew = vec![TierName::new("crew").unwrap()];
+    for (code, product, expected) in [
+        (AccessCode { code: "ra-dío".to_owned(), ..radio.clone() }, "sat", [1, 4]),
+        (AccessCode { limit: Some(9), ..radio.clone() }, "sat", [1, 4]),
+        (AccessCode { limit: None, ..radio.clone() }, "sat", [1, 4]),
+        (AccessCode { prices: Vec::new(), tiers: crew, ..radio.clone() }, "crew", [2, 4]),
+        (AccessCode { code: "RADIO2".to_owned(), ..radio.clone() }, "sat", [1, 5]),
+    ] {
+        let (mut typed, limit) = (typed.clone(), code.limit);
+        typed.codes.insert(0, code);
+        let next = typed.with_limit_stock(Some(&removed));
+        next.check().unwrap();
+        next.check_change(&removed).unwrap();
+        assert_eq!(pools(&next, 0, product), Some(expected.to_vec()));
+        assert_eq!(next.tiers[usize::from(expected[1])].total, limit.unwrap_or(5));
+    }
+}
+
+#[test]
+fn a_limit_whose_code_an_earlier_release_has_removed_goes_to_no_other_code() {
+    let mut stored = festival().with_limit_stock(None);
+    stored.codes.pop();
+    assert_eq!(stored.clone().without_limit_stock().with_limit_stock(Some(&stored)), stored);
+    assert_eq!(pools(&festival().with_limit_stock(Some(&stored)), 1, "sat"), Some(vec![1, 5]));
 }
 
 #[test]

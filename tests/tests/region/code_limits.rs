@@ -81,6 +81,13 @@ async fn a_shared_code_gives_no_more_tickets_than_its_limit() {
     let (elsewhere, id) = join(&region, &request("B", 1)).await;
     until_held_for(&elsewhere, &id, 5000).await;
 
+    let mut stopped = with_limit(2);
+    stopped["codes"] = json!([]);
+    for definition in [stopped, with_limit(2)] {
+        region.create_concert("demo", definition).await.unwrap();
+    }
+    until_link_says(&region, "This code has too few tickets left").await;
+
     region.create_concert("demo", with_limit(3)).await.unwrap();
     until_link_says(&region, "Your code is valid").await;
     let (fourth, id) = join(&region, &request("A", 1)).await;

@@ -5,6 +5,7 @@
 //! waits for this pass. Its hold takes the pools of the pass, but is a hold of P.
 //!
 //! Invariant: like all tiers and passes, these keep their numbers, also after their code is gone.
+//! The tier's title then has a digest of the code, so that the same text continues its count.
 
 use super::definition_checks::check_range;
 use super::{AccessCode, ConcertDefinition, PassDefinition, Product, TierDefinition};
@@ -13,6 +14,7 @@ use crate::limits::{PASSES_PER_CONCERT_MAX, TIER_TOTAL_MAX, TIERS_PER_CONCERT_MA
 use crate::names::TierName;
 use crate::units::Money;
 use common_api::product_numbers::{FIRST_PASS, ProductNo};
+use sha2::{Digest as _, Sha256};
 
 /// [`TierName`] allows a dot only here, so no tier of an earlier release has such a name.
 const NAME_PREFIX: &str = "code-limit.";
@@ -30,6 +32,12 @@ impl AccessCode {
     #[doc(hidden)]
     pub fn is_limit_name(name: &str) -> bool {
         name.starts_with(NAME_PREFIX)
+    }
+
+    /// The title of its limit's tier while the code is removed.
+    fn title_when_removed(&self) -> String {
+        let digest = Sha256::digest(format!("{NAME_PREFIX}{}", Self::fold(&self.code)));
+        format!("removed code {}", hex::encode(&digest[..8]))
     }
 
     /// Whether a buyer may need this code for a product, or for one of its prices.
@@ -114,20 +122,18 @@ impl ConcertDefinition {
     fn keep_limit_stock(&mut self, before: &Self) {
         for (index, tier) in before.tiers.iter().enumerate().filter(|(_, it)| it.is_code_limit()) {
             let kept = self.limit_tier(tier.tier.clone(), tier.total);
-            self.tiers.insert(index, kept.unwrap_or_else(|| tier.clone()));
+            let mut kept = kept.unwrap_or_else(|| tier.clone());
+            let old = before.codes.iter().find(|it| it.counted_in.as_ref() == Some(&tier.tier));
+            let title = old.map_or_else(|| tier.title.clone(), AccessCode::title_when_removed);
+            match self.codes.iter_mut().find(|it| it.title_when_removed() == title) {
+                Some(code) => code.counted_in = Some(tier.tier.clone()),
+                None => kept.title = title,
+            }
+            self.tiers.insert(index, kept);
         }
         for (index, pass) in before.passes.iter().enumerate() {
             if AccessCode::is_limit_name(pass.tier.as_str()) {
                 self.passes.insert(index, pass.clone());
-            }
-        }
-
-        let limits = before.tiers.iter().filter(|it| it.is_code_limit());
-        for name in limits.map(|it| &it.tier) {
-            let old = before.codes.iter().find(|it| it.counted_in.as_ref() == Some(name));
-            let Some(old) = old.map(|old| AccessCode::fold(&old.code)) else { continue };
-            if let Some(code) = self.codes.iter_mut().find(|it| AccessCode::fold(&it.code) == old) {
-                code.counted_in = Some(name.clone());
             }
         }
     }
