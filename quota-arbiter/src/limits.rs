@@ -32,6 +32,9 @@ pub(crate) const LOWER_LIMIT_WAIT: Duration = Duration::from_secs(5);
 /// Pause between two checks of their pool: about one round trip to a far region.
 pub(crate) const LOWER_LIMIT_PAUSE: Duration = Duration::from_millis(200);
 
+/// Wait for the regions' held seats. A node waits 2 s for the free seats that depend on them.
+pub(crate) const HELD_SEATS_WAIT: Duration = Duration::from_secs(1);
+
 /// Interval between two looks during that wait.
 pub const SUPPORT_POLL: Duration = Duration::from_millis(100);
 

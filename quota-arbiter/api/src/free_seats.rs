@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use quota_protocol::limits::QUIET_HELD_SEATS_MAX;
 use region_api::{SeatSet, TierName};
 use serde::{Deserialize, Serialize};
 
@@ -27,8 +28,33 @@ pub struct FreeTierSeats {
     pub free: SeatSet,
     /// Seats that may be free, but cannot move: their region is silent, or grants are stopped.
     pub unknown: SeatSet,
-    /// A buyer has waited for longer than [`quota_protocol::limits::QUIET_WAIT_MAX_MS`].
+    /// A buyer whom the unsold seats could serve has waited for longer than
+    /// [`quota_protocol::limits::QUIET_WAIT_MAX_MS`].
     pub has_long_wait: bool,
     /// The seats are kept for the winners of a draw.
     pub awaits_winners: bool,
+    /// The adjacent seats that the long wait needs, if it counts only with seats that are on hold.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub awaited_run: Option<u32>,
+}
+
+impl FreeTierSeats {
+    /// Enters a long wait for at least so many adjacent seats, while `held_seats` are on hold.
+    #[doc(hidden)]
+    pub fn note_long_wait(&mut self, quantity: u32, held_seats: u64) {
+        let fits = self.free.union(&self.unknown).longest_run() >= quantity;
+        self.has_long_wait = fits || held_seats > 0;
+        let is_open = !fits && (1..=QUIET_HELD_SEATS_MAX).contains(&held_seats);
+        self.awaited_run = is_open.then_some(quantity);
+    }
+
+    /// Drops a long wait that no end of a hold can serve. `held` must have all held seats.
+    #[doc(hidden)]
+    pub fn judge_wait(&mut self, held: &SeatSet) {
+        if let Some(quantity) = self.awaited_run.take() {
+            let unsold = self.free.union(&self.unknown).union(held);
+            self.has_long_wait = unsold.longest_run() >= quantity;
+        }
+    }
 }

@@ -49,3 +49,8 @@ pub const SEAT_WISHES_MAX: usize = 32;
 /// Longest wait in a queue at which a tier is still quiet, so that buyers may choose seats. Tickets
 /// arrive from other regions sooner.
 pub const QUIET_WAIT_MAX_MS: u64 = 3_000;
+
+/// With more on hold, every long wait ends the quiet. Reading the held seats every second, to see
+/// whether they could serve the buyer, would slow down a rush.
+#[doc(hidden)]
+pub const QUIET_HELD_SEATS_MAX: u64 = 500;

@@ -17,7 +17,7 @@ use arbiter_common::{
 };
 use axum::{Extension, Json, body::Body, extract::State};
 use quota_protocol::{
-    RegionId,
+    ConcertId, RegionId, SeatSet,
     wire::{RegisterRequest, RegisterResponse},
 };
 use region_api::{Code, InvalidField, Timestamp, body::Checked};
@@ -25,6 +25,7 @@ use serde::Deserialize;
 
 use super::{ApiContext, Refusal, auth::AuthenticatedRole};
 use crate::{
+    limits::HELD_SEATS_WAIT,
     log_entry::EntryPayload,
     node::{ReadConsistency, RegionHeartbeat, RegionKnowledge},
     raft::LogPosition,
@@ -168,5 +169,18 @@ pub(super) async fn show_free_seats(
 ) -> Result<Json<FreeSeats>, Refusal> {
     authorized_region(&role, &path)?;
     let concert = path.get(1, "concert")?;
-    read_free_seats(&*context, concert).await.map(Json)
+    let mut seats = read_free_seats(&*context, concert).await?;
+    let needs_holds = seats.tiers.values().any(|it| it.awaited_run.is_some());
+    if needs_holds && let Some(held) = ask_for_held_seats(&context, concert).await {
+        seats.tiers.values_mut().for_each(|tier| tier.judge_wait(&held));
+    }
+    Ok(Json(seats))
+}
+
+/// Reports do not tell held seats from sold ones. `None` if a region does not answer in time.
+async fn ask_for_held_seats(context: &ApiContext, concert: ConcertId) -> Option<SeatSet> {
+    let regions = context.console.nodes.recent().into_keys().collect();
+    let answers = context.console.memory.taken_seats.ask(concert, &regions, HELD_SEATS_WAIT).await;
+    let is_complete = !regions.is_empty() && regions.iter().all(|it| answers.contains_key(it));
+    is_complete.then(|| answers.values().fold(SeatSet::EMPTY, |all, it| all.union(&it.held)))
 }

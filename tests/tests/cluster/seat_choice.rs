@@ -35,6 +35,8 @@ pub(crate) async fn run(servers: &TestCluster) {
     wait_until_all_show(servers, &map.seats().difference(&held)).await;
     one_of_many_gets_the_seat(&holds, wanted).await;
 
+    a_party_closes_a_quiet_tier_only_while_a_hold_could_serve_it(servers).await;
+
     let in_west = Vec::from_iter(holds.iter().skip(WEST).step_by(3));
     a_cut_off_region_offers_only_its_own_seats(servers, &in_west).await;
     let verdict = servers.verify().await.unwrap();
@@ -105,6 +107,26 @@ async fn one_of_many_gets_the_seat(holds: &[SeatedHold], wanted: u32) {
         usize::from(has_won)
     });
     assert_eq!(join_all(attempts).await.into_iter().sum::<usize>(), 1);
+}
+
+async fn a_party_closes_a_quiet_tier_only_while_a_hold_could_serve_it(servers: &TestCluster) {
+    let map = hall_with_rows(&[4, 3, 3]);
+    let mut definition = one_tier_definition(&map);
+    (definition["seat_choice"], definition["hold_ms"]) = (json!("quiet"), json!(1_800_000));
+    create_in_cluster(servers, "quiet", &map, definition).await;
+    let mut holds = Vec::new();
+    for quantity in [4, 2] {
+        let (buyer, id) = join(servers, EAST, "quiet", "A", quantity).await;
+        holds.push(SeatedHold::wait_for(buyer, id).await);
+    }
+    let (party, place) = join(servers, WEST, "quiet", "A", 4).await;
+    let shown = async || free_seats(servers.regions[EAST].node.public, "quiet").await;
+    wait_until("the tier closes", async || shown().await["tiers"]["A"]["open"] == false).await;
+
+    let payment = holds[0].buyer.payment(&holds[0].id).await;
+    tests::buyer::pay(servers.http(), &servers.sandbox_url, &payment).await;
+    wait_until("the tier opens", async || holds[1].choose(9).await.status == 200).await;
+    assert_eq!(party.cancel(&place).await.status, 200, "the party still waits");
 }
 
 async fn a_cut_off_region_offers_only_its_own_seats(servers: &TestCluster, holds: &[&SeatedHold]) {

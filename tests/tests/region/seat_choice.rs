@@ -25,6 +25,7 @@ async fn holds_exchange_their_seats_and_a_refusal_changes_nothing() {
     tokio::join!(
         a_pair_moves_ten_times_and_is_admitted_to_its_last_seats(&east),
         a_waiting_buyer_closes_a_quiet_tier(&east),
+        a_party_that_no_unsold_run_fits_closes_nothing(&east),
         a_hidden_tier_is_shown_only_to_its_holders(&east),
     );
 
@@ -99,6 +100,18 @@ async fn a_waiting_buyer_closes_a_quiet_tier(east: &TestRegion) {
 
     assert_eq!(waiting.cancel(&place).await.status, 200);
     wait_until("the tier opens", async || four.choose(5).await.status == 200).await;
+}
+
+async fn a_party_that_no_unsold_run_fits_closes_nothing(east: &TestRegion) {
+    create(east, "party", Some("quiet")).await;
+    let (four, pair) = (hold(east, "party", 4).await, hold(east, "party", 2).await);
+    let party = Buyer::new(east).await;
+    reservation(&party.ask_for("party", "A", Uuid::new_v4(), 4).await);
+    let is_open = async || free_seats(east.public(), "party").await["tiers"]["A"]["open"] == true;
+    wait_until("the tier closes", async || !is_open().await).await;
+
+    four.buyer.confirm(east, &four.buyer.payment(&four.id).await).await;
+    wait_until("the tier opens", async || pair.choose(10).await.status == 200).await;
 }
 
 async fn a_hidden_tier_is_shown_only_to_its_holders(east: &TestRegion) {

@@ -6,9 +6,11 @@ use arbiter_api::free_seats::{FreeSeats, FreeTierSeats};
 use quota_protocol::{
     ConcertId, Issuer, PoolId, RegionId, SeatSet,
     issuer::{Pool, RegionState},
-    limits::QUIET_WAIT_MAX_MS,
+    limits::{HEAD_QUANTITIES_MAX, QUIET_WAIT_MAX_MS},
+    message::QueueDemand,
     policy::{PoolView, SeatWishPlan, plan_seat_wishes},
 };
+use region_api::wire::SeatChoice;
 
 use super::{
     QuotaLeader,
@@ -30,9 +32,13 @@ impl QuotaLeader {
         now_ms: u64,
     ) -> Option<FreeSeats> {
         let order = state.concert(concert).filter(|it| it.definition.seat_choice.is_some())?;
+        let is_quiet_mode = order.definition.seat_choice == Some(SeatChoice::Quiet);
         let tiers = order.definition.tiers.iter().filter_map(|tier| {
             let id = PoolId { concert: *concert, tier: tier.tier.as_str().parse().ok()? };
-            Some((tier.tier.clone(), self.free_tier_seats(state, &id, now_ms)?))
+            let mut seats = self.free_tier_seats(state, &id, now_ms)?;
+            // In other modes a wait closes nothing, so it is not worth a question to the regions.
+            seats.awaited_run = seats.awaited_run.filter(|_| is_quiet_mode);
+            Some((tier.tier.clone(), seats))
         });
         Some(FreeSeats { tiers: tiers.collect() })
     }
@@ -52,6 +58,7 @@ impl QuotaLeader {
             ..FreeTierSeats::default()
         };
 
+        let (mut long_waits, mut held_seats) = (Vec::new(), 0);
         let regions = issuer.regions().iter();
         for (region, _) in regions.filter(|(_, known)| known.state != RegionState::WrittenOff) {
             let slice = seats.slice(region);
@@ -60,11 +67,16 @@ impl QuotaLeader {
                 None => tier.unknown = tier.unknown.union(slice),
             }
             let report = self.usable_report(issuer, region, id, now_ms);
-            if let Some(demand) = report.and_then(|it| it.row(id)).map(|row| &row.demand) {
-                tier.has_long_wait |=
-                    !demand.queued.is_zero() && demand.waited_ms > QUIET_WAIT_MAX_MS;
-                tier.awaits_winners |= demand.won_seats.is_some();
+            let Some(row) = report.and_then(|it| it.row(id)) else { continue };
+            held_seats += row.counters.held().get();
+            tier.awaits_winners |= row.demand.won_seats.is_some();
+            if !row.demand.queued.is_zero() && row.demand.waited_ms > QUIET_WAIT_MAX_MS {
+                long_waits.push(&row.demand);
             }
+        }
+        let longest_free = tier.free.longest_run();
+        if let Some(least) = long_waits.iter().map(|it| least_awaited(it, longest_free)).min() {
+            tier.note_long_wait(least, held_seats);
         }
 
         if !can_grant(&pool) || issuer.recovering().is_some() {
@@ -143,4 +155,15 @@ impl QuotaLeader {
     pub(super) fn recall(&self, region: &RegionId, id: &PoolId) -> Option<SeatSet> {
         self.recalls.get(id)?.get(region).cloned()
     }
+}
+
+/// The smallest request that may have waited long. A report has only the time of the first one.
+/// Outside a rush, a later one that fits a free run is about to be served.
+fn least_awaited(demand: &QueueDemand, longest_free: u32) -> u32 {
+    let is_rush = demand.head_quantities.len() >= HEAD_QUANTITIES_MAX;
+    let quantities =
+        demand.head_quantities.iter().map(|it| it.get().try_into().unwrap_or(u32::MAX));
+    let waiting =
+        quantities.enumerate().filter(|&(at, it)| at == 0 || is_rush || it > longest_free);
+    waiting.map(|(_, quantity)| quantity).min().unwrap_or(1)
 }

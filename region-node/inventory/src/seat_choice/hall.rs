@@ -7,8 +7,8 @@ use crate::quota::arbiter_client::ArbiterClientConfig;
 use crate::quota::{ArbiterClient, ArbiterClientError};
 use arbiter_api::free_seats::{FreeSeats, FreeTierSeats};
 use parking_lot::Mutex;
-use quota_protocol::limits::QUIET_WAIT_MAX_MS;
-use region_api::RegionName;
+use quota_protocol::limits::{QUIET_HELD_SEATS_MAX, QUIET_WAIT_MAX_MS};
+use region_api::{RegionName, SeatRun, SeatSet};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::db::statements::statements;
@@ -18,10 +18,14 @@ statements! {
     /// A buyer who arrived before `$2` has waited long.
     OWN_SEATS finds ["waitlist_order(concert_id, tier, arrival_ms)"] = "
 SELECT q.tier, packed_seats(q.owned_seats) AS owned_seats, packed_seats(q.free_seats) AS free_seats,
-       (SELECT true FROM waitlist w
+       (SELECT w.min_quantity FROM waitlist w
         WHERE w.concert_id = $1 AND w.tier = q.tier AND w.min_quantity > 0 AND w.arrival_ms < $2
-        ORDER BY w.min_quantity, w.arrival_ms LIMIT 1) IS TRUE AS has_long_wait
+        ORDER BY w.min_quantity, w.arrival_ms LIMIT 1) AS least_awaited
 FROM quota q WHERE q.concert_id = $1";
+
+    OWN_HOLDS finds ["reservation_active(concert_id)"] = "
+SELECT first_seat, quantity FROM reservation
+WHERE concert_id = $1 AND state IN ('held', 'expiring') ORDER BY user_hash LIMIT $2";
 }
 
 /// Reads free seats without a cache.
@@ -57,17 +61,28 @@ impl HallReader {
             let defined = &view.parts().concert.definition.tiers;
             let Some(tier) = defined.get(usize::from(row.small("tier"))) else { continue };
             let Some(all) = &tier.seats else { continue };
-            let mut seats = of_leader.remove(&tier.tier).unwrap_or_else(|| FreeTierSeats {
-                unknown: all.clone(),
-                has_long_wait: row.get::<_, bool>("has_long_wait") || has_slow_queue(view),
-                ..FreeTierSeats::default()
-            });
+            let is_own_view = !of_leader.contains_key(&tier.tier);
+            let unknown = || FreeTierSeats { unknown: all.clone(), ..FreeTierSeats::default() };
+            let mut seats = of_leader.remove(&tier.tier).unwrap_or_else(unknown);
 
             let owned = row.seats("owned_seats")?.unwrap_or_default();
             let free = row.seats("free_seats")?.unwrap_or_default();
             seats.free = seats.free.difference(&owned).union(&free);
             seats.unknown = seats.unknown.difference(&owned);
+            if is_own_view {
+                seats.has_long_wait = has_slow_queue(view);
+                let least = row.get::<_, Option<i16>>("least_awaited");
+                if let Some(least) = least.filter(|_| !seats.has_long_wait) {
+                    seats.has_long_wait = true;
+                    seats.awaited_run = Some(least.unsigned_abs().into());
+                }
+            }
             tiers.insert(tier.tier.clone(), seats);
+        }
+
+        let needs_holds = tiers.values().any(|it| it.awaited_run.is_some());
+        if needs_holds && let Some(held) = read_held_seats(db, view).await? {
+            tiers.values_mut().for_each(|tier| tier.judge_wait(&held));
         }
         Ok(FreeSeats { tiers })
     }
@@ -84,6 +99,16 @@ impl HallReader {
         });
         tokio::time::timeout(LEADER_SEATS_WAIT, asked).await.ok()?.ok()?
     }
+}
+
+/// The seats that are on hold in this region; `None` in a rush.
+async fn read_held_seats(db: &Db, view: &ConcertView) -> Result<Option<SeatSet>, DbError> {
+    let rows =
+        db.query(OWN_HOLDS.sql, &[&view.concert_id(), &to_i64(QUIET_HELD_SEATS_MAX + 1)]).await?;
+    let runs = rows.iter().filter_map(|row| {
+        Some(SeatRun::new(row.seat("first_seat")?, row.small("quantity").into()))
+    });
+    Ok((rows.len() as u64 <= QUIET_HELD_SEATS_MAX).then(|| runs.collect()))
 }
 
 /// Whether an undecided entry has waited long. Its tiers are unknown, so it counts for all.

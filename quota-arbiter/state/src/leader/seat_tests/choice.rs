@@ -134,6 +134,44 @@ fn a_tier_is_quiet_until_a_buyer_has_waited_for_three_seconds() {
 }
 
 #[test]
+fn a_long_wait_counts_only_if_the_unsold_seats_could_serve_it() {
+    // Each row has three free seats, and the first one also a hold beside them.
+    let mut cluster = Cluster::with_choice();
+    cluster.hold(EAST, OrderId::new(0), 15);
+    cluster.act(EAST, HolderAction::Sell { order: OrderId::new(0) });
+    let held = SeatSet::from(cluster.hold(EAST, OrderId::new(1), 2));
+    for order in (2..11).map(OrderId::new) {
+        cluster.hold(WEST, order, 17);
+        cluster.act(WEST, HolderAction::Sell { order });
+    }
+    let map_with = |cluster: &mut Cluster, head: &[u32]| {
+        let head_quantities = Vec::from_iter(head.iter().copied().map(Tickets::from_u32));
+        let queued = head_quantities.iter().copied().sum();
+        cluster.demands[WEST] =
+            QueueDemand { queued, head_quantities, waited_ms: 9_000, ..QueueDemand::default() };
+        [EAST, WEST].into_iter().for_each(|region| cluster.report(region));
+        cluster.map()
+    };
+    let rush = [[6].as_slice(), &[2; 31]].concat();
+    for (head, counts) in [
+        (&[3][..], true),
+        (&[5], true),
+        (&[6], false),
+        (&[6, 2], false),
+        (&[6, 4], true),
+        (&rush, true),
+    ] {
+        let mut map = map_with(&mut cluster, head);
+        assert!(map.has_long_wait, "{head:?}, while the held seats are unknown");
+        map.judge_wait(&held);
+        assert_eq!(map.has_long_wait, counts, "{head:?}: {held} is held, {} free", map.free);
+    }
+
+    cluster.act(EAST, HolderAction::Sell { order: OrderId::new(1) });
+    assert!(!map_with(&mut cluster, &[5]).has_long_wait, "no hold can end");
+}
+
+#[test]
 fn no_wish_is_served_before_the_winners_of_a_draw() {
     let mut cluster = cluster_with_draw();
     cluster.wish(WEST, "5");
