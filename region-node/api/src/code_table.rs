@@ -19,6 +19,18 @@ pub struct CodeAccess {
     pub counted_in: Option<TierName>,
 }
 
+impl CodeAccess {
+    /// Its price categories as a region keeps them for a hold: `CATEGORY`, or `CATEGORY@TIER` if
+    /// only a hold that counts in the tier of a limit gets it.
+    #[doc(hidden)]
+    pub fn discounts(&self) -> impl Iterator<Item = String> + use<'_> {
+        self.prices.iter().map(|name| match &self.counted_in {
+            Some(limit) => format!("{name}@{limit}"),
+            None => name.to_string(),
+        })
+    }
+}
+
 /// A code of one of a concert's series.
 #[derive(Debug, Clone, Copy)]
 pub struct PersonalCode<'a> {
@@ -64,6 +76,7 @@ pub struct CodeTable {
     /// The digests of the folded codes, each with what it opens.
     shared: Vec<([u8; 32], CodeAccess)>,
     series: Vec<PreparedSeries>,
+    any_unlimited: CodeAccess,
 }
 
 impl CodeTable {
@@ -74,7 +87,19 @@ impl CodeTable {
             let counted_in = limit.and(counted_in.clone());
             (digest(code), CodeAccess { presale: *presale, tiers, prices, counted_in })
         };
-        Self { shared: codes.iter().map(row).collect(), series: Vec::new() }
+        let unlimited = || codes.iter().filter(|code| code.limit.is_none());
+        let any_unlimited = CodeAccess {
+            presale: unlimited().any(|code| code.presale),
+            tiers: unlimited().flat_map(|code| code.tiers.clone()).collect(),
+            ..CodeAccess::default()
+        };
+        Self { shared: codes.iter().map(row).collect(), series: Vec::new(), any_unlimited }
+    }
+
+    /// The tickets that any shared code without a limit opens, for a buyer whose code is unknown.
+    #[doc(hidden)]
+    pub fn any_unlimited(&self) -> &CodeAccess {
+        &self.any_unlimited
     }
 
     /// The same table with the personal codes of a definition.

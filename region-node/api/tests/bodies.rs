@@ -104,6 +104,7 @@ fn golden_join() {
         any_quantity: false,
         identity: None,
         code: None,
+        price_code: None,
     };
     assert_json(
         &request,

@@ -10,6 +10,8 @@ pub mod limits;
 pub mod more_time;
 pub mod peers;
 #[doc(hidden)]
+pub mod permits;
+#[doc(hidden)]
 pub mod pictures;
 pub mod quota;
 #[doc(hidden)]

@@ -217,6 +217,9 @@ pub(crate) const LIST_MAIL_AGAIN_AFTER: Duration = Duration::from_secs(5 * 60);
 /// An entry for tickets on sale is called within seconds. If it still waits after this time, they
 /// have sold out, and its offer has the full length.
 pub(crate) const ON_SALE_MARK_LIFE: Duration = Duration::from_secs(60);
+/// Codes in the key of an order in the revenue: two of its join, and two of its hold. The key is
+/// part of an index.
+pub(crate) const CODES_PER_ORDER_MAX: u8 = 4;
 /// An unconfirmed entry is removed so many days after its mail: the address may be a stranger's.
 pub(crate) const UNCONFIRMED_ENTRY_DAYS: i32 = 7;
 

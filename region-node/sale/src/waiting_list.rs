@@ -51,7 +51,7 @@ pub enum WishStage {
     /// An entry that waits.
     #[default]
     Waiting,
-    /// An entry whose buyer cannot join at the moment.
+    /// An entry whose buyer cannot join at the moment, or may not have these tickets.
     Skipped,
 }
 
@@ -111,6 +111,8 @@ pub enum OpenTickets {
 pub struct RoundPlan {
     /// The region's calls, by place.
     pub calls: Vec<PlannedCall>,
+    /// The region's skipped entries that get nothing, although their tickets are free.
+    pub passed: Vec<[u8; 16]>,
     /// By tier number.
     pub open: Vec<OpenTickets>,
     /// Tickets are kept, but no region has a call to make or to follow.
@@ -186,6 +188,10 @@ fn fits(stock: &[JointStock], pools: &[u8], wish: &ListWish) -> bool {
     wish.need() <= least_of(stock, pools, |it| it.free.min(it.largest_order))
 }
 
+fn is_certainly_free(stock: &[JointStock], pools: &[u8], wish: &ListWish) -> bool {
+    fits(stock, pools, wish) && wish.need() <= least_of(stock, pools, |it| it.certain)
+}
+
 fn subtract(stock: &mut [JointStock], pools: &[u8], tickets: u64) {
     for &pool in pools {
         let left = &mut stock[usize::from(pool)];
@@ -200,12 +206,21 @@ impl ListSurvey {
         let (stock, wishes) = (self.joint_stock(), self.wishes_in_order());
         // The queues must not close a tier that the list alone would leave open.
         let (mut after_all, mut after_list) = (stock.clone(), stock.clone());
-        let mut calls = Vec::new();
+        let (mut calls, mut passed, mut last_served) = (Vec::new(), Vec::new(), None);
         for &(wish, is_own) in &wishes {
+            // An entry may have a second wish, which follows its first.
+            if is_own
+                && wish.stage == WishStage::Skipped
+                && last_served != Some(wish.user)
+                && self.choices(wish).any(|(_, pools)| is_certainly_free(&after_all, pools, wish))
+            {
+                passed.push(wish.user);
+            }
             if wish.stage != WishStage::Queued {
                 self.take_in_order(&mut after_list, wish);
             }
             let Some(share) = self.take_in_order(&mut after_all, wish) else { continue };
+            last_served = Some(wish.user);
             if is_own && wish.stage == WishStage::Waiting && self.can_call(&share, &stock) {
                 let (tier, quantity) = (share.product, share.tickets as u16);
                 let supply = least_of(&stock, share.pools, |it| it.supply);
@@ -220,7 +235,7 @@ impl ListSurvey {
         let is_quiet = open.iter().any(|it| matches!(it, OpenTickets::Exactly(_)))
             && !open.iter().any(|it| matches!(it, OpenTickets::AtMost(_)))
             && self.wishes().all(|wish| wish.stage != WishStage::Called);
-        RoundPlan { calls, open, is_quiet }
+        RoundPlan { calls, passed, open, is_quiet }
     }
 
     /// Whether the return of `tickets` would serve a wish that the free tickets do not.

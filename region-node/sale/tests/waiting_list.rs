@@ -199,3 +199,16 @@ proptest! {
         prop_assert_eq!(called, expected);
     }
 }
+
+#[test]
+fn a_skipped_entry_is_passed_only_if_its_tickets_are_free_at_its_turn_and_it_gets_no_others() {
+    let skipped = |place| in_stage(WishStage::Skipped, place);
+    for (free, wishes, passed) in [
+        (1, vec![skipped(1), entry(2, 1), skipped(3)], vec![1]),
+        (0, vec![skipped(1)], vec![]),
+        (2, vec![entry(1, 1), skipped(1)], vec![]),
+    ] {
+        let plan = alone(reported(free), wishes).plan();
+        assert_eq!(Vec::from_iter(plan.passed.iter().map(|user| user[0])), passed);
+    }
+}

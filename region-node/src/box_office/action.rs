@@ -159,6 +159,7 @@ async fn join(
         any_quantity: false,
         identity,
         code: None,
+        price_code: None,
     };
     Ok(join_without_checks_of_buyer(app, view, user, &join).await?.reservation)
 }

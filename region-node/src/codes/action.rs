@@ -1,4 +1,4 @@
-//! Checks a typed code against a concert, from memory.
+//! Reads the typed codes of a request, from memory.
 //!
 //! Invariant: a network that has guessed too often gets the same answer for every shared
 //! code. A personal code is too long to be guessed, and is always recognised.
@@ -7,9 +7,9 @@ use common::http::Refusal;
 use documents::texts::{HtmlText, PageLanguage};
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
-use queue::{AcceptedJoin, QueueItem};
-use region_api::wire::{ConcertDefinition, DrawPer, JoinRequest, Product};
-use region_api::{Code, CodeAccess, IdentityHash, TierName};
+use inventory::permits::{BuyerCode, BuyerCodes, PermitRefusal};
+use queue::AcceptedJoin;
+use region_api::{Code, CodeAccess};
 use std::time::Instant;
 
 use crate::app::AppState;
@@ -25,16 +25,17 @@ pub(crate) enum CodeRefusal {
     TooManyGuesses { has_personal_codes: bool },
     #[error("was revoked by the seller")]
     Revoked,
-    #[error("an entry to the draw needs a personal code")]
-    Draw,
-    #[error("the presale needs one of its codes; see public_opens_at of the concert")]
-    Presale,
-    #[error("the tier {0} needs one of its codes")]
-    HiddenTier(TierName),
+    #[error(transparent)]
+    Permit(#[from] PermitRefusal),
     #[error("has too few tickets left")]
     UsedUp,
-    #[error("has a limit, so it must come with the join; cancel this hold and join with the code")]
+    #[error(
+        "has a limit, so it must come with a join, as price_code beside any other code; the \
+         tickets of a cancelled hold may go to others"
+    )]
     OnlyWithJoin,
+    #[error("has a limit, so it had to come with the join; a new join would not get these tickets")]
+    TooLate,
 }
 
 impl CodeRefusal {
@@ -45,50 +46,59 @@ impl CodeRefusal {
             Self::TooManyGuesses { has_personal_codes: false } => "code-too-many",
             Self::TooManyGuesses { has_personal_codes: true } => "code-not-personal",
             Self::Revoked => "code-revoked",
-            Self::Draw => "code-for-draw",
-            Self::Presale => "code-for-presale",
-            Self::HiddenTier(_) => "code-for-tier",
+            Self::Permit(PermitRefusal::Draw) => "code-for-draw",
+            Self::Permit(PermitRefusal::Presale) => "code-for-presale",
+            Self::Permit(PermitRefusal::HiddenTier(_)) => "code-for-tier",
+            Self::Permit(PermitRefusal::TwoLimits) => "code-two-limits",
+            Self::Permit(PermitRefusal::Over) => "tickets-unavailable",
             Self::UsedUp => "code-used-up",
             Self::OnlyWithJoin => "code-only-with-join",
+            Self::TooLate => "code-too-late",
         })
+    }
+
+    /// The answer of the API about a code in this field.
+    pub(crate) fn in_field(self, field: &str) -> Refusal {
+        let detail = format!("{field}: {self}");
+        match self {
+            Self::Permit(PermitRefusal::Over) => Refusal::new(Code::SaleClosed, self.to_string()),
+            Self::UsedUp => Refusal::new(Code::SoldOut, detail),
+            Self::TooManyGuesses { .. } => {
+                Refusal::new(Code::RateLimited, detail).retry(WRONG_CODES_PER_NETWORK.every)
+            }
+            _ => Refusal::new(Code::CodeRequired, detail),
+        }
     }
 }
 
 impl From<CodeRefusal> for Refusal {
     fn from(refusal: CodeRefusal) -> Self {
-        let detail = format!("code: {refusal}");
-        if refusal == CodeRefusal::UsedUp {
-            return Self::new(Code::SoldOut, detail);
-        }
-        if !matches!(refusal, CodeRefusal::TooManyGuesses { .. }) {
-            return Self::new(Code::CodeRequired, detail);
-        }
-        Self::new(Code::RateLimited, detail).retry(WRONG_CODES_PER_NETWORK.every)
+        refusal.in_field("code")
     }
 }
 
-/// The code of a join. The default stands for none.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct JoinCode<'a> {
-    pub(crate) access: Option<&'a CodeAccess>,
-    /// Only of a personal code.
-    pub(crate) identity: Option<IdentityHash>,
+/// The fields `code` and `price_code` of a request.
+#[derive(Clone, Default)]
+pub(crate) struct TypedCodes<'a> {
+    pub(crate) valid: BuyerCodes<'a>,
+    /// Why `code` is not among them.
+    pub(crate) problem: Option<CodeRefusal>,
+    /// Why `price_code` is not.
+    pub(crate) price_problem: Option<CodeRefusal>,
 }
 
-impl JoinCode<'_> {
-    /// The most tickets that the code allows.
-    pub(crate) fn limit(self, view: &ConcertView) -> Option<u16> {
-        self.identity.and(view.parts().concert.definition.code_limit())
-    }
-
-    /// Lets the entry count against the limit of a personal code.
-    pub(crate) fn apply(self, view: &ConcertView, item: QueueItem) -> Result<QueueItem, Refusal> {
-        let quantity = u16::from(item.quantity);
-        if let Some(most) = self.limit(view).filter(|most| quantity > *most) {
-            let detail = format!("quantity: {quantity} is over the limit per code of {most}");
-            return Err(Refusal::new(Code::LimitExceeded, detail));
-        }
-        Ok(QueueItem { identity: self.identity.or(item.identity), ..item })
+impl<'a> TypedCodes<'a> {
+    /// A wrong code counts against the sender's network.
+    pub(crate) fn read(
+        app: &AppState,
+        parts: &Parts,
+        view: &'a ConcertView,
+        fields: [Option<&'a str>; 2],
+    ) -> Self {
+        let read = fields.map(|typed| Some(read_code(app, parts, view, typed?)));
+        let valid = BuyerCodes(read.each_ref().map(|code| code.clone()?.ok()));
+        let [problem, price_problem] = read.map(|code| code?.err());
+        Self { valid, problem, price_problem }
     }
 }
 
@@ -98,26 +108,22 @@ pub(crate) fn check_code<'a>(
     app: &AppState,
     parts: &Parts,
     view: &'a ConcertView,
-    typed: &str,
+    typed: &'a str,
 ) -> Result<&'a CodeAccess, CodeRefusal> {
-    read_code(app, parts, view, typed)?.access.ok_or(CodeRefusal::Wrong)
+    read_code(app, parts, view, typed).map(|code| code.access)
 }
 
-/// Like [`check_code`], with the identity of a personal code.
-pub(crate) fn read_code<'a>(
+fn read_code<'a>(
     app: &AppState,
     parts: &Parts,
     view: &'a ConcertView,
-    typed: &str,
-) -> Result<JoinCode<'a>, CodeRefusal> {
+    typed: &'a str,
+) -> Result<BuyerCode<'a>, CodeRefusal> {
     if let Some(code) = view.codes().find_personal(typed) {
-        if code.is_revoked {
-            return Err(CodeRefusal::Revoked);
-        }
-        return Ok(JoinCode { access: Some(code.access), identity: Some(code.identity) });
+        return BuyerCode::personal(code).ok_or(CodeRefusal::Revoked);
     }
 
-    let found = view.codes().find(typed);
+    let found = BuyerCode::shared(view.codes(), typed);
     let (limits, network, now) = (&app.guess_limits, sender_network(parts), Instant::now());
     let is_admitted = match found {
         None if parts.method.is_safe() => {
@@ -129,90 +135,23 @@ pub(crate) fn read_code<'a>(
         let has_personal_codes = view.parts().concert.definition.code_limit().is_some();
         return Err(CodeRefusal::TooManyGuesses { has_personal_codes });
     }
-    Ok(JoinCode { access: Some(found.ok_or(CodeRefusal::Wrong)?), identity: None })
+    found.ok_or(CodeRefusal::Wrong)
 }
 
-/// Refuses a join that lacks the code for the presale, a hidden tier or the draw. A join that needs
-/// none is neither refused for a wrong code nor limited by a personal one.
-pub(crate) fn check_join<'a>(
-    app: &AppState,
-    parts: &Parts,
-    view: &'a ConcertView,
-    request: &JoinRequest,
-) -> Result<JoinCode<'a>, CodeRefusal> {
-    let codes = &view.parts().concert.definition.codes;
-    match (check_access(app, view, &request.tiers, JoinCode::default()), &request.code) {
-        (Err(refusal), None) => Err(refusal),
-        (Err(_), Some(typed)) => {
-            let code = read_code(app, parts, view, typed)?;
-            check_access(app, view, &request.tiers, code)?;
-            Ok(code)
-        }
-        (Ok(()), Some(typed)) if codes.iter().any(|code| !code.prices.is_empty()) => {
-            let code = read_code(app, parts, view, typed).ok();
-            Ok(code.filter(|code| code.identity.is_none()).unwrap_or_default())
-        }
-        (Ok(()), _) => Ok(JoinCode::default()),
-    }
-}
-
-/// Keeps a code that [`check_join`] has accepted for the revenue, and its categories for the hold.
-/// A personal code is never stored.
-pub(crate) async fn keep_code(
+/// Keeps the shared codes of a join for the revenue, and their categories for the hold.
+pub(crate) async fn keep_codes(
     app: &AppState,
     view: &ConcertView,
     joined: &AcceptedJoin,
-    request: &JoinRequest,
-    code: JoinCode<'_>,
+    codes: BuyerCodes<'_>,
 ) {
-    let (Some(typed), Some(access), None) = (&request.code, code.access, code.identity) else {
-        return;
-    };
-    app.used_codes.record(view.concert_id(), joined.entry, joined.item.user, typed);
-
-    if !access.prices.is_empty() {
-        Box::pin(app.discounts.keep_of_code(view.concert_id(), joined.item.user, access)).await;
-        app.status_reader.invalidate(view.concert_id(), joined.entry);
+    let (concert_id, user) = (view.concert_id(), joined.item.user);
+    for code in codes.0 {
+        let Some(BuyerCode { access, text: Some(typed), .. }) = code else { continue };
+        app.used_codes.record(concert_id, joined.entry, user, typed);
+        if !access.prices.is_empty() {
+            Box::pin(app.discounts.keep_of_code(concert_id, user, access)).await;
+            app.status_reader.invalidate(concert_id, joined.entry);
+        }
     }
-}
-
-/// Whether a buyer with this code may ask for these tiers now. In a presale, the code of a hidden
-/// tier is enough for that tier.
-pub(crate) fn check_access(
-    app: &AppState,
-    view: &ConcertView,
-    tiers: &[TierName],
-    JoinCode { access, identity }: JoinCode<'_>,
-) -> Result<(), CodeRefusal> {
-    let definition = &view.parts().concert.definition;
-    let hidden = |tier: &TierName| view.products().named(tier.as_str()).filter(|it| it.body.hidden);
-    let is_opened = |tier: &TierName| {
-        access.zip(hidden(tier)).is_some_and(|(access, product)| opens(access, definition, product))
-    };
-    if let Some(closed) = tiers.iter().find(|&tier| hidden(tier).is_some() && !is_opened(tier)) {
-        return Err(CodeRefusal::HiddenTier(closed.clone()));
-    }
-
-    if let Some(draw) = &view.parts().concert.draw
-        && draw.settings.per == DrawPer::Code
-        && identity.is_none()
-        && app.catalog.now_ms() < draw.settings.entry_closes_at.ms()
-    {
-        return Err(CodeRefusal::Draw);
-    }
-
-    let is_presale = definition.public_opens_at.is_some_and(|at| app.catalog.now_ms() < at.ms());
-    if is_presale && !access.is_some_and(|it| it.presale) && !tiers.iter().all(is_opened) {
-        return Err(CodeRefusal::Presale);
-    }
-    Ok(())
-}
-
-/// Whether a code names a hidden tier or pass, or all hidden legs of a trip.
-fn opens(access: &CodeAccess, definition: &ConcertDefinition, product: &Product) -> bool {
-    if product.trip.is_none() {
-        return access.tiers.contains(&product.body.tier);
-    }
-    let mut legs = product.pools.iter().filter_map(|&no| definition.tiers.get(usize::from(no)));
-    legs.all(|leg| !leg.hidden || access.tiers.contains(&leg.tier))
 }

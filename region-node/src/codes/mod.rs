@@ -1,5 +1,6 @@
-//! Shared codes, which open a presale, hidden tiers or discounts.
+//! Codes, which open a presale, hidden tiers or discounts.
 
 pub(crate) mod action;
 pub(crate) mod api;
-pub(crate) mod limit;
+pub(crate) mod join_terms;
+pub(crate) mod of_hold;

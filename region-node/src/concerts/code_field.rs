@@ -1,4 +1,4 @@
-//! What the list and the page of a concert say about its presale, and the field for a code. Pure.
+//! What the list and the page of a concert say about its presale, and the fields for codes. Pure.
 
 use documents::texts::HtmlText;
 use region_api::Timestamp;
@@ -18,6 +18,14 @@ pub(super) struct CodeField {
     pub(super) is_needed: bool,
     /// Whether a code may show further tiers, so that the buyer need not choose one first.
     pub(super) may_open_tiers: bool,
+    /// The second field, if the first may be needed for the tickets.
+    pub(super) price: Option<PriceCodeField>,
+}
+
+/// The field for a discount code.
+pub(super) struct PriceCodeField {
+    pub(super) value: String,
+    pub(super) error: Option<HtmlText>,
 }
 
 impl CodeField {
@@ -33,23 +41,30 @@ impl CodeField {
         let is_for_holders = presale_end(concert, now).is_some()
             || draw.is_some_and(|draw| draw.per == DrawPer::Code);
         let describe = |most: u16| request.language().fill("code-limit", [("max", most.into())]);
-        let is_used = problems.code.is_some() || !form.code.is_empty();
+        let has_price_code = !form.price_code.is_empty();
+        let is_used = problems.code.is_some() || !form.code.is_empty() || has_price_code;
         (is_for_holders || concert.has_tier_codes || is_used).then(|| Self {
             value: form.code.clone(),
             error: problems.code.clone(),
             limit: concert.max_per_code.map(describe),
             is_needed: is_for_holders || concert.tiers.iter().all(|tier| tier.hidden),
             may_open_tiers: concert.has_tier_codes,
+            price: (concert.takes_price_code || has_price_code).then(|| PriceCodeField {
+                value: form.price_code.clone(),
+                error: problems.price_code.clone(),
+            }),
         })
     }
 
     pub(super) fn is_accepted(&self) -> bool {
-        !self.value.is_empty() && self.error.is_none()
+        let is_price_valid = self.price.as_ref().is_none_or(|price| price.error.is_none());
+        self.is_used() && self.error.is_none() && is_price_valid
     }
 
     /// Whether the page answers a form. A refresh would replace it by the public one.
     pub(super) fn is_used(&self) -> bool {
-        !self.value.is_empty() || self.error.is_some()
+        let has_price_code = self.price.as_ref().is_some_and(|price| !price.value.is_empty());
+        !self.value.is_empty() || self.error.is_some() || has_price_code
     }
 }
 

@@ -468,7 +468,8 @@ fn form_errors(
     let identity =
         identity_fields.iter().filter_map(|it| Some((it.error.clone()?, it.name.to_owned())));
     let code = problems.code.clone().map(|text| (text, "code".to_owned()));
+    let price_code = problems.price_code.clone().map(|text| (text, "price-code".to_owned()));
     let early = problems.early.clone().map(|text| (text, "join".to_owned()));
-    let errors = choice.chain(identity).chain(code).chain(early);
+    let errors = choice.chain(identity).chain(code).chain(price_code).chain(early);
     errors.map(|(text, field)| FormError { field, text }).collect()
 }

@@ -41,6 +41,8 @@ pub(crate) struct JoinForm {
     pub(crate) identity_number: String,
     /// Code for a presale, a hidden tier or a discount. May be empty.
     pub(crate) code: String,
+    /// A second code, for a discount. May be empty.
+    pub(crate) price_code: String,
     /// Whether the form showed the tiers that the code opens.
     pub(crate) code_seen: bool,
     /// Whether the buyer only asks for these tiers, and does not join yet.
@@ -71,7 +73,12 @@ impl JoinForm {
         form
     }
 
-    /// The choices and the code as a query, to which a sign-in returns. The identity document
+    /// The fields `code` and `price_code`, as far as they are filled in.
+    pub(crate) fn codes(&self) -> [Option<&str>; 2] {
+        [&self.code, &self.price_code].map(|typed| Some(typed.trim()).filter(|it| !it.is_empty()))
+    }
+
+    /// The choices and the codes as a query, to which a sign-in returns. The identity document
     /// stays out of addresses.
     pub(crate) fn to_query(&self) -> String {
         let mut query = url::form_urlencoded::Serializer::new(String::new());
@@ -80,7 +87,9 @@ impl JoinForm {
             query.extend_pairs(TierName::new(tier).is_ok().then_some((name, tier)));
         }
         query.extend_pairs(self.quantity.map(|quantity| ("quantity", quantity.to_string())));
-        query.extend_pairs((!self.code.is_empty()).then_some(("code", &self.code)));
+        for (name, typed) in ["code", "price_code"].into_iter().zip(self.codes()) {
+            query.extend_pairs(typed.map(|typed| (name, typed)));
+        }
         query.extend_pairs(self.stop_fields());
         let short = query.finish();
 
@@ -109,6 +118,7 @@ impl JoinForm {
             (NAME, &self.identity_name),
             (NUMBER, &self.identity_number),
             ("code", &self.code),
+            ("price_code", &self.price_code),
             ("email", &self.email),
             ("entry_region", &self.entry_region),
             ("reservation", &self.reservation),
@@ -130,14 +140,16 @@ pub(crate) struct JoinFormProblems {
     pub(crate) identity_name: Option<HtmlText>,
     pub(crate) identity_number: Option<HtmlText>,
     pub(crate) code: Option<HtmlText>,
+    pub(crate) price_code: Option<HtmlText>,
     /// The button was pressed before the opening.
     pub(crate) early: Option<HtmlText>,
 }
 
 impl JoinFormProblems {
     pub(crate) fn is_empty(&self) -> bool {
-        let Self { first, quantity, identity_name, identity_number, code, early } = self;
-        [first, quantity, identity_name, identity_number, code, early]
+        let Self { first, quantity, identity_name, identity_number, code, price_code, early } =
+            self;
+        [first, quantity, identity_name, identity_number, code, price_code, early]
             .into_iter()
             .all(Option::is_none)
     }

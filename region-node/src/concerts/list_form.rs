@@ -35,6 +35,7 @@ pub(crate) struct WaitingListForm<'a> {
     most: u16,
     identity_fields: Vec<IdentityField>,
     asks_for_code: bool,
+    asks_for_price_code: bool,
     problem: Option<HtmlText>,
     /// Whether the visitor has an entry already.
     is_change: bool,
@@ -100,7 +101,11 @@ impl<'a> WaitingListForm<'a> {
         let mut chosen = form.clone();
         let offered = choose_trip(concert, &mut chosen);
         let offered = &offered.as_ref().unwrap_or(concert).tiers;
-        let tiers = offered.iter().filter(|it| is_new && !it.is_past(concert.as_of)).map(|tier| {
+        let mut tiers =
+            Vec::from_iter(offered.iter().filter(|it| is_new && !it.is_past(concert.as_of)));
+        // A browser presets the first option.
+        tiers.sort_by_key(|tier| tier.wheelchair);
+        let tiers = tiers.into_iter().map(|tier| {
             let class =
                 concert.train().trip(tier.tier.as_str()).map(|it| &concert.classes[it.class]);
             ListTierOption {
@@ -112,6 +117,7 @@ impl<'a> WaitingListForm<'a> {
         });
         let documents = IdentityField::all(language, concert, form, &JoinFormProblems::default());
         let is_presale = presale_end(concert, concert.as_of).is_some();
+        let asks_for_code = is_new && is_presale || !form.code.is_empty();
         Some(Self {
             page: language,
             address: request.link(&list_path(concert)),
@@ -122,7 +128,9 @@ impl<'a> WaitingListForm<'a> {
             quantity: form.quantity.unwrap_or(1).max(1),
             most: largest_quantity(concert),
             identity_fields: if is_new && !is_change { documents } else { Vec::new() },
-            asks_for_code: is_new && is_presale || !form.code.is_empty(),
+            asks_for_code,
+            asks_for_price_code: asks_for_code && concert.takes_price_code
+                || !form.price_code.is_empty(),
             problem: None,
             is_change,
         })

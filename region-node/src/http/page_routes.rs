@@ -125,4 +125,8 @@ fn waiting_list() -> Router<Arc<AppState>> {
             "/concerts/{concert}/waiting-list/leave",
             get(links::leave).merge(post(links::leave)),
         )
+        .route(
+            "/r/{reservation}/waiting-list",
+            get(list_entries::draw_link::enter).merge(post(list_entries::draw_link::enter)),
+        )
 }

@@ -22,7 +22,8 @@ use super::draw_size::check_draw_size;
 use super::open_stock;
 use super::sale_window::{check_sale_open, has_entry_opened};
 use crate::app::AppState;
-use crate::codes;
+use crate::codes::action::keep_codes;
+use crate::codes::join_terms::{JoinTerms, read_codes};
 use crate::concerts::lookup;
 use crate::reservation::queue_place::QueuePlace;
 use crate::reservation::reservation_lookup::{self, ReservationLookup};
@@ -79,13 +80,17 @@ async fn check_and_enqueue(
 
     check_sale_open(app, view).map_err(UnlessRetry)?;
     check_session(view, session)?;
-    let code = codes::action::check_join(app, parts, view, request)
+    let codes = read_codes(app, parts, view, request).map_err(UnlessRetry)?;
+    let terms = JoinTerms::check(app, view, &codes, &request.tiers)
         .map_err(|refusal| UnlessRetry(refusal.into()))?;
-    let mut queue_item = code.apply(view, queue_item(app, view, user, request)?)?;
-    codes::limit::count_tickets(app, view, code, &mut queue_item);
+    let whole = queue_item(app, view, user, request)?;
+    let may_differ = request.code.is_some()
+        || request.price_code.is_some()
+        || open_stock::may_narrow(view, &whole);
+    let mut queue_item = terms.apply(view, whole)?;
     for guest in &session.former_guests {
         if let Some(joined) = Box::pin(find_place_of_guest(app, view, *guest, &queue_item)).await {
-            codes::action::keep_code(app, view, &joined, request, code).await;
+            keep_codes(app, view, &joined, codes.valid).await;
             return Ok(joined);
         }
     }
@@ -94,10 +99,8 @@ async fn check_and_enqueue(
     check_adjacent_seats(view, &queue_item).map_err(UnlessRetry)?;
     check_draw_size(view, request).map_err(UnlessRetry)?;
     let need = if request.any_quantity { 1 } else { request.quantity };
-    codes::limit::check_tickets_left(app, view, code, &request.tiers, need)
-        .map_err(|refusal| UnlessRetry(refusal.into()))?;
-    let may_differ = request.code.is_some() || open_stock::may_narrow(view, &queue_item);
-    open_stock::narrow(view, &mut queue_item, app.catalog.now_ms()).map_err(UnlessRetry)?;
+    terms.check_tickets_left(need).map_err(|refusal| UnlessRetry(refusal.into()))?;
+    open_stock::narrow(view, &mut queue_item).map_err(UnlessRetry)?;
     if app.catalog.waiting() >= app.config.intake.queue_max {
         return Err(UnlessRetry(Refusal::overloaded("the region's queue is full")));
     }
@@ -111,7 +114,7 @@ async fn check_and_enqueue(
     if replace_ended(app, view, &joined, &queue_item).await? {
         joined = enqueue(app, view, &queue_item).await?;
     }
-    codes::action::keep_code(app, view, &joined, request, code).await;
+    keep_codes(app, view, &joined, codes.valid).await;
     Ok(joined)
 }
 
@@ -316,7 +319,8 @@ async fn find_entry(
     queue_item: QueueItem,
 ) -> Result<Option<AcceptedJoin>, JoinError> {
     let mut with_code = queue_item.clone();
-    if let Some(code) = request.code.as_ref().and_then(|typed| view.codes().find_personal(typed)) {
+    let mut typed = request.code.iter().chain(&request.price_code);
+    if let Some(code) = typed.find_map(|typed| view.codes().find_personal(typed)) {
         with_code.identity = Some(code.identity);
         let found = app.queue.find_entry(view.queue(), with_code.clone()).await;
         if !matches!(found, Err(JoinError::Conflict)) {

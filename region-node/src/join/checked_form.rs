@@ -3,8 +3,9 @@
 use documents::texts::PageLanguage;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
+use inventory::permits::PermitRefusal;
+use region_api::TierName;
 use region_api::wire::{Concert, JoinRequest, TierAvailability};
-use region_api::{CodeAccess, TierName};
 use sale::prices::lacks_full_price;
 use smallvec::SmallVec;
 
@@ -12,8 +13,8 @@ use super::adjacent_seats::largest_order_below;
 use super::draw_size::exceeded_total;
 use super::identity_document::{DocumentText, hash_document};
 use crate::app::AppState;
-use crate::codes::action::{JoinCode, check_access, read_code};
-use crate::codes::limit::check_tickets_left;
+use crate::codes::action::{CodeRefusal, TypedCodes};
+use crate::codes::join_terms::{JoinTerms, is_opened};
 use crate::concerts::concert_view::{JoinForm, JoinFormProblems, is_sold_out, largest_quantity};
 use crate::concerts::price_counts::PriceCounts;
 use crate::concerts::trip_choice::{TripChoice, choose_trip};
@@ -37,78 +38,89 @@ impl CheckedForm {
         form: &JoinForm,
         language: &PageLanguage,
     ) -> Self {
-        let mut form = JoinForm { code: form.code.trim().to_owned(), ..form.clone() };
-        let typed = (!form.code.is_empty()).then(|| read_code(app, parts, view, &form.code));
-        let accepted = typed.clone().and_then(Result::ok).unwrap_or_default();
-        let access = accepted.access;
-        let mut concert = view
-            .concert_for(access.unwrap_or(&CodeAccess::default()), app.catalog.now_ms())
-            .translated(&language.tag);
-        let allows = |tiers: &[TierName]| check_access(app, view, tiers, accepted);
-        let opens_tiers = access.is_some_and(|access| !access.tiers.is_empty());
-        if opens_tiers {
-            // In a presale, such a code may open nothing else.
-            concert.tiers.retain(|tier| allows(std::slice::from_ref(&tier.tier)).is_ok());
-        }
-
-        let limit = |tiers: &[TierName]| {
-            let is_needed = |_: &u16| check_access(app, view, tiers, JoinCode::default()).is_err();
-            accepted.limit(view).filter(is_needed)
-        };
-        let largest = concert.tiers.iter().map(|it| limit(std::slice::from_ref(&it.tier)));
-        let largest = largest.map(|most| most.unwrap_or(u16::MAX)).max();
+        let typed = TypedCodes::read(app, parts, view, form.codes());
+        let [code, price_code] = form.codes().map(|it| it.unwrap_or_default().to_owned());
+        let mut form = JoinForm { code, price_code, ..form.clone() };
+        let mut concert = opened_concert(app, view, &typed, language);
+        let terms = |tiers: &[TierName]| JoinTerms::check(app, view, &typed, tiers);
+        let on_sale = concert.tiers.iter().flat_map(|it| terms(std::slice::from_ref(&it.tier)));
+        let largest = on_sale.map(|it| it.personal_limit(view).unwrap_or(u16::MAX)).max();
         concert.max_per_order = concert.max_per_order.min(largest.unwrap_or(u16::MAX));
 
         let trip_mistake = TripChoice::mistake(&concert, &form).map(|id| language.say(id));
         let trip = choose_trip(&concert, &mut form);
         let offered = trip.as_ref().unwrap_or(&concert);
 
+        let price_code = typed.price_problem.as_ref().map(|refusal| refusal.text(language));
+        // The field of the tier has the error for a day that is over.
+        let check = |form: &JoinForm, need: u16| {
+            let left =
+                terms(&named_tiers(offered, form)).and_then(|it| it.check_tickets_left(need));
+            left.err().filter(|refusal| *refusal != PermitRefusal::Over.into())
+        };
+
         // Buyers see what their code opens before they join, also after the Enter key.
+        let opens_tiers = typed.valid.iter().any(|code| !code.access.tiers.is_empty());
         if opens_tiers && (form.use_code || !form.code_seen) {
-            let mut on_sale =
-                offered.tiers.iter().filter(|it| it.availability != TierAvailability::SoldOut);
-            let is_chosen = on_sale.clone().any(|it| it.hidden && it.tier.as_str() == form.first);
-            if !is_chosen && let Some(opened) = on_sale.find(|tier| tier.hidden) {
-                (form.first, form.counts) = (opened.tier.to_string(), PriceCounts::default());
-            }
-            let left = check_tickets_left(app, view, accepted, &named_tiers(offered, &form), 1);
-            let code = left.err().map(|refusal| refusal.text(language));
-            return Self {
-                concert,
-                form,
-                request: Err(JoinFormProblems { code, ..Default::default() }),
-            };
+            choose_opened_tier(offered, &mut form);
+            let used_up = check(&form, 1).filter(|refusal| *refusal == CodeRefusal::UsedUp);
+            let code = typed.problem.clone().or(used_up).map(|refusal| refusal.text(language));
+            let problems = JoinFormProblems { code, price_code, ..Default::default() };
+            return Self { concert, form, request: Err(problems) };
         }
 
         // The form shows the prices of a discount code, if it has any tickets to show.
-        let has_tickets = !is_sold_out(&concert);
-        let code = match typed {
-            Some(Err(refusal)) => Some(refusal.text(language)),
-            None if form.use_code => Some(language.say("code-enter")),
-            Some(Ok(JoinCode { access: Some(access), identity: None }))
-                if form.use_code && !access.presale && !has_tickets =>
-            {
+        let is_only_discount = typed.valid.iter().next().is_some()
+            && typed.valid.iter().all(|code| code.identity.is_none() && !code.access.presale);
+        let code = match &typed.problem {
+            Some(refusal) => Some(refusal.text(language)),
+            None if form.use_code && form.codes() == [None; 2] => Some(language.say("code-enter")),
+            None if form.use_code && is_only_discount && is_sold_out(&concert) => {
                 Some(language.say("code-no-tickets"))
             }
-            _ if form.show_trip => None,
-            _ => {
-                let tiers = named_tiers(offered, &form);
+            None if form.show_trip => None,
+            None => {
                 let need = form.quantity.filter(|_| !form.any_quantity).unwrap_or(1).max(1);
-                let left = check_tickets_left(app, view, accepted, &tiers, need);
-                allows(&tiers).and(left).err().map(|it| it.text(language))
+                check(&form, need).map(|refusal| refusal.text(language))
             }
         };
+        let limit = |tiers: &[TierName]| terms(tiers).ok()?.personal_limit(view);
         let request = to_join_request(offered, &form, language)
             .and_then(|it| require_possible_quantity(view, limit(&it.tiers), it, language))
             .map_err(|problems| *problems);
-        let request = match (request, code) {
-            (_, code) if form.use_code || form.show_trip || trip_mistake.is_some() => {
-                Err(JoinFormProblems { code, first: trip_mistake, ..Default::default() })
-            }
-            (request, None) => request,
-            (request, code) => Err(JoinFormProblems { code, ..request.err().unwrap_or_default() }),
+        let request = if form.use_code || form.show_trip || trip_mistake.is_some() {
+            Err(JoinFormProblems { code, price_code, first: trip_mistake, ..Default::default() })
+        } else if code.is_some() || price_code.is_some() {
+            Err(JoinFormProblems { code, price_code, ..request.err().unwrap_or_default() })
+        } else {
+            request
         };
         Self { concert, form, request }
+    }
+}
+
+/// The concert as a buyer with these codes sees it.
+pub(crate) fn opened_concert(
+    app: &AppState,
+    view: &ConcertView,
+    typed: &TypedCodes<'_>,
+    language: &PageLanguage,
+) -> Concert {
+    let access = typed.valid.joint_access();
+    let mut concert = view.concert_for(&access, app.catalog.now_ms()).translated(&language.tag);
+    if !access.tiers.is_empty() {
+        concert.tiers.retain(|it| is_opened(app, view, typed.valid, &it.tier));
+    }
+    concert
+}
+
+/// Chooses the first hidden tier on sale, unless the form has one.
+fn choose_opened_tier(concert: &Concert, form: &mut JoinForm) {
+    let on_sale = concert.tiers.iter().filter(|it| it.availability != TierAvailability::SoldOut);
+    let mut opened = on_sale.filter(|it| it.hidden);
+    let is_chosen = opened.clone().any(|it| it.tier.as_str() == form.first);
+    if !is_chosen && let Some(first) = opened.next() {
+        (form.first, form.counts) = (first.tier.to_string(), PriceCounts::default());
     }
 }
 
@@ -201,6 +213,7 @@ fn to_join_request(
 
     let hash = |(name, number)| hash_document(&concert.concert, &name, &number);
     let second = on_sale(&form.second).filter(|second| *second != first);
+    let [code, price_code] = form.codes().map(|typed| typed.map(str::to_owned));
     Ok(JoinRequest {
         // Buyers who wait or hold tickets keep their reservation, whatever the id is.
         request_id: uuid::Builder::from_random_bytes(rand::random()).into_uuid(),
@@ -208,6 +221,7 @@ fn to_join_request(
         tiers: SmallVec::from_iter(std::iter::once(first).chain(second)),
         any_quantity: form.any_quantity,
         identity: name.zip(number).map(hash),
-        code: Some(form.code.clone()).filter(|code| !code.is_empty()),
+        code,
+        price_code,
     })
 }

@@ -3,7 +3,7 @@
 pub(crate) mod action;
 mod adjacent_seats;
 pub(crate) mod api;
-mod checked_form;
+pub(crate) mod checked_form;
 mod draw_size;
 pub(crate) mod identity_document;
 pub(crate) mod list_checks;

@@ -1,4 +1,4 @@
-//! Limits a join to the stock that is not past, sold out or kept for the waiting list.
+//! Limits a join to the stock that is not sold out or kept for the waiting list.
 //!
 //! The allocator knows no list. So a join that accepts several tiers or fewer tickets is narrowed
 //! here, and its retry may differ from the stored entry.
@@ -9,28 +9,8 @@ use queue::{AcceptedJoin, JoinError, Queue, QueueItem};
 use region_api::{Code, ProductNo, TierPreferences, pack_products, unpack_products};
 use uuid::Uuid;
 
-/// Removes the tickets for days that are over. `sale_closed` if the join accepts no others.
-pub(super) fn remove_past(
-    view: &ConcertView,
-    item: &mut QueueItem,
-    now_ms: u64,
-) -> Result<(), Refusal> {
-    let is_past = |no: ProductNo| view.products().is_past(no, now_ms);
-    if unpack_products(&item.tiers).any(is_past) {
-        item.tiers = pack_products(unpack_products(&item.tiers).filter(|no| !is_past(*no)));
-    }
-    if item.tiers.is_empty() {
-        return Err(Refusal::new(
-            Code::SaleClosed,
-            "the requested tickets are for a time that is over",
-        ));
-    }
-    Ok(())
-}
-
-/// Removes those and the list's tickets from a join. `sold_out` if no others can serve it.
-pub(super) fn narrow(view: &ConcertView, item: &mut QueueItem, now_ms: u64) -> Result<(), Refusal> {
-    remove_past(view, item, now_ms)?;
+/// Removes the list's tickets from a join. `sold_out` if no others can serve it.
+pub(super) fn narrow(view: &ConcertView, item: &mut QueueItem) -> Result<(), Refusal> {
     let need = if item.any_quantity { 1 } else { u64::from(item.quantity) };
     if !view.parts().concert.awaits_draw() && view.is_sold_out_for(&item.tiers, need) {
         return Err(Refusal::new(Code::SoldOut, "all requested tiers are sold out in all regions"));
@@ -55,9 +35,10 @@ pub(super) fn narrow(view: &ConcertView, item: &mut QueueItem, now_ms: u64) -> R
 /// Whether two attempts of this join may be narrowed in different ways.
 pub(super) fn may_narrow(view: &ConcertView, item: &QueueItem) -> bool {
     let definition = &view.parts().concert.definition;
-    let has_windows = || definition.tiers.iter().any(|tier| tier.admits_until.is_some());
+    let has_own_end = |no| view.products().get(no).is_some_and(|it| it.sale_ends_at.is_some());
     (unpack_products(&item.tiers).count() > 1 || item.any_quantity)
-        && (definition.waiting_list_hold_ms.is_some() || has_windows())
+        && (definition.waiting_list_hold_ms.is_some()
+            || unpack_products(&item.tiers).any(has_own_end))
 }
 
 /// Finds the undecided or held entry of a request whose id Redis has with other content. `Conflict`
@@ -80,35 +61,4 @@ fn is_part_of(view: &ConcertView, part: &QueueItem, whole: &QueueItem) -> bool {
     part.any_quantity == whole.any_quantity
         && (fewest..=whole.quantity).contains(&part.quantity)
         && unpack_products(&whole.tiers).filter(|no| kept().any(|it| it == *no)).eq(kept())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::queue_progress::document::tests::view;
-    use region_api::{Timestamp, UserHash};
-
-    #[test]
-    fn a_day_is_on_sale_until_its_window_ends() {
-        let view = view(|parts| {
-            let day = &mut parts.concert.definition.tiers[0];
-            [day.admits_from, day.admits_until] = [1, 9].map(|ms| Some(Timestamp::from_ms(ms)));
-        });
-        let left = |tiers: &[u8], now_ms| {
-            let mut item = QueueItem {
-                user: UserHash([1; 16]),
-                request_id: Uuid::nil(),
-                quantity: 1,
-                tiers: tiers.into(),
-                any_quantity: false,
-                identity: None,
-            };
-            remove_past(&view, &mut item, now_ms)
-                .map(|()| item.tiers.to_vec())
-                .map_err(|it| it.code())
-        };
-        assert_eq!(left(&[0, 1], 8), Ok(vec![0, 1]));
-        assert_eq!(left(&[0, 1], 9), Ok(vec![1]));
-        assert_eq!(left(&[0], 9), Err(Code::SaleClosed));
-    }
 }

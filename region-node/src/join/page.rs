@@ -109,7 +109,7 @@ async fn show_opened_tiers(
     let is_plain_link = parts.method == Method::GET
         && form.counts.is_empty()
         && query.len() <= CHOICES_QUERY_MAX_BYTES
-        && view.codes().find_personal(&form.code).is_none()
+        && form.codes().into_iter().flatten().all(|it| view.codes().find_personal(it).is_none())
         && page.is_updating();
     if is_plain_link && problems.is_empty() && visitor.is_none_or(|it| it.session.user.is_guest()) {
         let (page, now) = (page.timeless(), Timestamp::from_ms(app.catalog.now_ms()));
@@ -197,13 +197,17 @@ pub(crate) async fn back_to_concert(
 
 /// The choices in the address of a link, or in the one to which a sign-in returns.
 pub(crate) fn choices_in(parts: &Parts) -> JoinForm {
-    let JoinForm { first, quantity, counts, second, any_quantity, from, to, code, .. } =
-        JoinForm::read(parts.uri.query().unwrap_or_default().as_bytes());
+    let JoinForm {
+        first, quantity, counts, second, any_quantity, from, to, code, price_code, ..
+    } = JoinForm::read(parts.uri.query().unwrap_or_default().as_bytes());
+    let empty = JoinForm::default();
+    let mut form = JoinForm { first, quantity, counts, second, any_quantity, from, to, ..empty };
     // Pictures and frames of other sites must not use up the guesses of the visitor's network.
-    let is_page = parts.headers.get("sec-fetch-dest").is_none_or(|kind| kind == "document");
-    let code = if is_page { code } else { String::new() };
-    let (use_code, empty) = (!code.trim().is_empty(), JoinForm::default());
-    JoinForm { first, quantity, counts, second, any_quantity, from, to, code, use_code, ..empty }
+    if parts.headers.get("sec-fetch-dest").is_none_or(|kind| kind == "document") {
+        (form.code, form.price_code) = (code, price_code);
+    }
+    form.use_code = form.codes() != [None; 2];
+    form
 }
 
 /// Sets the cookie, then lets the browser repeat the form with it.

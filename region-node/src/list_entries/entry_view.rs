@@ -10,13 +10,14 @@ use inventory::catalog::concert_view::ConcertView;
 use orders::list_entries::link::ListEntryLink;
 use orders::list_entries::stored::StoredListEntry;
 use region_api::Timestamp;
-use region_api::wire::WaitingListStatus;
+use region_api::order_link::OrderKey;
+use region_api::wire::{WaitingListReason, WaitingListStatus};
 
 use super::action;
 use crate::app::AppState;
 use crate::concerts::concert_view::ConcertFacts;
 use crate::concerts::list_form::list_path;
-use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
+use crate::pages::frame::{PageFrame, PageRequest, key_in, private_page, render};
 
 /// The subject of a page.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -81,6 +82,8 @@ struct ListEntryPage<'a> {
     page: PageFrame<'a>,
     concert: ConcertFacts,
     why: HtmlText,
+    /// Why the entry does not get all that it asks for.
+    reason: Option<HtmlText>,
     position: Option<HtmlText>,
     wish: Option<ListedWish>,
     confirm_address: Option<String>,
@@ -110,7 +113,9 @@ impl ListEntryFacts<'_> {
         let (language, [heading, why, state]) = (request.language(), stage.texts());
         let concert = view.whole_concert(now.ms()).translated(&language.tag);
         let mut page = PageFrame::new(&request, language.say(heading), &concert.title, state, now);
-        page.kept_query = link.map(ListEntryLink::to_parameter);
+        page.kept_query = link
+            .map(ListEntryLink::to_parameter)
+            .or(key_in(&parts.uri).map(OrderKey::to_parameter));
         page.is_live = form.is_some();
         if form.is_some() && !status.is_success() {
             page.title = language.fill("error-title", [("title", page.title.into())]);
@@ -130,11 +135,15 @@ impl ListEntryFacts<'_> {
         });
         let offer = entry.filter(|_| stage == ListEntryStage::Offered && link.is_none());
         let offer = offer.and_then(|entry| entry.signed_id.as_ref());
+        let reason = entry.and_then(|entry| action::show(app, view, entry).reason);
+        let is_served =
+            stage == ListEntryStage::Waiting && reason != Some(WaitingListReason::CodeUsedUp);
         let html = render(&ListEntryPage {
             page,
             concert: ConcertFacts::new(&request, &concert),
             why: language.say(why),
-            position: position.filter(|_| stage == ListEntryStage::Waiting).map(|position| {
+            reason: reason.map(|reason| language.say(&reason.text_id())),
+            position: position.filter(|_| is_served).map(|position| {
                 language.fill("list-position", [("position", (&language.number(position)).into())])
             }),
             wish,

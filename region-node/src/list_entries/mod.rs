@@ -2,8 +2,10 @@
 
 pub(crate) mod action;
 pub(crate) mod api;
+pub(crate) mod draw_link;
 mod entry_view;
 pub(crate) mod links;
+mod outlook;
 pub(crate) mod page;
 mod place;
 pub(crate) mod position;

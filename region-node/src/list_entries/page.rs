@@ -12,8 +12,8 @@ use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use orders::list_entries::stored::StoredListEntry;
 use region_api::limits::TIERS_PER_REQUEST_MAX;
-use region_api::wire::{Concert, WaitingListRequest, WaitingListStatus};
-use region_api::{Code, CodeAccess, EmailAddress, RegionName, ReservationId, TierName};
+use region_api::wire::{Concert, ConcertTier, WaitingListRequest, WaitingListStatus};
+use region_api::{Code, EmailAddress, RegionName, ReservationId, TierName};
 use std::sync::Arc;
 
 use super::action;
@@ -21,11 +21,12 @@ use super::entry_view::{ListEntryFacts, ListEntryStage};
 use super::position::find_position;
 use super::regions::ListEntryCaller;
 use crate::app::AppState;
-use crate::codes::action::{check_access, read_code};
+use crate::codes::action::TypedCodes;
 use crate::concerts::concert_view::{JoinForm, largest_quantity};
 use crate::concerts::list_form::{WaitingListForm, list_path};
 use crate::concerts::lookup::find_public_concert;
 use crate::concerts::trip_choice::{TripChoice, choose_trip};
+use crate::join::checked_form::opened_concert;
 use crate::join::identity_document::{DocumentText, hash_document};
 use crate::join::page::{begin_session, choices_in};
 use crate::join::requirements::{ChallengeStep, JoinRequirements, ask_to_sign_in};
@@ -45,20 +46,10 @@ struct OpenedListForm {
 impl OpenedListForm {
     /// Counts a wrong code against the buyer's network.
     fn new(app: &AppState, parts: &Parts, view: &ConcertView, form: JoinForm) -> Self {
-        let (language, typed) =
-            (PageRequest::of(app, parts).about_view(view).language(), form.code.trim());
-        let code = (!typed.is_empty()).then(|| read_code(app, parts, view, typed)).transpose();
-        let problem = code.as_ref().err().map(|refusal| refusal.text(language));
-        let code = code.ok().flatten().unwrap_or_default();
-        let mut concert = view
-            .concert_for(code.access.unwrap_or(&CodeAccess::default()), app.catalog.now_ms())
-            .translated(&language.tag);
-        if code.access.is_some_and(|access| !access.tiers.is_empty()) {
-            // In a presale, such a code may open nothing else.
-            concert
-                .tiers
-                .retain(|it| check_access(app, view, std::slice::from_ref(&it.tier), code).is_ok());
-        }
+        let language = PageRequest::of(app, parts).about_view(view).language();
+        let typed = TypedCodes::read(app, parts, view, form.codes());
+        let concert = opened_concert(app, view, &typed, language);
+        let problem = typed.problem.or(typed.price_problem).map(|refusal| refusal.text(language));
         Self { form, concert, problem }
     }
 
@@ -73,6 +64,8 @@ impl OpenedListForm {
         if let Some(problem) = problem {
             return Err(problem.clone());
         }
+        let quantity = form.quantity.filter(|it| (1..=largest_quantity(concert)).contains(it));
+        let quantity = quantity.ok_or_else(|| language.say("choose-quantity"))?;
         let rejected = ReservationId::parse_unverified(&form.reservation).ok();
         let kept = changed
             .filter(|_| form.first.is_empty() && form.from.is_none())
@@ -85,16 +78,17 @@ impl OpenedListForm {
                 }
                 let mut form = form.clone();
                 let offered = choose_trip(concert, &mut form);
-                let names =
-                    offered.as_ref().unwrap_or(concert).tiers.iter().map(|tier| tier.tier.clone());
-                names.filter(|it| form.first.is_empty() || it.as_str() == form.first).collect()
+                let is_meant = |tier: &&ConcertTier| match form.first.as_str() {
+                    "" => is_meant_by_any(view, tier, if form.any_quantity { 1 } else { quantity }),
+                    first => tier.tier.as_str() == first,
+                };
+                let tiers = offered.as_ref().unwrap_or(concert).tiers.iter().filter(is_meant);
+                tiers.map(|tier| tier.tier.clone()).collect()
             }
         };
         if !(1..=TIERS_PER_REQUEST_MAX).contains(&tiers.len()) {
             return Err(language.say("choose-tickets"));
         }
-        let quantity = form.quantity.filter(|it| (1..=largest_quantity(concert)).contains(it));
-        let quantity = quantity.ok_or_else(|| language.say("choose-quantity"))?;
         form.email.parse::<EmailAddress>().map_err(|error| language.say(address_problem(error)))?;
 
         let read = |typed: &str, id: &str| DocumentText::new(typed).ok_or_else(|| language.say(id));
@@ -104,12 +98,14 @@ impl OpenedListForm {
             let number = read(&form.identity_number, "enter-identity-number")?;
             identity = Some(hash_document(&concert.concert, &name, &number));
         }
+        let [code, price_code] = form.codes().map(|typed| typed.map(str::to_owned));
         Ok(WaitingListRequest {
             quantity,
             tiers: tiers.into_iter().collect(),
             any_quantity: form.any_quantity,
             identity,
-            code: Some(form.code.trim().to_owned()).filter(|code| !code.is_empty()),
+            code,
+            price_code,
             name: String::new(),
             email: form.email.clone(),
             reservation: rejected.map(|_| form.reservation.clone()),
@@ -140,6 +136,13 @@ impl OpenedListForm {
         ListEntryFacts { stage, entry, link: None, position, form }
             .respond(app, parts, view, status)
     }
+}
+
+/// Whether "Any tickets" includes a tier. Nobody means a wheelchair space by it, or something that
+/// is on sale, which would be the entry's one offer at once.
+fn is_meant_by_any(view: &ConcertView, tier: &ConcertTier, need: u16) -> bool {
+    let Some(product) = view.product_no(&tier.tier) else { return false };
+    !tier.wheelchair && !tier.is_past(view.as_of()) && view.free_tickets(product) < need.into()
 }
 
 /// `GET /concerts/{concert}/waiting-list`
@@ -243,9 +246,9 @@ async fn forward_or_enter(
 }
 
 /// Id of the text for a refused entry.
-fn explain(refusal: Refusal) -> Result<&'static str, Refusal> {
+pub(super) fn explain(refusal: Refusal) -> Result<&'static str, Refusal> {
     Ok(match refusal.code() {
-        Code::CodeRequired => "code-for-presale",
+        Code::CodeRequired => "list-needs-code",
         Code::LimitExceeded => "list-too-many",
         Code::RateLimited => "list-too-often",
         Code::Conflict => "list-full",

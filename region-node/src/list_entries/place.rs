@@ -2,11 +2,13 @@
 
 use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;
+use inventory::draws::entries;
 use orders::list_entries::stored::had_hold_since;
-use region_api::wire::ReservationReason;
+use region_api::wire::{DrawResult, ReservationReason, ReservationStatus};
 use region_api::{ReservationId, Session};
 
 use crate::app::AppState;
+use crate::join::action::buyer_hash;
 use crate::reservation::home::{ReservationHome, find_reservation};
 use crate::reservation::reservation_lookup;
 
@@ -26,12 +28,50 @@ pub(super) async fn find_rejected(
     if owned.view.concert_id() != view.concert_id() {
         return Err(Refusal::invalid("reservation", "belongs to another concert"));
     }
-    let lookup = reservation_lookup::look_up_uncached(app, view, &owned.id).await?;
-    let reason = reservation_lookup::show(app, view, &owned.id, String::new(), &lookup).reason;
-    if reason != Some(ReservationReason::SoldOut) {
+    if !gives_place(app, view, &owned.id).await? {
         return Err(Refusal::invalid("reservation", "was not rejected as sold out"));
     }
     Ok(Some(owned.id))
+}
+
+/// The caller's entry in the concert's draw, if it has not won.
+pub(super) async fn find_draw_entry(
+    app: &AppState,
+    session: &Session,
+    view: &ConcertView,
+) -> Result<Option<ReservationId>, Refusal> {
+    let concert = &view.parts().concert;
+    if concert.draw.is_none() || concert.awaits_draw() {
+        return Ok(None);
+    }
+    for user in session.users() {
+        let permit = app.draws.wait_to_read_entries().await?;
+        let stored = entries::of_user(&app.db, buyer_hash(app, view, &user)?).await?;
+        drop(permit);
+        for entry in stored.iter().filter(|entry| entry.concert_id == concert.concert_id) {
+            let id = entry.id(app.config.region.clone());
+            if gives_place(app, view, &id).await? {
+                return Ok(Some(id));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Whether a join was rejected as sold out, or waits as a reserve of a draw.
+pub(super) async fn gives_place(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<bool, Refusal> {
+    let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;
+    let concert = &view.parts().concert;
+    if concert.draw.is_some() && lookup.status() == ReservationStatus::Queued {
+        let receipt = app.draws.receipt(&app.db, concert, id).await?;
+        return Ok(receipt.is_some_and(|it| it.result == DrawResult::Reserve));
+    }
+    let reason = reservation_lookup::show(app, view, id, String::new(), &lookup).reason;
+    Ok(reason == Some(ReservationReason::SoldOut))
 }
 
 /// The place as a time. A rejection counts only until the buyer's next hold; otherwise a buyer who

@@ -20,12 +20,15 @@ pub(crate) async fn extend_owned(
     visit_pass::refuse_at_gate(view, "extended")?;
     let concert_id = view.concert_id();
     let extended = match reservation_lookup::has_own_row(app, view, id).await? {
-        true => more_time::extend(&app.db, concert_id, id.entry, limits::MORE_TIME).await,
+        true => {
+            let latest = reservation_lookup::find_sale_end(app, view, id).await?;
+            more_time::extend_until(&app.db, concert_id, id.entry, limits::MORE_TIME, latest).await
+        }
         false => Ok(false),
     };
     app.status_reader.invalidate(concert_id, id.entry);
     if !extended.map_err(write_error)? {
-        let detail = "only a held reservation gets more time, and only once";
+        let detail = "only a held reservation gets more time, only once, and not beyond its day";
         return Err(Refusal::new(Code::Conflict, detail));
     }
     let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;

@@ -8,7 +8,7 @@ use orders::payments::{PaymentStartError, StartedPayment, WebhookError};
 use orders::provider::ReturnUrls;
 use orders::provider::provider_event::SoldTicketChange;
 use orders::provider::stripe::signature;
-use region_api::RegionName;
+use region_api::{RegionName, unpack_products};
 
 /// Opens the payment of a hold, or returns the one that is open. With `return_urls`, buyers pay on
 /// a page of the provider in `language`, which sends them there afterwards. With `shown_amount`,
@@ -24,6 +24,15 @@ pub(crate) async fn open_payment(
     visit_pass::refuse_at_gate(view, "paid")?;
     if !reservation_lookup::has_own_row(app, view, id).await? {
         return Err(PaymentStartError::NotHeld.into());
+    }
+
+    // A hold outlasts the sale of its tickets if their day was moved, or its payment opened late.
+    let now_ms = app.catalog.now_ms();
+    if unpack_products(&id.tiers).any(|product| view.products().is_past(product, now_ms)) {
+        let sale_end = reservation_lookup::find_sale_end(app, view, id).await?;
+        if sale_end.is_some_and(|end| end.ms() <= now_ms) {
+            return Err(PaymentStartError::NotHeld.into());
+        }
     }
 
     let concert_id = view.concert_id();

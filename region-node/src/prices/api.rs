@@ -2,7 +2,7 @@
 
 use super::action::{choose_prices, find_entry};
 use crate::app::AppState;
-use crate::codes::limit::check_code_of_hold;
+use crate::codes::of_hold::check_code_of_hold;
 use crate::requests::handler_helpers::{PathParam, json_response};
 use crate::reservation::home::change_owned;
 use crate::reservation::reservation_lookup;

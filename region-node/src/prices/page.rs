@@ -3,7 +3,7 @@
 
 use super::action::{apply_code, choose_prices, find_entry};
 use crate::app::AppState;
-use crate::codes::limit::check_code_of_hold;
+use crate::codes::of_hold::check_code_of_hold;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::pages::price_form::{PriceForm, PriceNotice};
 use crate::requests::handler_helpers::PathParam;

@@ -6,12 +6,13 @@
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
+use documents::texts::PageLanguage;
 use futures::future::BoxFuture;
 use http::request::Parts;
 use orders::notifications::sql::order_links::load_address;
 use region_api::hold_key::HoldKey;
 use region_api::order_link::OrderKey;
-use region_api::wire::ReservationStatus;
+use region_api::wire::{Reservation, ReservationStatus};
 use region_api::{Code, ReservationId};
 
 use super::action::look_up_or_reclaim;
@@ -20,6 +21,7 @@ use super::reservation_lookup::{ReservationLookup, look_up_uncached};
 use crate::app::AppState;
 use crate::concerts::lookup;
 use crate::pages::frame::{PageRequest, redirect};
+use crate::pages::price_form::PriceNotice;
 use crate::requests::hold_link::hold_key_in;
 
 /// Finds the reservation of a key, or forwards the request. Refuses a wrong key with `403`, and a
@@ -67,6 +69,24 @@ pub(super) async fn look_up(
         return Box::pin(look_up_uncached(app, &owned.view, &owned.id)).await;
     }
     look_up_or_reclaim(app, owned).await
+}
+
+/// Tells the buyer of an offer that it lacks the discount of the entry's code.
+pub(super) async fn find_price_notice(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+    hold: &Reservation,
+    language: &PageLanguage,
+) -> Result<Option<PriceNotice>, Refusal> {
+    // An offer cannot be extended, so most other holds need no look at the list.
+    let has_list = view.parts().concert.definition.waiting_list_hold_ms.is_some();
+    if !has_list || hold.status != ReservationStatus::Held || hold.more_time_available {
+        return Ok(None);
+    }
+    let entry = app.list_writer.find_of_user(view.concert_id(), id.user).await?;
+    let entry = entry.filter(|entry| entry.signed_id.as_ref() == Some(&hold.reservation));
+    let news = entry.and_then(|entry| entry.reason).map(|reason| language.say(&reason.text_id()));
+    Ok(news.is_some().then(|| PriceNotice { news, ..PriceNotice::default() }))
 }
 
 /// Leads from the page of a paid hold to the order link, which shows the tickets.

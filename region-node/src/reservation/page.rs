@@ -204,6 +204,8 @@ async fn show(
             is_limited_by_code: *is_limited,
             served_until: (*served_ms > 0).then(|| Timestamp::from_ms(*served_ms)),
         });
+        let of_offer = offered_hold::find_price_notice(app, owned, &reservation, page.language());
+        let of_offer = Box::pin(of_offer).await?;
         let facts = ReservationFacts {
             wished: wished.collect(),
             any_quantity: id.any_quantity,
@@ -215,7 +217,7 @@ async fn show(
             card_charge: lookup.card_charge(),
             takes_code: lookup.hold_prices(view).is_some_and(|hold| hold.takes_code()),
             may_change_seats: lookup.may_change_seats(view, now_ms),
-            price_notice: parts.extensions.get(),
+            price_notice: parts.extensions.get().or(of_offer.as_ref()),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
             visit_step: VisitStep::named(query_value(parts, "visit").as_deref()),
             other_concerts: match reservation.status.is_final() {

@@ -226,6 +226,23 @@ pub(crate) async fn look_up_uncached(
     Ok(lookup_from_row(view, id, app.status_reader.read_now(concert_id, id.entry).await?))
 }
 
+/// The end of the sale of the tickets that a reservation holds, if they have one of their own.
+pub(crate) async fn find_sale_end(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<Option<Timestamp>, Refusal> {
+    let found = app.status_reader.read_now(view.concert_id(), id.entry).await?;
+    Ok(match &*found {
+        StoredReservation::Decided(row) if row.state.is_hold() => sale_end_of(view, row),
+        _ => None,
+    })
+}
+
+fn sale_end_of(view: &ConcertView, row: &ReservationRow) -> Option<Timestamp> {
+    view.products().get(row.product?)?.sale_ends_at
+}
+
 /// Whether the reservation has a row, and it is that of its buyer. An entry that was lost may have
 /// been assigned to somebody else.
 pub(crate) async fn has_own_row(
@@ -362,8 +379,12 @@ fn show_row(view: &ConcertView, row: &ReservationRow, shown: &mut Reservation) {
         shown.pay_opens_at = row.pay_opens_at_ms.map(Timestamp::from_ms);
         // The buyer's time to pay has not begun before.
         if shown.pay_opens_at.is_none() {
-            shown.hold_expires_at = row.hold_expires_at_ms.map(Timestamp::from_ms);
-            shown.more_time_available = row.more_time_available && !view.is_gate();
+            let sale_end = sale_end_of(view, row);
+            let expires_at = row.hold_expires_at_ms.map(Timestamp::from_ms);
+            shown.hold_expires_at = expires_at.map(|at| sale_end.map_or(at, |end| at.min(end)));
+            shown.more_time_available = row.more_time_available
+                && !view.is_gate()
+                && sale_end.is_none_or(|end| expires_at < Some(end));
         }
         shown.last_payment = match row.last_payment.as_deref() {
             _ if row.card_charge == Some(CardChargeState::Waiting) => Some(LastPayment::Processing),

@@ -57,6 +57,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
         include_str!("../../../migrations/V29__list_batches_compatible.sql"),
     ),
     ("V30__part_refunds", include_str!("../../../migrations/V30__part_refunds.sql")),
+    ("V31__list_codes", include_str!("../../../migrations/V31__list_codes.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

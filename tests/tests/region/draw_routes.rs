@@ -128,21 +128,39 @@ async fn an_entry_is_ranked_found_again_and_proven_through_any_region() {
     assert_eq!(ask(east.public(), "GET", FILE, &known, b"").await.status, 304);
     assert_eq!(call(admin, &token, "GET", FILE, &Value::Null).await.body, file.body);
     check_proof_behind_link(&server, &west).await;
-    check_place_in_list(&east, &buyer, &id).await;
+    check_place_in_list(&server, &west, &buyer, &id).await;
 }
 
 /// The number is a fraction of the day before the close.
-async fn check_place_in_list(region: &TestRegion, loser: &Buyer, id: &str) {
+async fn check_place_in_list(server: &MailServer, other: &TestRegion, loser: &Buyer, id: &str) {
     wait_until("the loser's page has the form of the list", async || {
         loser.call("GET", &format!("/r/{id}"), &Value::Null).await.text().contains("id=\"list\"")
     })
     .await;
-    let body = json!({ "quantity": 1, "tiers": ["A"], "email": ADDRESS, "reservation": id });
-    let entry = loser.call("PUT", "/v1/concerts/gala/waiting-list", &body).await.json();
-
     let receipt = loser.call("GET", &format!("/v1/reservations/{id}/draw"), &Value::Null).await;
     let head = u64::from_str_radix(&receipt.json()["number"].as_str().unwrap()[..8], 16).unwrap();
-    let closes_at = region.public_concert("gala").await.unwrap().draw.unwrap().entry_closes_at;
+    let concert = loser.call("GET", "/v1/concerts/gala", &Value::Null).await.json();
+    let closes_at: Timestamp =
+        concert["draw"]["entry_closes_at"].as_str().unwrap().parse().unwrap();
     let place_ms = closes_at.ms() - 86_400_000 + ((head * 86_400_000) >> 32);
-    assert_eq!(entry["since"], json!(Timestamp::from_ms(place_ms)), "{entry}");
+    let (list, place) = ("/v1/concerts/gala/waiting-list", json!(Timestamp::from_ms(place_ms)));
+    for reservation in [Some(id), None] {
+        let body =
+            json!({ "quantity": 1, "tiers": ["A"], "email": ADDRESS, "reservation": reservation });
+        let entry = loser.call("PUT", list, &body).await.json();
+        assert_eq!(entry["since"], place, "{entry}");
+        assert_eq!(loser.call("DELETE", list, &Value::Null).await.status, 204);
+    }
+
+    // The link in the mail needs no session, and no confirmation.
+    server.mails_to(ADDRESS)[0].save_for_review("draw-lost-list").unwrap();
+    let link = server.linked_paths(ADDRESS, "/waiting-list?key=").remove(0);
+    assert!(get(other, &link).await.text().contains("Join the waiting list"));
+    let forged = format!("/r/{id}/waiting-list?key={}", "0".repeat(32));
+    assert_eq!(ask(other.public(), "POST", &forged, &[], b"").await.status, 403);
+    assert_eq!(loser.call("GET", list, &Value::Null).await.status, 404);
+    assert_eq!(ask(other.public(), "POST", &link, &[], b"").await.status, 303);
+    assert!(get(other, &link).await.text().contains("You are on the waiting list"));
+    let entry = loser.call("GET", list, &Value::Null).await.json();
+    assert!(entry["since"] == place && entry["tiers"] == json!(["A", "B"]), "{entry}");
 }

@@ -21,35 +21,40 @@ const BEN: &str = "ben@example.org";
 const CODE: &str = "FANS-31";
 
 /// Asks for one ticket. `more` overrides fields.
-async fn enter(buyer: &Buyer, email: &str, more: Value) -> RawAnswer {
+pub(super) async fn enter(buyer: &Buyer, email: &str, more: Value) -> RawAnswer {
     let mut body = json!({ "quantity": 1, "tiers": ["A"], "name": "Kim", "email": email });
     body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
     buyer.call("PUT", LIST, &body).await
 }
 
-async fn entry(buyer: &Buyer) -> Value {
+pub(super) async fn entry(buyer: &Buyer) -> Value {
     buyer.call("GET", LIST, &Value::Null).await.json()
 }
 
 /// The link with this `part` in the mail with this number, from 0, among those that have one.
-async fn mailed_link(server: &MailServer, email: &str, part: &str, number: usize) -> String {
+pub(super) async fn mailed_link(
+    server: &MailServer,
+    email: &str,
+    part: &str,
+    number: usize,
+) -> String {
     wait_until("the mail arrives", async || server.linked_paths(email, part).len() > number).await;
     server.linked_paths(email, part).remove(number)
 }
 
 /// Sends a request without a session.
-async fn send(region: &TestRegion, method: &str, path: &str) -> RawAnswer {
+pub(super) async fn send(region: &TestRegion, method: &str, path: &str) -> RawAnswer {
     ask(region.public(), method, path, &[], b"").await
 }
 
-async fn send_form(buyer: &Buyer, path: &str, form: &str) -> RawAnswer {
+pub(super) async fn send_form(buyer: &Buyer, path: &str, form: &str) -> RawAnswer {
     let cookie = format!("boxoffice_session={}", buyer.token);
     let headers = [("cookie", cookie.as_str()), ("sec-fetch-site", "same-origin")];
     ask(buyer.address, "POST", path, &headers, form.as_bytes()).await
 }
 
 #[track_caller]
-fn assert_shows(answer: &RawAnswer, status: u16, text: &str) {
+pub(super) fn assert_shows(answer: &RawAnswer, status: u16, text: &str) {
     let page = answer.text();
     let is_right = answer.status == status && page.contains(text) && !page.contains('⟦');
     assert!(is_right, "expected {status} with {text:?}, got {}: {page}", answer.status);

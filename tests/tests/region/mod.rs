@@ -41,6 +41,7 @@ mod invoices;
 mod joins;
 mod key_ring;
 mod languages;
+mod list_codes;
 mod list_crowd;
 mod list_ends;
 mod list_entries;

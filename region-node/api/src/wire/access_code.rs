@@ -57,11 +57,15 @@ impl AccessCode {
 
     /// Refuses a field `code` of a request that is too long to be one.
     pub fn check_typed(typed: &str) -> Result<(), InvalidField> {
+        Self::check_typed_in("code", typed)
+    }
+
+    pub(super) fn check_typed_in(field: &str, typed: &str) -> Result<(), InvalidField> {
         if typed.chars().count() <= TYPED_CODE_MAX_CHARS {
             return Ok(());
         }
         let message = format!("must have at most {TYPED_CODE_MAX_CHARS} characters");
-        Err(InvalidField::new("code", message))
+        Err(InvalidField::new(field, message))
     }
 
     /// Whether it has a character that formats before 7 refuse.
@@ -152,6 +156,14 @@ impl ConcertDefinition {
     pub(super) fn has_join_codes(&self) -> bool {
         self.tiers_with_codes().next().is_some()
             || self.codes.iter().any(|code| code.limit.is_some() && !code.prices.is_empty())
+    }
+
+    /// Whether a buyer may need one code for the tickets, and have another for a discount.
+    pub(super) fn takes_price_code(&self) -> bool {
+        let may_need_code = self.public_opens_at.is_some()
+            || !self.personal_codes.is_empty()
+            || self.tiers_with_codes().next().is_some();
+        may_need_code && self.codes.iter().any(|code| !code.prices.is_empty())
     }
 
     /// Refuses codes that open nothing, and a presale that nobody could enter.

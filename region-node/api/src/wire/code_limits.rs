@@ -42,10 +42,12 @@ impl AccessCode {
 
     /// Whether a buyer may need this code for a product, or for one of its prices.
     fn applies_to(&self, product: &TierDefinition) -> bool {
+        let has_price = product.prices.iter().any(|it| self.prices.contains(&it.name));
         if product.hidden {
-            return self.tiers.contains(&product.tier);
+            // Another code opens the product. No limit can count seats.
+            return self.tiers.contains(&product.tier) || has_price && product.seats.is_none();
         }
-        self.presale || product.prices.iter().any(|it| self.prices.contains(&it.name))
+        self.presale || has_price
     }
 }
 

@@ -79,6 +79,9 @@ pub struct Concert {
     /// Whether there are codes that open hidden tiers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_tier_codes: bool,
+    /// Whether a join may need `price_code`: there are codes for tickets, and codes for discounts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub takes_price_code: bool,
     /// When the sale closes; null if only an operator closes it.
     pub sale_closes_at: Option<Timestamp>,
     /// State of the sale.
@@ -193,6 +196,7 @@ impl Concert {
             sale_opens_at: definition.sale_opens_at,
             public_opens_at: definition.public_opens_at,
             has_tier_codes: definition.has_join_codes(),
+            takes_price_code: definition.takes_price_code(),
             sale_closes_at: definition.sale_closes_at,
             refundable: definition.refundable,
             refundable_until: definition.refundable_until,

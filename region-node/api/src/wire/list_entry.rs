@@ -33,6 +33,10 @@ pub struct WaitingListRequest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(max_length = 64)]
     pub code: Option<String>,
+    /// A second code, for a discount, if `code` is needed for the tickets themselves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 64)]
+    pub price_code: Option<String>,
     /// The buyer's name. May be empty.
     #[serde(default)]
     pub name: String,
@@ -46,8 +50,8 @@ pub struct WaitingListRequest {
 impl WaitingListRequest {
     /// The join for the same tickets.
     pub fn to_join(&self, request_id: Uuid) -> JoinRequest {
-        let Self { quantity, tiers, any_quantity, identity, code, .. } = self.clone();
-        JoinRequest { request_id, quantity, tiers, any_quantity, identity, code }
+        let Self { quantity, tiers, any_quantity, identity, code, price_code, .. } = self.clone();
+        JoinRequest { request_id, quantity, tiers, any_quantity, identity, code, price_code }
     }
 
     /// Name and address.
@@ -81,6 +85,51 @@ pub struct WaitingListEntry {
     pub tiers: Vec<TierName>,
     /// Signed id of the hold; null unless `offered`.
     pub reservation: Option<String>,
+    /// Why the entry does not get all that it asks for. Absent if it does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<WaitingListReason>,
+}
+
+/// Why an entry gets no offer, or one without its discount.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum WaitingListReason {
+    /// The day of its tickets is over or cancelled, or their train has left.
+    SaleClosed,
+    /// The seller has hidden its tickets, or removed or revoked the code that they need.
+    Withdrawn,
+    /// The code that its tickets need has too few left. The entry goes on waiting.
+    CodeUsedUp,
+    /// Its tickets would exceed a ticket limit.
+    Limit,
+    /// Its discount code is used up or removed, so the offer has the price without it.
+    DiscountGone,
+}
+
+impl WaitingListReason {
+    /// Its name in JSON and in the database.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::SaleClosed => "sale_closed",
+            Self::Withdrawn => "withdrawn",
+            Self::CodeUsedUp => "code_used_up",
+            Self::Limit => "limit",
+            Self::DiscountGone => "discount_gone",
+        }
+    }
+
+    /// The reason with this name.
+    pub fn parse(name: &str) -> Option<Self> {
+        [Self::SaleClosed, Self::Withdrawn, Self::CodeUsedUp, Self::Limit, Self::DiscountGone]
+            .into_iter()
+            .find(|reason| reason.as_str() == name)
+    }
+
+    /// Id of the text that explains it to buyers.
+    #[doc(hidden)]
+    pub fn text_id(self) -> String {
+        format!("list-reason-{}", self.as_str().replace('_', "-"))
+    }
 }
 
 /// State of an entry.
@@ -93,6 +142,6 @@ pub enum WaitingListStatus {
     Waiting,
     /// Tickets are on hold for the buyer.
     Offered,
-    /// The offer or the sale is over, or the buyer has reached a ticket limit.
+    /// The offer or the sale is over, or the entry cannot be served; see its `reason`.
     Ended,
 }

@@ -105,7 +105,7 @@ pub use invoice::{
 };
 pub use invoice_correction::{CorrectedInvoice, InvoiceCorrection};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
-pub use list_entry::{WaitingListEntry, WaitingListRequest, WaitingListStatus};
+pub use list_entry::{WaitingListEntry, WaitingListReason, WaitingListRequest, WaitingListStatus};
 pub use order_details::{
     AddressChange, OrderChanged, OrderDetails, OrderMail, OrderedTicket, ResendRequest,
     StaffAction, VoidRequest,

@@ -37,6 +37,10 @@ pub struct JoinRequest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(max_length = 64)]
     pub code: Option<String>,
+    /// A second code, for a discount, if `code` is needed for the tickets themselves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 64)]
+    pub price_code: Option<String>,
 }
 
 /// Hides the code and the identity: logs must not contain them, not even hashed.
@@ -49,6 +53,7 @@ impl fmt::Debug for JoinRequest {
             .field("any_quantity", &self.any_quantity)
             .field("identity", &self.identity.as_ref().map(|_| "…"))
             .field("code", &self.code.as_ref().map(|_| "…"))
+            .field("price_code", &self.price_code.as_ref().map(|_| "…"))
             .finish()
     }
 }
@@ -71,6 +76,9 @@ impl Checked for JoinRequest {
             }
         }
         self.code.as_deref().map(super::AccessCode::check_typed).transpose()?;
+        if let Some(typed) = &self.price_code {
+            super::AccessCode::check_typed_in("price_code", typed)?;
+        }
         check_identity(self.identity.as_deref())
     }
 }

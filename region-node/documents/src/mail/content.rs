@@ -29,6 +29,8 @@ pub struct BuyerMail {
     pub button: Option<MailLink>,
     /// Small print.
     pub notes: Vec<String>,
+    /// Leads to the waiting list.
+    pub invitation: Option<MailInvitation>,
     /// Leads to the invoice or the credit note.
     pub invoice: Option<MailLink>,
     /// Leaves the waiting list.
@@ -37,6 +39,15 @@ pub struct BuyerMail {
     pub has_tickets: bool,
     /// The tickets that the HTML shows.
     pub tickets: Vec<MailTicket>,
+}
+
+/// A second step that the reader may take.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MailInvitation {
+    /// The reason to take it.
+    pub text: String,
+    /// The step.
+    pub link: MailLink,
 }
 
 /// The concert at the head of a mail.
@@ -86,6 +97,10 @@ impl BuyerMail {
             self.explanation.clone(),
             self.one_time_code.clone().unwrap_or_default(),
             join(self.button.iter().map(|button| &button.url).chain(&self.notes), "\n"),
+            join(
+                self.invitation.iter().flat_map(|it| [&it.text, &it.link.label, &it.link.url]),
+                "\n",
+            ),
             join(self.invoice.iter().flat_map(|link| [&link.label, &link.url]), "\n"),
             join(self.leave.iter().flat_map(|link| [&link.label, &link.url]), "\n"),
         ];

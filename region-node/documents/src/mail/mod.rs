@@ -9,6 +9,6 @@ mod pictures;
 #[cfg(test)]
 mod tests;
 
-pub use content::{BuyerMail, MailLink, MailTicket, MailedConcert};
+pub use content::{BuyerMail, MailInvitation, MailLink, MailTicket, MailedConcert};
 pub use html::{ButtonColours, HtmlMail, MailBrand, MailPoster};
 pub use pictures::{MailPicture, MailRenderError};

@@ -26,7 +26,10 @@ refund-at-box-office = Sie haben an der Kasse bezahlt, daher wird nicht automati
 code-not-personal = Das ist keiner der persönlichen Codes. Prüfen Sie ihn auf Tippfehler. Wenn Sie eine andere Art von Code haben, versuchen Sie es in einer Minute erneut
 code-revoked = Der Veranstalter hat diesen Code gesperrt
 code-for-draw = Geben Sie Ihren persönlichen Code ein, um an der Verlosung teilzunehmen
-code-only-with-join = Dieser Code gilt für eine begrenzte Zahl von Tickets. Um ihn zu nutzen, geben Sie diese Reservierung auf und geben Sie den Code bei der Wahl der Tickets ein
+code-only-with-join = Dieser Code gilt für eine begrenzte Zahl von Tickets und muss deshalb bei ihrer Wahl eingegeben werden. Sie können diese Reservierung aufgeben und neu wählen, aber andere können diese Tickets vor Ihnen bekommen
+code-too-late = Dieser Code gilt für eine begrenzte Zahl von Tickets und lässt sich deshalb nicht zu einer Reservierung hinzufügen. Wenn Sie diese aufgeben, verlieren Sie die Tickets wahrscheinlich
+code-two-limits = Ihre beiden Codes gelten für eine begrenzte Zahl von Tickets. Sie können nur einen davon nutzen
+code-price-label = Rabattcode (optional)
 code-used-up = Für diesen Code sind zu wenige Tickets übrig
 code-used-up-why = Andere haben ihn vor Ihnen eingelöst. <a href="{ $concert }">Sehen Sie, welche Tickets es ohne ihn gibt</a>.
 code-limit = Pro persönlichem Code gibt es { $max ->

@@ -26,7 +26,10 @@ refund-at-box-office = You paid at the box office, so no money comes by itself. 
 code-not-personal = This is not one of the personal codes. Check it for typing errors. If you have another kind of code, try again in a minute
 code-revoked = The organiser has withdrawn this code
 code-for-draw = Enter your personal code to take part in the draw
-code-only-with-join = This code is for a limited number of tickets. To use it, cancel this reservation and enter the code when you choose your tickets
+code-only-with-join = This code is for a limited number of tickets, so you have to enter it when you choose them. You can cancel this reservation and choose again, but others may get these tickets first
+code-too-late = This code is for a limited number of tickets, so it cannot be added to a reservation. If you cancel this one, you will probably lose the tickets
+code-two-limits = Both of your codes are for a limited number of tickets. You can use only one of them
+code-price-label = Discount code (optional)
 code-used-up = This code has too few tickets left
 code-used-up-why = Other buyers have used it first. <a href="{ $concert }">See which tickets are on sale without it</a>.
 code-limit = A personal code is good for { $max ->

@@ -26,7 +26,10 @@ refund-at-box-office = Pagó en taquilla, así que el reembolso no es automátic
 code-not-personal = Este no es uno de los códigos personales. Compruebe que está bien escrito. Si tiene otro tipo de código, inténtelo de nuevo en un minuto
 code-revoked = El organizador ha anulado este código
 code-for-draw = Introduzca su código personal para participar en el sorteo
-code-only-with-join = Este código vale para un número limitado de entradas. Para usarlo, cancele esta reserva y escriba el código al elegir las entradas
+code-only-with-join = Este código vale para un número limitado de entradas, así que debe escribirlo al elegirlas. Puede cancelar esta reserva y elegir de nuevo, pero otras personas podrían conseguir antes estas entradas
+code-too-late = Este código vale para un número limitado de entradas, así que no se puede añadir a una reserva. Si cancela esta, probablemente perderá las entradas
+code-two-limits = Sus dos códigos valen para un número limitado de entradas. Solo puede usar uno
+code-price-label = Código de descuento (opcional)
 code-used-up = A este código no le quedan suficientes entradas
 code-used-up-why = Otras personas lo usaron antes. <a href="{ $concert }">Vea qué entradas se venden sin él</a>.
 code-limit = Cada código personal permite comprar { $max ->

@@ -26,7 +26,10 @@ refund-at-box-office = Vous avez payé au guichet : le remboursement n’est pa
 code-not-personal = Ce code ne fait pas partie des codes personnels. Vérifiez votre saisie. Si vous avez un autre type de code, réessayez dans une minute
 code-revoked = L’organisateur a annulé ce code
 code-for-draw = Saisissez votre code personnel pour participer au tirage au sort
-code-only-with-join = Ce code vaut pour un nombre limité de billets. Pour l’utiliser, annulez cette réservation et saisissez le code en choisissant vos billets
+code-only-with-join = Ce code vaut pour un nombre limité de billets. Il faut donc le saisir en les choisissant. Vous pouvez annuler cette réservation et choisir à nouveau, mais d’autres risquent d’obtenir ces billets avant vous
+code-too-late = Ce code vaut pour un nombre limité de billets et ne peut donc pas être ajouté à une réservation. Si vous annulez celle-ci, vous perdrez probablement les billets
+code-two-limits = Vos deux codes valent pour un nombre limité de billets. Vous ne pouvez en utiliser qu’un
+code-price-label = Code de réduction (facultatif)
 code-used-up = Il ne reste pas assez de billets pour ce code
 code-used-up-why = D’autres personnes l’ont utilisé avant vous. <a href="{ $concert }">Voir les billets en vente sans ce code</a>.
 code-limit = Un code personnel donne droit à { $max ->

@@ -26,7 +26,10 @@ refund-at-box-office = Você pagou na bilheteria, por isso o reembolso não é a
 code-not-personal = Este não é um dos códigos pessoais. Confira se há erros de digitação. Se você tem outro tipo de código, tente novamente em um minuto
 code-revoked = O organizador cancelou este código
 code-for-draw = Digite seu código pessoal para participar do sorteio
-code-only-with-join = Este código vale para um número limitado de ingressos. Para usá-lo, cancele esta reserva e digite o código ao escolher os ingressos
+code-only-with-join = Este código vale para um número limitado de ingressos, por isso deve ser digitado ao escolhê-los. Você pode cancelar esta reserva e escolher de novo, mas outras pessoas podem conseguir estes ingressos antes
+code-too-late = Este código vale para um número limitado de ingressos, por isso não pode ser adicionado a uma reserva. Se cancelar esta, você provavelmente perderá os ingressos
+code-two-limits = Seus dois códigos valem para um número limitado de ingressos. Você só pode usar um deles
+code-price-label = Código de desconto (opcional)
 code-used-up = Não restam ingressos suficientes para este código
 code-used-up-why = Outras pessoas o usaram antes. <a href="{ $concert }">Veja quais ingressos estão à venda sem ele</a>.
 code-limit = Cada código pessoal dá direito a { $max ->

@@ -26,7 +26,10 @@ refund-at-box-office = 您是在售票处付款的，款项不会自动退回，
 code-not-personal = 这不是有效的个人专属码，请检查是否输入有误。如果您持有其他类型的专属码，请一分钟后重试
 code-revoked = 此专属码已被主办方作废
 code-for-draw = 请输入个人专属码以参加抽签
-code-only-with-join = 此专属码限量使用。如需使用，请取消本次预订，并在选票时输入专属码
+code-only-with-join = 此专属码限量使用，须在选票时输入。您可以取消本次预订并重新选票，但这些票可能被他人先买走
+code-too-late = 此专属码限量使用，无法添加到已有的预订。如果取消本次预订，您很可能会失去这些票
+code-two-limits = 您的两个专属码都是限量使用的，只能使用其中一个
+code-price-label = 优惠码（选填）
 code-used-up = 此专属码的剩余可购票数不足
 code-used-up-why = 其他购票者已先行使用。<a href="{ $concert }">查看无需专属码即可购买的票</a>。
 code-limit = 每个个人专属码限购 { $max } 张，已用此码购买或保留的门票均计算在内。

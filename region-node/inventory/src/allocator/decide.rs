@@ -148,12 +148,26 @@ pub(crate) fn decide(
                     }
                     (AllocationDecision::Hold { tier, quantity }, None) => {
                         held[n] = true;
-                        let hold = hold(terms, n, requests[n].user, tier.into(), quantity);
+                        let hold = hold(
+                            terms,
+                            snapshot.now_ms(),
+                            n,
+                            requests[n].user,
+                            tier.into(),
+                            quantity,
+                        );
                         decided.holds.push(Hold { first_seat, ..hold });
                     }
                     (AllocationDecision::HoldPass { product, quantity }, None) => {
                         held[n] = true;
-                        decided.holds.push(hold(terms, n, requests[n].user, product, quantity));
+                        decided.holds.push(hold(
+                            terms,
+                            snapshot.now_ms(),
+                            n,
+                            requests[n].user,
+                            product,
+                            quantity,
+                        ));
                     }
                     (AllocationDecision::Wait, None) if n < from_waitlist => {
                         result.taken = n + 1;
@@ -268,6 +282,7 @@ fn candidate<'a>(
 
 fn hold(
     HoldTerms { definition, products, jitter }: HoldTerms<'_>,
+    now_ms: u64,
     request_index: usize,
     user: UserHash,
     number: ProductNo,
@@ -281,13 +296,16 @@ fn hold(
     let pass = product.filter(|it| !it.is_tier());
     let jitter = jitter_of(user, jitter);
     let hold_ms = definition.hold_ms as f64 * (1.0 + SPREAD * jitter.clamp(0.0, 1.0));
+    // Nobody is asked to pay for a day that is over.
+    let sale_end = product.and_then(|it| it.sale_ends_at);
+    let left_ms = sale_end.map_or(u64::MAX, |end| end.ms().saturating_sub(now_ms));
     Hold {
         request_index,
         tier: pass.map_or(number as TierNo, |it| it.pools[0]),
         pass: pass.map(|it| HeldPass::new(definition.sold_as(number), &it.pools)),
         quantity,
         amount: price * i64::from(quantity),
-        hold_ms: hold_ms as i64,
+        hold_ms: left_ms.min(hold_ms as u64) as i64,
         opens_after_ms: 0,
         first_seat: None,
     }

@@ -4,6 +4,7 @@
 use super::concert_view::{ConcertView, FEW_TICKETS};
 use region_api::wire::TierAvailability;
 use region_api::{ProductNo, unpack_products};
+use store::concerts::snapshot::GlobalStock;
 
 impl ConcertView {
     /// The stock that new joins see. `None` unless the list keeps tickets of one of its pools.
@@ -20,6 +21,20 @@ impl ConcertView {
         let is_kept = |product| self.open_tickets(product).is_some_and(|open| open < need);
         unpack_products(tiers).any(is_kept)
             && unpack_products(tiers).all(|it| is_kept(it) || self.has_too_few(it, need))
+    }
+
+    /// The most tickets that a new join could get without waiting, as far as this region knows.
+    #[doc(hidden)]
+    pub fn free_tickets(&self, product: ProductNo) -> u64 {
+        let stock = self.product_stock(product);
+        let free = match stock.global {
+            GlobalStock::Reported { .. } => {
+                let unsold = stock.unsold_anywhere().unwrap_or_default();
+                unsold.saturating_sub(stock.held()).min(stock.largest_future_order().unwrap_or(0))
+            }
+            GlobalStock::Standalone | GlobalStock::Unknown => stock.largest_order(),
+        };
+        free.min(self.open_tickets(product).unwrap_or(u64::MAX))
     }
 
     /// `None` unless the list leaves few tickets or none.

@@ -4,18 +4,22 @@
 //! or a second coordinator only repeats a step, and an entry may be deleted at any time.
 
 use super::call_sql::{
-    BEGIN_CALL, END_ENTRY, KEEP_PLACE, MAKE_OFFER, OPEN_CALLS, SHORTEN_OFFER, STORE_JOIN,
+    BEGIN_CALL, END_ENTRY, KEEP_PLACE, MAKE_OFFER, OPEN_CALLS, PASS_ENTRY, SHORTEN_OFFER,
+    STORE_JOIN,
 };
+use super::call_terms::CallTerms;
+use super::own_entries::{HinderedEntry, read_codes};
 use crate::allocator::allocate::QueuedRequest;
 use crate::catalog::status::{StoredReservation, load_statuses};
 use crate::fencing::generations;
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::holds::cancel::{CancelReason, CancelResult, cancel_reservation};
 use crate::limits::{BUSY_ENTRY_PAUSE, CALL_LIFE_MS, CALL_PAUSE};
+use crate::permits::{KeptCodes, PermitCheck};
 use metrics::counter;
 use queue::{AcceptedJoin, FinalEntry, FinalOutcome, JoinError, QueueError, QueueItem};
-use region_api::wire::Products;
-use region_api::{Entry, IdentityHash, KeyRing, ProductNo, UserHash, pack_products};
+use region_api::wire::{Products, WaitingListReason};
+use region_api::{CodeTable, Entry, KeyRing, ProductNo, Timestamp, UserHash, pack_products};
 use sale::early_rejection::min_quantity;
 use sale::waiting_list::PlannedCall;
 use std::time::Duration;
@@ -35,7 +39,9 @@ pub(super) struct ListCall {
     /// The sale has ended earlier than the offer assumed.
     outlasts_sale: bool,
     any_quantity: bool,
-    identity: Option<IdentityHash>,
+    /// The end of a hold for which no bank is deciding.
+    expires_at_ms: Option<u64>,
+    codes: KeptCodes,
     request_id: Uuid,
     /// `None` until the join is confirmed.
     entry: Option<Entry>,
@@ -55,7 +61,8 @@ impl ListCall {
             is_offered: row.get("is_offered"),
             outlasts_sale: row.get("outlasts_sale"),
             any_quantity: row.get("any_quantity"),
-            identity: row.identity(),
+            expires_at_ms: row.number_or_null("expires_at_ms"),
+            codes: read_codes(row),
             request_id: row.get("request_id"),
             entry: row.get::<_, Option<i64>>("entry").and_then(Entry::from_i64),
             arrival_ms: row.number_or_null("arrival_ms").unwrap_or(0),
@@ -76,7 +83,7 @@ impl ListCall {
             quantity: u8::try_from(self.quantity).unwrap_or(u8::MAX),
             tiers: pack_products([self.tier]),
             any_quantity: self.any_quantity,
-            identity: self.identity,
+            identity: self.codes.identity,
         }
     }
 }
@@ -98,6 +105,9 @@ pub(super) struct ConcertCalls<'a> {
     pub(super) keys: &'a KeyRing,
     pub(super) concert: &'a ConcertRow,
     pub(super) products: Products,
+    pub(super) codes: CodeTable,
+    /// The database's clock.
+    pub(super) now_ms: u64,
     /// Whether the concert has a list, and its allocator makes holds.
     pub(super) is_selling: bool,
     /// Whether tickets can reach this region.
@@ -125,6 +135,19 @@ impl ConcertCalls<'_> {
         self.advance().await.map(drop)
     }
 
+    /// Tells an entry why its turn has passed. One that may not have any of its tickets ends.
+    pub(super) async fn pass(&self, entry: &HinderedEntry) -> Result<(), DbError> {
+        let values: [&(dyn ToSql + Sync); 6] = [
+            &self.concert.concert_id,
+            &entry.user.to_uuid(),
+            &entry.waiting_since,
+            &Vec::from_iter(entry.kept.iter().copied().map(to_i16)),
+            &entry.reason.as_str(),
+            &Uuid::now_v7(),
+        ];
+        self.services.db.execute(PASS_ENTRY.sql, &values).await.map(drop)
+    }
+
     /// Takes every call and offer one step further. Returns how many there were.
     pub(super) async fn advance(&self) -> Result<usize, RegionServicesError> {
         let rows = self.services.db.query(OPEN_CALLS.sql, &[&self.concert.concert_id]).await?;
@@ -132,10 +155,13 @@ impl ConcertCalls<'_> {
             let call = &ListCall::read(row);
             match (call.state.as_deref(), call.reason.as_deref()) {
                 (Some("held"), _) if !call.is_offered => self.offer(call).await?,
-                _ if call.outlasts_sale => self.shorten_offer(call).await?,
+                _ if call.outlasts_sale || self.outlasts_product(call) => {
+                    self.shorten_offer(call).await?
+                }
                 _ if call.is_held() => {}
-                _ if call.is_offered => self.end_entry(call).await?,
-                (Some("sold" | "refunded"), _) | (_, Some("limit")) => self.end_entry(call).await?,
+                _ if call.is_offered => self.end_entry(call, None).await?,
+                (Some("sold" | "refunded"), _) => self.end_entry(call, None).await?,
+                (_, Some("limit")) => self.end_entry(call, Some(WaitingListReason::Limit)).await?,
                 (Some("alias"), _) | (_, Some("held_elsewhere")) => {
                     self.keep_place(call, CallFailure::BuyerBusy(BUSY_ENTRY_PAUSE)).await?;
                 }
@@ -151,10 +177,27 @@ impl ConcertCalls<'_> {
         Ok(rows.len())
     }
 
+    fn terms_of(&self, call: &ListCall) -> Option<CallTerms> {
+        let check = PermitCheck::new(self.concert, &self.products, self.now_ms);
+        CallTerms::new(&check, &self.codes, &call.codes, call.tier)
+    }
+
+    fn sale_end_of(&self, call: &ListCall) -> Option<Timestamp> {
+        self.products.get(self.concert.definition.sold_as(call.tier))?.sale_ends_at
+    }
+
+    /// A day may be moved or cancelled after the offer.
+    fn outlasts_product(&self, call: &ListCall) -> bool {
+        self.sale_end_of(call).is_some_and(|end| call.expires_at_ms > Some(end.ms()))
+    }
+
     /// Unless the join is stored or has failed, the next round repeats it.
     async fn join(&self, call: &ListCall) -> Result<(), RegionServicesError> {
         let (services, concert) = (self.services, self.concert);
-        match services.queue.join(concert.queue(), call.item()).await {
+        let Some(CallTerms { identity, .. }) = self.terms_of(call) else {
+            return Ok(self.keep_place(call, CallFailure::Interrupted).await?);
+        };
+        match services.queue.join(concert.queue(), QueueItem { identity, ..call.item() }).await {
             Ok(joined) if joined.item.request_id == call.request_id => {
                 let id = joined.into_id(&services.region, &concert.concert);
                 let (entry, arrival_ms) = (id.entry.to_i64(), to_i64(id.arrival_ms));
@@ -242,18 +285,36 @@ impl ConcertCalls<'_> {
     async fn offer(&self, call: &ListCall) -> Result<(), DbError> {
         let definition = &self.concert.definition;
         let hold_ms = to_i64(definition.waiting_list_hold_ms.unwrap_or(definition.hold_ms));
-        let offered = self.change(MAKE_OFFER.sql, call, &[&hold_ms, &Uuid::now_v7()]).await?;
+        // As for any join, a hold stays if its code has ended since.
+        let terms = self.terms_of(call).unwrap_or_default();
+        let values: [&(dyn ToSql + Sync); 8] = [
+            &hold_ms,
+            &Uuid::now_v7(),
+            &self.sale_end_of(call).map(Timestamp::to_datetime),
+            &terms.discounts,
+            &terms.valid_discounts,
+            &terms.has_discount,
+            &terms.reason.map(WaitingListReason::as_str),
+            &terms.used_codes,
+        ];
+        let offered = self.change(MAKE_OFFER.sql, call, &values).await?;
         counter!("boxoffice_list_offers_total").increment(offered);
         Ok(())
     }
 
     async fn shorten_offer(&self, call: &ListCall) -> Result<(), DbError> {
         let (id, entry) = (self.concert.concert_id, call.entry.map(Entry::to_i64));
-        self.services.db.execute(SHORTEN_OFFER.sql, &[&id, &entry]).await.map(drop)
+        let sale_end = self.sale_end_of(call).map(Timestamp::to_datetime);
+        self.services.db.execute(SHORTEN_OFFER.sql, &[&id, &entry, &sale_end]).await.map(drop)
     }
 
-    async fn end_entry(&self, call: &ListCall) -> Result<(), DbError> {
-        self.change(END_ENTRY.sql, call, &[]).await.map(drop)
+    async fn end_entry(
+        &self,
+        call: &ListCall,
+        reason: Option<WaitingListReason>,
+    ) -> Result<(), DbError> {
+        let reason = reason.map(WaitingListReason::as_str);
+        self.change(END_ENTRY.sql, call, &[&reason, &Uuid::now_v7()]).await.map(drop)
     }
 
     /// Only scattered seats let others pass. Any other lack of tickets is a delay or a fault.

@@ -5,11 +5,15 @@
 //! has a call or an offer, its concert has a row in `list_due`.
 
 pub(crate) mod call_sql;
+mod call_terms;
 mod calls;
 mod due_tiers;
+mod entry_review;
+mod own_entries;
 pub(crate) mod own_list;
 mod questions;
 mod round;
 
+pub use entry_review::{EntryObstacle, EntryReview};
 pub use questions::{ListQuestion, answer, survey};
 pub use round::{ListContext, ListRounds, run};

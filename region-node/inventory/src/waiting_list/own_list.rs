@@ -5,15 +5,17 @@
 
 use super::call_sql::OPEN_CALLS;
 use super::calls::ListCall;
+use super::own_entries::{HinderedEntry, OwnEntries};
 use crate::allocator::allocate::QueuedRequest;
 use crate::catalog::status::{StoredReservation, load_statuses};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits::{LIST_WISHES_MAX, LIST_WISHES_OF_KIND_MIN, SALE_REPORTED_AFTER};
+use crate::permits::PermitCheck;
 use deadpool_postgres::Transaction;
 use foldhash::HashSet;
 use queue::ReadPosition;
 use region_api::wire::Products;
-use region_api::{ProductNo, pack_products, unpack_products};
+use region_api::{CodeTable, pack_products};
 use sale::waiting_list::{ListWish, ListedStock, RegionList, WishStage};
 use store::concerts::ConcertRow;
 use store::concerts::snapshot::{self, GlobalStock, QueueGeneration, RejectedRange, TierStock};
@@ -43,7 +45,8 @@ WITH RECURSIVE kinds AS (
     SELECT greatest($2::bigint / nullif(count(*), 0), $3::bigint) AS entries FROM kinds
 )
 SELECT e.* FROM share, kinds k CROSS JOIN LATERAL (
-    SELECT user_hash, place_ms, quantity, any_quantity, tiers, missed_supply,
+    SELECT user_hash, place_ms, quantity, any_quantity, tiers, missed_supply, identity_hash, codes,
+           reason, waiting_since,
            coalesce(skipped_until > now(), false) AS is_skipped,
            row_number() OVER (ORDER BY place_ms, user_hash) = share.entries AS has_more
     FROM list_entry
@@ -71,8 +74,20 @@ SELECT EXISTS (SELECT FROM global_stock WHERE concert_id = $1 AND is_recovering)
 /// The part of a region's list that is in the database.
 struct StoredList {
     list: RegionList,
+    hindered: Vec<HinderedEntry>,
     waitlisted: Vec<QueuedRequest>,
     generations: Vec<QueueGeneration>,
+}
+
+/// This region's list.
+pub(super) struct OwnList {
+    /// What the plan and the other regions get.
+    pub(super) list: RegionList,
+    pub(super) hindered: Vec<HinderedEntry>,
+}
+
+pub(super) fn code_table(concert: &ConcertRow) -> CodeTable {
+    CodeTable::new(&concert.definition.codes).with_series(&concert.definition.personal_codes)
 }
 
 /// Reads the list of one concert.
@@ -80,16 +95,16 @@ pub(super) async fn load(
     services: &RegionServices,
     concert: &ConcertRow,
     products: &Products,
-) -> Result<RegionList, RegionServicesError> {
-    let StoredList { mut list, waitlisted, generations } =
-        load_stored(&services.db, concert.concert_id, products).await?;
+) -> Result<OwnList, RegionServicesError> {
+    let StoredList { mut list, hindered, waitlisted, generations } =
+        load_stored(&services.db, concert, products).await?;
     if concert.halted.is_some() {
         // Its tickets cannot move, and its entries must not keep those of other regions.
         for tier in &mut list.tiers {
             tier.held += std::mem::take(&mut tier.available);
         }
         list.wishes.clear();
-        return Ok(list);
+        return Ok(OwnList { list, hindered });
     }
 
     let queued = load_queued(services, concert, products, &generations).await?;
@@ -105,33 +120,34 @@ pub(super) async fn load(
         tiers: request.tiers.to_vec(),
         ..ListWish::default()
     }));
-    Ok(list)
+    Ok(OwnList { list, hindered })
 }
 
-/// No entry is called for a product with a day that is over.
-fn drop_past_days(list: &mut RegionList, products: &Products, now_ms: u64) {
-    let is_on_sale = |number: &ProductNo| !products.is_past(*number, now_ms);
-    for wish in &mut list.wishes {
-        wish.tiers = pack_products(unpack_products(&wish.tiers).filter(is_on_sale));
-    }
-}
-
-async fn load_stored(db: &Db, id: i32, products: &Products) -> Result<StoredList, DbError> {
+async fn load_stored(
+    db: &Db,
+    concert: &ConcertRow,
+    products: &Products,
+) -> Result<StoredList, DbError> {
+    let id = concert.concert_id;
     let mut client = db.client().await?;
     let builder = client.build_transaction().isolation_level(IsolationLevel::RepeatableRead);
     let tx = builder.read_only(true).start().await?;
     let state = query_one(&tx, RECOVERY_AND_TIME, &[&id]).await?;
-    let mut list = RegionList {
-        tiers: load_stock(&tx, id).await?,
-        wishes: load_entries(&tx, id).await?,
-        is_recovering: state.get("is_recovering"),
-    };
+    let tiers = load_stock(&tx, id).await?;
+    let (of_all, of_kind) = (LIST_WISHES_MAX, LIST_WISHES_OF_KIND_MIN);
+    let rows = query(&tx, FIRST_ENTRIES.sql, &[&id, &of_all, &of_kind]).await?;
     let calls = query(&tx, OPEN_CALLS.sql, &[&id]).await?;
     let waitlisted = query(&tx, FIRST_WAITLISTED.sql, &[&id, &LIST_WISHES_MAX]).await?;
     let generations = query(&tx, snapshot::GENERATIONS, &[&id]).await?;
     tx.commit().await?;
 
-    drop_past_days(&mut list, products, state.number("now_ms"));
+    let check = PermitCheck::new(concert, products, state.number("now_ms"));
+    let (mut entries, table) = (OwnEntries::default(), code_table(concert));
+    for row in &rows {
+        entries.add(row, &check, &table)?;
+    }
+    let OwnEntries { wishes, hindered } = entries;
+    let mut list = RegionList { tiers, wishes, is_recovering: state.get("is_recovering") };
     for call in calls.iter().map(ListCall::read) {
         let is_held = call.is_held();
         for &pool in products.get(call.tier).into_iter().flat_map(|it| &it.pools) {
@@ -148,6 +164,7 @@ async fn load_stored(db: &Db, id: i32, products: &Products) -> Result<StoredList
     }
     Ok(StoredList {
         list,
+        hindered,
         waitlisted: waitlisted.iter().map(QueuedRequest::read).collect::<Result<_, _>>()?,
         generations: generations.iter().map(QueueGeneration::read).collect(),
     })
@@ -175,25 +192,6 @@ async fn load_stock(tx: &Transaction<'_>, id: i32) -> Result<Vec<ListedStock>, D
         }
     };
     Ok(rows.iter().map(TierStock::read).map(listed).collect())
-}
-
-async fn load_entries(tx: &Transaction<'_>, id: i32) -> Result<Vec<ListWish>, DbError> {
-    let (of_all, of_kind) = (LIST_WISHES_MAX, LIST_WISHES_OF_KIND_MIN);
-    let mut wishes = Vec::new();
-    for row in query(tx, FIRST_ENTRIES.sql, &[&id, &of_all, &of_kind]).await? {
-        let is_skipped: bool = row.get("is_skipped");
-        wishes.push(ListWish {
-            stage: if is_skipped { WishStage::Skipped } else { WishStage::Waiting },
-            place_ms: row.number("place_ms"),
-            user: row.user().0,
-            quantity: row.small("quantity"),
-            any_quantity: row.get("any_quantity"),
-            tiers: row.tiers(),
-            missed_supply: row.json_or_null("missed_supply")?.unwrap_or_default(),
-            has_more: row.get("has_more"),
-        });
-    }
-    Ok(wishes)
 }
 
 /// The first undecided joins. Rejected and cancelled ones stay in Redis until the cursor passes.

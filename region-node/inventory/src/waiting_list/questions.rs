@@ -45,7 +45,8 @@ pub async fn answer(
             continue;
         };
         due_tiers::adopt(&services.db, concert.concert_id, &question.kept_tiers).await?;
-        lists.push(own_list::load(services, &concert, &Products::new(&concert.definition)).await?);
+        let products = Products::new(&concert.definition);
+        lists.push(own_list::load(services, &concert, &products).await?.list);
     }
     Ok(lists)
 }
@@ -60,7 +61,7 @@ pub async fn survey(
     let answers = ask_all(peers, &question).await;
     let others: Vec<RegionList> = answers.into_iter().flatten().flatten().collect();
     let products = Products::new(&concert.definition);
-    let own = own_list::load(services, concert, &products).await?;
+    let own = own_list::load(services, concert, &products).await?.list;
     Ok(ListSurvey {
         own,
         lacks_region: others.len() < peers.len(),

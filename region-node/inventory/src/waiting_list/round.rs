@@ -5,7 +5,7 @@
 
 use super::calls::ConcertCalls;
 use super::due_tiers::{self, DueTiers};
-use super::own_list;
+use super::own_list::{self, OwnList};
 use super::questions::{self, ListQuestion};
 use crate::allocator::AllocatorState;
 use crate::allocator::sale_products::pass_pools;
@@ -114,9 +114,16 @@ impl ListRounds {
                     continue;
                 }
                 let is_selling = has_list(concert, now_ms) && is_selling(concert, now_ms);
-                let products = Products::new(&concert.definition);
-                let calls =
-                    ConcertCalls { services, keys, concert, products, is_selling, is_connected };
+                let calls = ConcertCalls {
+                    services,
+                    keys,
+                    concert,
+                    products: Products::new(&concert.definition),
+                    codes: own_list::code_table(concert),
+                    now_ms,
+                    is_selling,
+                    is_connected,
+                };
                 let open_calls = calls.advance().await;
                 // Each new entry makes its tiers due. Without tickets, no list has to be read.
                 let is_sold_out = stock.iter().all(|tier| tier.unsold_anywhere() == Some(0));
@@ -182,7 +189,8 @@ impl ListRounds {
         others: Vec<RegionList>,
     ) -> Result<(), RegionServicesError> {
         let (services, id) = (calls.services, calls.concert.concert_id);
-        let own = own_list::load(services, calls.concert, &calls.products).await?;
+        let OwnList { list: own, hindered } =
+            own_list::load(services, calls.concert, &calls.products).await?;
         let (lacks_region, passes) = (!self.silent_since.is_empty(), pass_pools(&calls.products));
         let plan = ListSurvey { own, others, lacks_region, passes }.plan();
         if plan.is_quiet {
@@ -194,6 +202,11 @@ impl ListRounds {
             if open != OpenTickets::All {
                 self.kept_tiers.entry(id).or_default().push(tier);
             }
+        }
+        for entry in
+            hindered.iter().filter(|it| calls.is_selling && plan.passed.contains(&it.user.0))
+        {
+            calls.pass(entry).await?;
         }
         calls.begin(&plan.calls).await
     }

@@ -3,9 +3,12 @@
 use super::sale_region::{SaleRegion, definition};
 use crate::allocator_steps::user_hash;
 use inventory::holds::{outbox, recycler};
+use inventory::more_time::extend_until;
 use inventory::waiting_list::ListRounds;
-use region_api::KeyRing;
 use region_api::wire::{ConcertDefinition, PassDefinition};
+use region_api::{KeyRing, Timestamp};
+use serde_json::{Value, json};
+use std::time::Duration;
 use store::concerts::snapshot::load_snapshot;
 use tests::seats::{definition_with_seats, hall_with_rows};
 
@@ -67,6 +70,15 @@ impl SaleRegion {
         panic!("the entries are {states}, and not {expected}");
     }
 
+    /// The reasons of the entries by place, and the number of mails about them.
+    async fn reasons(&self) -> (String, i64) {
+        let select =
+            "SELECT string_agg(coalesce(reason, '-'), ' ' ORDER BY place_ms) FROM list_entry";
+        let mails =
+            self.count("SELECT count(*) FROM notification WHERE event = 'list.passed'").await;
+        (self.services.db.query_one(select, &[]).await.unwrap().get(0), mails)
+    }
+
     async fn open_tickets(&self) -> Option<u64> {
         load_snapshot(&self.services.db, self.id()).await.unwrap().stock[0].open_tickets
     }
@@ -115,6 +127,7 @@ async fn an_interrupted_or_late_call_keeps_its_place_and_a_limit_ends_its_entry(
 
     region.exec(&format!("UPDATE list_entry SET entry = NULL {open_call}")).await;
     region.serve_list_until("ended offered waiting").await;
+    assert_eq!(region.reasons().await, ("limit - -".to_owned(), 1));
     region.audit(&[]).await;
 }
 
@@ -177,4 +190,105 @@ async fn an_entry_for_a_pass_keeps_nothing_until_each_of_its_tiers_has_a_ticket(
     let stock = load_snapshot(&region.services.db, region.id()).await.unwrap().stock;
     let held_and_open = Vec::from_iter(stock.iter().map(|day| (day.held(), day.open_tickets)));
     assert_eq!(held_and_open, [(1, Some(4)), (1, Some(0))]);
+}
+
+/// A concert with a list and a price `member`. `more` replaces fields of its definition.
+fn with_codes(total: u64, more: &Value) -> ConcertDefinition {
+    let mut concert = json!(with_list(definition(&[total])));
+    concert["tiers"][0]["prices"] = json!([{"name": "member", "amount": 100, "needs_code": true}]);
+    concert.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap());
+    serde_json::from_value::<ConcertDefinition>(concert).unwrap().with_limit_stock(None)
+}
+
+#[tokio::test]
+async fn entries_of_0_1_3_get_a_limited_discount_while_it_lasts_and_then_the_tier_itself() {
+    let codes = json!({"codes": [{"code": "RADIO", "prices": ["member"], "limit": 1}]});
+    let region = SaleRegion::new(&with_codes(2, &codes)).await;
+    region.enter_list(vec![(1, 1), (2, 1), (3, 1)]).await;
+    region.exec("UPDATE list_entry SET tiers = '{64}' WHERE place_ms < 3").await;
+
+    region.serve_list_until("offered offered waiting").await;
+    assert_eq!(region.reasons().await, ("- discount_gone -".to_owned(), 0));
+    let counted = "SELECT count(*) FROM reservation JOIN order_code USING (entry)
+        WHERE code = 'radio' AND pools = '{0,1}'";
+    assert_eq!(region.count(counted).await, 1);
+    assert_eq!(region.count("SELECT count(*) FROM order_code").await, 1);
+}
+
+#[tokio::test]
+async fn an_entry_whose_presale_code_is_used_up_is_told_once_and_served_after_the_presale() {
+    let presale = |until: &str| {
+        let codes = json!([{"code": "CLUB", "presale": true, "limit": 0}]);
+        with_codes(1, &json!({"codes": codes, "public_opens_at": until}))
+    };
+    let region = SaleRegion::new(&presale("2047-01-01T00:00:00Z")).await;
+    region.enter_list(vec![(1, 1), (2, 1)]).await;
+    region.exec("UPDATE list_entry SET codes[1] = (ARRAY['club', 'removed'])[place_ms]").await;
+    for _ in 0..2 {
+        region.serve_list_until("waiting ended").await;
+        assert_eq!(region.reasons().await, ("code_used_up withdrawn".to_owned(), 2));
+    }
+
+    SaleRegion::put(&region.services, &presale("2026-01-01T00:00:00Z")).await;
+    region.serve_list_until("offered ended").await;
+}
+
+#[tokio::test]
+async fn entries_for_a_hidden_tier_are_told_at_their_turn_and_keep_their_other_tiers() {
+    let hidden = |total| {
+        let mut concert = with_list(definition(&[total, 0]));
+        concert.tiers[0].hidden = true;
+        concert
+    };
+    let region = SaleRegion::new(&hidden(0)).await;
+    region.enter_list(vec![(1, 1), (2, 1)]).await;
+    region.exec("UPDATE list_entry SET tiers = '{0,1}' WHERE place_ms = 2").await;
+    region.serve_list_until("waiting waiting").await;
+
+    SaleRegion::put(&region.services, &hidden(1)).await;
+    region.serve_list_until("ended waiting").await;
+    assert_eq!(region.reasons().await, ("withdrawn withdrawn".to_owned(), 2));
+    region.list_round().await;
+    assert_eq!(region.count("SELECT count(*) FROM list_entry WHERE tiers = '{1}'").await, 1);
+    assert_eq!((region.count(CALLS).await, region.count(DUE).await), (0, 0));
+}
+
+#[tokio::test]
+async fn offers_holds_and_more_time_end_with_the_day_of_their_tickets() {
+    let now = Timestamp::from_ms(store::clock::now_ms());
+    let day_until = |end: Timestamp| {
+        let mut concert = ConcertDefinition { hold_ms: 7_200_000, ..with_list(definition(&[9])) };
+        concert.sale_closes_at = Some(now.plus_ms(86_400_000));
+        concert.tiers[0].admits_from = Some(Timestamp::from_ms(now.ms() - 7_200_000));
+        concert.tiers[0].admits_until = Some(end);
+        concert
+    };
+    let ending_within = |minutes: u32| {
+        format!(
+            "SELECT count(*) FROM reservation WHERE hold_expires_at < now() + interval '{minutes} min'"
+        )
+    };
+    let end = now.plus_ms(3_600_000);
+    let region = SaleRegion::new(&day_until(end)).await;
+    let hold = region.join(0, 1, &[0], false).await.entry;
+    region.enter_list(vec![(1, 1)]).await;
+    region.serve_list_until("offered").await;
+    assert_eq!(
+        (region.count(&ending_within(61)).await, region.count(&ending_within(30)).await),
+        (2, 0)
+    );
+
+    let (db, day) = (&region.services.db, Duration::from_secs(86_400));
+    for (latest, is_extended) in [(now, false), (end.plus_ms(600_000), true)] {
+        let extended = extend_until(db, region.id(), hold, day, Some(latest)).await.unwrap();
+        assert_eq!(extended, is_extended);
+    }
+    assert_eq!(region.count(&ending_within(71)).await, 2);
+
+    region.exec("UPDATE reservation SET hold_expires_at = now() + interval '1 h'").await;
+    SaleRegion::put(&region.services, &day_until(now)).await;
+    region.enter_list(vec![(2, 1)]).await;
+    region.serve_list_until("offered ended").await;
+    assert_eq!(region.count(&ending_within(0)).await, 1, "an earlier end shortens the offer");
+    assert_eq!(region.reasons().await, ("- sale_closed".to_owned(), 1));
 }

@@ -26,18 +26,21 @@ pub(super) const ADDRESS_LOCK: i32 = 1_835_100_524;
 const LOCK_ADDRESS: &str = "SELECT pg_advisory_xact_lock($1, hashtext(lower($2)))";
 
 /// SQL that marks an entry `e` of the concert `$1` for `$3` seconds if a join would get its
-/// tickets, so that it does not buy a long hold. Reads the counters, because a view may still show
-/// tickets that are gone.
+/// tickets, from this region or from the others, so that it does not buy a long hold. Reads the
+/// counters, because a view may still show tickets that are gone.
 macro_rules! on_sale_until {
     () => {
         "coalesce((
     SELECT now() + make_interval(secs => $3)
-    FROM tier t WHERE t.concert_id = $1 AND t.tier = ANY (e.tiers)
-        AND e.min_quantity <= (
-            SELECT min(least(d.open_tickets, q.longest_free_run,
-                q.granted - q.returned - q.held_in + q.released + q.refunded))
-            FROM quota q LEFT JOIN list_due d USING (concert_id, tier)
-            WHERE q.concert_id = $1 AND q.tier = ANY (coalesce(t.takes, ARRAY[t.tier])))
+    FROM unnest(e.tiers) wished JOIN tier t ON t.concert_id = $1 AND t.tier = sold_as($1, wished)
+    WHERE e.min_quantity <= (
+        SELECT min(least(d.open_tickets, greatest(
+            least(q.longest_free_run, q.granted - q.returned - q.held_in + q.released + q.refunded),
+            (SELECT least(g.longest_run, g.unsold_at_most - q.held_in + q.released + q.sold)
+             FROM global_stock g
+             WHERE g.concert_id = $1 AND g.tier = q.tier AND NOT g.is_recovering))))
+        FROM quota q LEFT JOIN list_due d USING (concert_id, tier)
+        WHERE q.concert_id = $1 AND q.tier = ANY (coalesce(t.takes, ARRAY[t.tier])))
     LIMIT 1
 ), on_sale_until)"
     };
@@ -56,11 +59,11 @@ WITH mail AS (
     SELECT $12::uuid, 'mail', $13::text, $1::integer, -1 WHERE $12::uuid IS NOT NULL
 )
 INSERT INTO list_entry AS e (concert_id, user_hash, identity_hash, quantity, any_quantity, tiers,
-    name, email, language, place_ms, state, mail_id)
-VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)
+    name, email, language, place_ms, state, mail_id, codes)
+VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $14)
 ON CONFLICT (concert_id, user_hash) DO UPDATE
 SET identity_hash = $3, quantity = $4, any_quantity = $5, tiers = $6, name = $7, email = $8,
-    language = $9, place_ms = least(e.place_ms, $10), state = $11,
+    language = $9, place_ms = least(e.place_ms, $10), state = $11, codes = $14, reason = NULL,
     mail_id = coalesce($12, e.mail_id),
     mailed_at = CASE WHEN $12 IS NULL THEN e.mailed_at ELSE now() END,
     link_key = CASE WHEN lower(e.email) = lower($8) THEN e.link_key ELSE excluded.link_key END,
@@ -131,6 +134,8 @@ pub struct RequestedListEntry<'a> {
     pub concert_id: i32,
     /// The buyer and the tickets. Its request id is not used.
     pub join: QueueItem,
+    /// The folded shared codes.
+    pub codes: Vec<String>,
     /// Name and address, as they are stored.
     pub contact: Contact,
     /// Tag of the language for mails.
@@ -139,7 +144,7 @@ pub struct RequestedListEntry<'a> {
     pub place_ms: u64,
     /// The reservation of the buyer's former offer, if its hold has ended.
     pub ended_offer: Option<String>,
-    /// Whether the buyer is signed in, and so needs no confirmation.
+    /// Whether the buyer is signed in or comes from a mail, and so needs no confirmation.
     pub has_account: bool,
 }
 
@@ -210,7 +215,7 @@ async fn store_entry(
     mail: Option<Uuid>,
 ) -> Result<(), DbError> {
     let tiers: Vec<i16> = unpack_products(&new.join.tiers).map(to_i16).collect();
-    let values: [&(dyn ToSql + Sync); 13] = [
+    let values: [&(dyn ToSql + Sync); 14] = [
         &new.concert_id,
         &new.join.user.to_uuid(),
         &new.join.identity.map(|identity| identity.to_uuid()),
@@ -224,6 +229,7 @@ async fn store_entry(
         &state,
         &mail,
         &NotificationEvent::ListEntered.as_str(),
+        &new.codes,
     ];
     execute(tx, STORE.sql, &values).await.map(drop)
 }

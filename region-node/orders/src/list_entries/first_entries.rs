@@ -36,9 +36,9 @@ WITH first AS MATERIALIZED (
     SELECT mail_id, 'mail', $4::text, concert_id, -1 FROM first
 )
 INSERT INTO list_entry (concert_id, user_hash, identity_hash, quantity, any_quantity, tiers, name,
-    email, language, place_ms, state, mail_id)
+    email, language, place_ms, state, mail_id, codes)
 SELECT concert_id, user_hash, identity_hash, quantity, any_quantity, tiers, name, email, language,
-    place_ms, 'unconfirmed', mail_id
+    place_ms, 'unconfirmed', mail_id, codes
 FROM first RETURNING mail_id";
 }
 
@@ -65,6 +65,7 @@ impl FirstListEntry {
             "language": new.language,
             "place_ms": new.place_ms,
             "mail_id": mail_id,
+            "codes": new.codes,
         });
         let subjects = mail_limit::subjects(new.concert_id, *user, &new.contact.email);
         Self { mail_id, columns, subjects }

@@ -1,7 +1,9 @@
 //! Reads an entry: by its user, by the key in its links, or for its mail.
 
-use region_api::wire::WaitingListStatus;
+use inventory::permits::KeptCodes;
+use region_api::wire::{WaitingListReason, WaitingListStatus};
 use region_api::{ConcertName, IdentityHash, ReservationId, TierNo, UserHash};
+use store::concerts::ConcertRow;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, to_i64};
 use tokio_postgres::Row;
@@ -14,6 +16,7 @@ macro_rules! select_entry {
         concat!(
             "SELECT concert_id, user_hash, quantity, any_quantity, tiers, email, language, place_ms,
                 state, identity_hash, link_key, signed_id, request_id IS NOT NULL AS is_called,
+                codes, reason,
                 date_part('epoch', now() - mailed_at) AS mail_age_s, (SELECT region FROM region),
                 (SELECT concert FROM concert c WHERE c.concert_id = e.concert_id) ",
             $from
@@ -47,6 +50,10 @@ SELECT coalesce(sum(quantity - refunded_tickets) FILTER (WHERE state = 'sold'), 
     ORDER BY arrival_ms
 ) own";
 
+    CODES_OF_JOIN finds ["order_code_pkey(concert_id, entry, user_hash)"] = "
+SELECT string_to_array(code, '+') FROM order_code
+WHERE concert_id = $1 AND entry = $2 AND user_hash = $3";
+
     HELD_SINCE finds ["reservation_request(concert_id, user_hash)"] = "
 SELECT coalesce(bool_or(held_at IS NOT NULL AND arrival_ms > $3), false) FROM (
     SELECT held_at, arrival_ms FROM reservation
@@ -76,10 +83,13 @@ pub struct StoredListEntry {
     pub place_ms: u64,
     /// The stored state, which the end of the sale does not change.
     pub status: WaitingListStatus,
+    /// Why it was passed or has ended, or why its offer has no discount.
+    pub reason: Option<WaitingListReason>,
     /// The reservation of the call or the offer.
     pub signed_id: Option<String>,
     /// The secret in the entry's mails.
     pub link: ListEntryLink,
+    codes: Vec<String>,
     pub(super) is_called: bool,
     pub(super) mail_age_s: f64,
 }
@@ -106,11 +116,18 @@ impl StoredListEntry {
                 "offered" => WaitingListStatus::Offered,
                 _ => WaitingListStatus::Ended,
             },
+            reason: row.get::<_, Option<&str>>("reason").and_then(WaitingListReason::parse),
+            codes: row.get("codes"),
             signed_id: row.get("signed_id"),
             link: ListEntryLink { region, key: row.get("link_key") },
             is_called: row.get("is_called"),
             mail_age_s: row.get("mail_age_s"),
         }))
+    }
+
+    /// The codes with which it was made.
+    pub fn codes(&self) -> KeptCodes {
+        KeptCodes { shared: self.codes.clone(), identity: self.identity, tiers: self.tiers.clone() }
     }
 
     /// The entry of a user.
@@ -132,6 +149,21 @@ impl StoredListEntry {
 pub async fn had_hold_since(db: &Db, concert_id: i32, id: &ReservationId) -> Result<bool, DbError> {
     let (user, arrival_ms) = (id.user.to_uuid(), to_i64(id.arrival_ms));
     Ok(db.query_one(HELD_SINCE.sql, &[&concert_id, &user, &arrival_ms]).await?.get(0))
+}
+
+/// The codes of a join. They are recorded a moment after it, and may be lost.
+pub async fn find_codes(
+    db: &Db,
+    concert: &ConcertRow,
+    id: &ReservationId,
+) -> Result<KeptCodes, DbError> {
+    let mut shared = Vec::new();
+    if !concert.definition.codes.is_empty() {
+        let (entry, user) = (id.entry.to_i64(), id.user.to_uuid());
+        let row = db.query_opt(CODES_OF_JOIN.sql, &[&concert.concert_id, &entry, &user]).await?;
+        shared = row.map_or_else(KeptCodes::unknown, |row| row.get(0));
+    }
+    Ok(KeptCodes { shared, identity: id.identity, tiers: id.tiers.to_vec() })
 }
 
 /// The concerts on sale for which a buyer with these hashes waits.

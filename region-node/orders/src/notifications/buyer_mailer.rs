@@ -190,7 +190,7 @@ impl BuyerMailer {
         WaitingListMail { entry, shop_url: &self.shop_url, shop_zone: &self.time_zone }
     }
 
-    /// Sends the first mail of an entry in a waiting list.
+    /// Sends a mail about an entry in a waiting list.
     async fn deliver_list_entry(
         &self,
         id: Uuid,
@@ -209,7 +209,11 @@ impl BuyerMailer {
                 let Ok(Some(view)) = self.catalog.find(&entry.concert).await else {
                     return Ok(DeliveryResult::postponed());
                 };
-                self.list_mail(&entry).about_entry(&concert, &view.product_names(&entry.tiers))
+                let (mail, wished) = (self.list_mail(&entry), view.product_names(&entry.tiers));
+                match event {
+                    NotificationEvent::ListPassed => mail.about_passing(&concert, &wished),
+                    _ => mail.about_entry(&concert, &wished),
+                }
             }
         };
         let Some(mail) = mail else { return Ok(DeliveryResult::Obsolete) };
@@ -247,7 +251,11 @@ impl BuyerMailer {
         let Some(entry) = entry else { return Ok(DeliveryResult::Obsolete) };
         let link = self.link(&entry.signed_id, "/draw", &entry.email);
         let mail = draw_mail::write_mail(notification.event, &entry, &link, &self.time_zone);
-        let Some(mail) = mail else { return Ok(DeliveryResult::Obsolete) };
+        let Some(mut mail) = mail else { return Ok(DeliveryResult::Obsolete) };
+        if entry.has_list {
+            let link = self.link(&entry.signed_id, "/waiting-list", &entry.email);
+            draw_mail::invite_to_list(&mut mail, &link);
+        }
         Ok(self.send(notification.notification_id, &entry.email, mail, Vec::new()).await)
     }
 
@@ -391,7 +399,9 @@ impl NotificationSender for BuyerMailer {
             }
             NotificationEvent::AccessCodeRequested => return self.deliver_code(notification).await,
             NotificationEvent::OrderLost => return self.deliver_lost_order(notification).await,
-            NotificationEvent::ListEntered | NotificationEvent::ListCancelled => {
+            NotificationEvent::ListEntered
+            | NotificationEvent::ListCancelled
+            | NotificationEvent::ListPassed => {
                 return self.deliver_list_entry(*notification_id, *event).await;
             }
             NotificationEvent::TicketsHeld => self.apply_discounts(notification).await?,

@@ -2,7 +2,7 @@
 
 use super::sql::draw_entry::MailedEntry;
 use documents::concert_times::VenueClock;
-use documents::mail::{BuyerMail, MailLink, MailedConcert};
+use documents::mail::{BuyerMail, MailInvitation, MailLink, MailedConcert};
 use documents::texts::PageLanguage;
 use jiff::tz::TimeZone;
 use store::notifications::event::NotificationEvent;
@@ -41,6 +41,16 @@ pub(super) fn write_mail(
     })
 }
 
+/// Adds the link that enters the waiting list with the place of the drawn number.
+pub(super) fn invite_to_list(mail: &mut BuyerMail, link: &str) {
+    let language = PageLanguage::or_default(&mail.language);
+    let say = |id| language.say(id).to_plain_text();
+    mail.invitation = Some(MailInvitation {
+        text: format!("{} {}", say("list-why"), say("list-keeps-place")),
+        link: MailLink::new(language, "list-enter", link),
+    });
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -58,6 +68,7 @@ mod tests {
             doors_open_at: None,
             time_zone: None,
             has_card,
+            has_list: false,
             is_decided: false,
             signed_id: "abc".into(),
             email: "ann@example.org".into(),

@@ -57,6 +57,31 @@ impl WaitingListMail<'_> {
         })
     }
 
+    /// The entry's turn has passed. `None` if its buyer has changed it since.
+    pub(super) fn about_passing(
+        &self,
+        concert: &Concert,
+        wished: &[TierName],
+    ) -> Option<BuyerMail> {
+        let (entry, language) =
+            (self.entry, PageLanguage::or_default(&self.entry.language).about(concert));
+        let next = match entry.status {
+            WaitingListStatus::Waiting => "list-passed-stays",
+            WaitingListStatus::Ended => "list-passed-ended",
+            WaitingListStatus::Unconfirmed | WaitingListStatus::Offered => return None,
+        };
+
+        let say = |id: &str| language.say(id).to_plain_text();
+        let url = format!("{}/concerts/{}/waiting-list", self.shop_url, entry.concert);
+        Some(BuyerMail {
+            details: format!("{} × {}", entry.quantity, list_titles(concert, wished)),
+            explanation: format!("{}\n{}", say(&entry.reason?.text_id()), say(next)),
+            button: Some(MailLink::new(language, "list-title", &url)),
+            leave: Some(self.link(language, "leave")),
+            ..BuyerMail::new(language, say("list-passed"), self.head(language, concert))
+        })
+    }
+
     /// The last mail: the concert is cancelled.
     pub(super) fn about_end(&self, concert: &Concert) -> BuyerMail {
         let language = PageLanguage::or_default(&self.entry.language).about(concert);
@@ -84,9 +109,11 @@ impl WaitingListMail<'_> {
         });
 
         let say = |id: &str| language.say(id).to_plain_text();
+        let mut lines = vec![say("list-mail-turn"), deadline.to_plain_text()];
+        lines.extend(self.entry.reason.map(|reason| say(&reason.text_id())));
         BuyerMail {
             details: held.details,
-            explanation: format!("{}\n{}", say("list-mail-turn"), deadline.to_plain_text()),
+            explanation: lines.join("\n"),
             button: Some(MailLink::new(language, "list-open-offer", link)),
             notes: vec![say("list-mail-link")],
             leave: Some(self.link(language, "leave")),

@@ -91,12 +91,7 @@ impl DiscountWriter {
     /// Like [`Self::keep`], for a code that may have a limit.
     #[doc(hidden)]
     pub async fn keep_of_code(&self, concert_id: i32, user: UserHash, access: &CodeAccess) {
-        let stored = |name: &CategoryName| match &access.counted_in {
-            Some(limit) => format!("{name}@{limit}"),
-            None => name.to_string(),
-        };
-        let (source, categories) =
-            (CategorySource::Code, access.prices.iter().map(stored).collect());
+        let (source, categories) = (CategorySource::Code, access.discounts().collect());
         self.write(JoinCategories { source, concert_id, user, categories }).await;
     }
 

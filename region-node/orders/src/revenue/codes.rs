@@ -1,25 +1,35 @@
-//! Records which code a buyer has used, for the revenue by code.
+//! Records which codes a buyer has used, for the revenue by code.
+//!
+//! An order has one key: its folded codes, sorted and joined by `+`. So the rows of the revenue
+//! still add up to its total.
 
-use crate::limits::{CODE_PAUSE, DISCOUNT_BATCH_MAX, DISCOUNT_WAIT, DISCOUNTS_WAITING_MAX};
+use crate::limits::{
+    CODE_PAUSE, CODES_PER_ORDER_MAX, DISCOUNT_BATCH_MAX, DISCOUNT_WAIT, DISCOUNTS_WAITING_MAX,
+};
 use common::logging::LogRateLimit;
 use futures::FutureExt as _;
 use region_api::wire::AccessCode;
 use region_api::{Entry, UserHash};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use store::db::batcher::{BatchLimits, DbBatcher};
 use store::db::statements::statements;
 use store::db::{Db, DbError};
+use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
 statements! {
-    /// An order may be sold before its code arrives.
+    /// An order may be sold before its code arrives. It keeps at most `$5` codes.
     STORE_CODES finds ["ticket_concert_id_entry_number_key(concert_id, entry)"] = "
 WITH stored AS (
     INSERT INTO order_code AS known (concert_id, entry, user_hash, code)
     SELECT * FROM unnest($1::integer[], $2::bigint[], $3::uuid[], $4::text[])
-    ON CONFLICT (concert_id, entry, user_hash) DO UPDATE SET code = excluded.code
-    WHERE known.code <> excluded.code RETURNING concert_id, entry
+    ON CONFLICT (concert_id, entry, user_hash) DO UPDATE SET code = array_to_string(ARRAY(
+        SELECT DISTINCT one COLLATE \"C\"
+        FROM string_to_table(known.code || '+' || excluded.code, '+') one ORDER BY 1 LIMIT $5
+    ), '+')
+    WHERE NOT string_to_array(known.code, '+') @> string_to_array(excluded.code, '+')
+    RETURNING concert_id, entry
 )
 SELECT note_summary_due(s.concert_id, s.entry, NULL) FROM stored s CROSS JOIN LATERAL (
     SELECT FROM ticket t WHERE t.concert_id = s.concert_id AND t.entry = s.entry LIMIT 1
@@ -70,16 +80,21 @@ impl CodeWriter {
 
 async fn store_batch(db: Db, batch: Vec<UsedCode>) -> Result<Vec<()>, DbError> {
     // Sorted, so that the batches of two nodes cannot deadlock.
-    let mut latest = BTreeMap::new();
+    let mut orders: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
     for used in &batch {
-        latest.insert((used.concert_id, used.entry, used.user), AccessCode::fold(&used.typed));
+        let codes = orders.entry((used.concert_id, used.entry, used.user)).or_default();
+        codes.insert(AccessCode::fold(&used.typed));
     }
     let (concerts, entries, users): (Vec<i32>, Vec<i64>, Vec<Uuid>) =
-        latest.keys().copied().collect();
-    let codes: Vec<String> = latest.into_values().collect();
+        orders.keys().copied().collect();
+    let key = |codes: BTreeSet<String>| {
+        Vec::from_iter(codes.into_iter().take(CODES_PER_ORDER_MAX.into())).join("+")
+    };
+    let (codes, most) =
+        (Vec::from_iter(orders.into_values().map(key)), i64::from(CODES_PER_ORDER_MAX));
 
-    while let Err(error) = db.execute(STORE_CODES.sql, &[&concerts, &entries, &users, &codes]).await
-    {
+    let values: [&(dyn ToSql + Sync); 5] = [&concerts, &entries, &users, &codes, &most];
+    while let Err(error) = db.execute(STORE_CODES.sql, &values).await {
         if !error.is_transient() {
             tracing::warn!(%error, "revenue.code_not_stored");
             return Err(error);

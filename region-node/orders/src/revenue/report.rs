@@ -62,8 +62,12 @@ pub async fn load_report(
     for row in db.query(REVENUE_ROWS.sql, &[&ids, &names, &todays, &by.as_str()]).await? {
         let Json(mut row): Json<RevenueRow> = row.try_get(0)?;
         // A code that the concert no longer has stays folded.
-        if let Some(code) = spellings.get(&(row.concert.clone(), row.key.clone())) {
-            row.key.clone_from(code);
+        let spell = |code: &str| {
+            let known = spellings.get(&(row.concert.clone(), code.to_owned()));
+            known.cloned().unwrap_or_else(|| code.to_owned())
+        };
+        if by == RevenueGrouping::Code {
+            row.key = Vec::from_iter(row.key.split('+').map(spell)).join(" + ");
         }
         report.rows.push(row);
     }

@@ -101,10 +101,10 @@ WITH changed AS (
     INSERT INTO order_summary (concert_id, entry, region, sold_at, copied_user, number, tier,
         currency, paid_by, tickets, refunded_tickets, paid, refunded, owed, disputed, shares, code)
     SELECT $1::integer, entry, region, sold_at, copied_user, number, tier, currency, paid_by,
-        tickets, refunded_tickets, paid, refunded, owed, disputed, shares, coalesce((
+        tickets, refunded_tickets, paid, refunded, owed, disputed, shares, concat_ws('+', (
             SELECT c.code FROM order_code c WHERE s.copied_user IS NULL AND c.concert_id = $1
                 AND c.entry = s.entry AND c.user_hash = (given ->> 'user_hash')::uuid),
-            s.code)
+            nullif(s.code, ''))
     FROM jsonb_array_elements($2) given, jsonb_populate_record(NULL::order_summary, given) s
     ON CONFLICT DO NOTHING RETURNING code, shares, 1 AS sign
 )", add_to_revenue!());

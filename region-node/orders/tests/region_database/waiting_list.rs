@@ -94,6 +94,7 @@ fn guest_entry(user: u8, mailbox: u8) -> RequestedListEntry<'static> {
             any_quantity: false,
             identity: None,
         },
+        codes: Vec::new(),
         contact: Contact { name: "Kim".to_owned(), email: format!("fan{mailbox}@example.org") },
         language: "en",
         place_ms: 9,
@@ -145,4 +146,21 @@ async fn confirmations_share_a_transaction_and_leave_one_waiting_entry_for_each_
         FROM list_entry WHERE state = 'waiting'";
     let row = db.query_one(count, &[]).await.unwrap();
     assert_eq!([0, 1, 2].map(|column: usize| row.get::<_, i64>(column)), [3, 2, 4]);
+}
+
+#[tokio::test]
+async fn an_entry_for_tickets_that_only_the_arbiters_have_is_marked_as_on_sale() {
+    let (_database, db) = region_with_sales().await;
+    let empty_slice = "INSERT INTO tier VALUES (1, 1, 'B', 'B', 1000, 'EUR');
+        INSERT INTO quota (concert_id, tier) VALUES (1, 1);
+        INSERT INTO global_stock VALUES (1, 1, 2, false)";
+    db.client().await.unwrap().batch_execute(empty_slice).await.unwrap();
+    let writer = ListEntryWriter::start(db.clone(), 1);
+    for quantity in [2, 3] {
+        let mut entry = RequestedListEntry { has_account: true, ..guest_entry(quantity, quantity) };
+        (entry.join.quantity, entry.join.tiers) = (quantity, [1].into_iter().collect());
+        writer.enter(&entry).await.unwrap();
+    }
+    let marked = "SELECT quantity FROM list_entry WHERE on_sale_until IS NOT NULL";
+    assert_eq!(db.query_one(marked, &[]).await.unwrap().get::<_, i16>(0), 2);
 }

@@ -93,10 +93,13 @@ pub enum NotificationEvent {
     /// A day of a new owner's pass was cancelled.
     #[doc(hidden)]
     OwnerDayCancelled,
+    /// An entry in a waiting list was passed, because its buyer may not have the tickets.
+    #[doc(hidden)]
+    ListPassed,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 27] = [
+    const ALL: [Self; 28] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::ConcertMoved,
@@ -124,6 +127,7 @@ impl NotificationEvent {
         Self::ListCancelled,
         Self::AmountRefunded,
         Self::OwnerDayCancelled,
+        Self::ListPassed,
     ];
 
     /// Name in the database and in logs.
@@ -156,6 +160,7 @@ impl NotificationEvent {
             Self::ListCancelled => "list.cancelled",
             Self::AmountRefunded => "amount.refunded",
             Self::OwnerDayCancelled => "owner.day_cancelled",
+            Self::ListPassed => "list.passed",
         }
     }
 
@@ -189,7 +194,7 @@ impl NotificationEvent {
             Self::TicketsHeld | Self::PaymentReturned | Self::RefundFailed => (true, false),
             Self::DrawLost | Self::DrawReserve | Self::CardRefused => (true, false),
             Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
-            Self::OrderLost | Self::ConcertMessage => (true, false),
+            Self::OrderLost | Self::ConcertMessage | Self::ListPassed => (true, false),
             Self::TicketsVoided | Self::TicketGiven | Self::OwnerReceived => (true, false),
             Self::OwnerGave | Self::OwnerMoved | Self::OwnerVoided | Self::OwnerMessage => {
                 (true, false)

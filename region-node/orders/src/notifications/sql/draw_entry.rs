@@ -14,6 +14,8 @@ statements! {
 SELECT c.concert, c.title, c.venue, c.starts_at, c.ends_at, c.doors_open_at, c.time_zone,
        k.signed_id, k.email, k.language, coalesce(c.address, '') AS address,
        c.settings -> 'translations' AS translations,
+       c.settings ? 'waiting_list_hold_ms' AND c.cancelled_at IS NULL
+           AND coalesce(c.sale_closes_at > now(), true) AS has_list,
        CASE WHEN (c.draw ->> 'save_card')::boolean THEN (
            SELECT saved_at FROM draw_card d WHERE d.draw = c.draw_name AND d.user_hash = e.user_hash
        ) IS NOT NULL END AS has_card,
@@ -41,6 +43,8 @@ pub(crate) struct MailedEntry {
     pub(crate) time_zone: Option<VenueZone>,
     /// Whether the buyer has saved a card; `None` if the draw takes none.
     pub(crate) has_card: Option<bool>,
+    /// The concert has a waiting list, and its sale has not ended.
+    pub(crate) has_list: bool,
     /// It does not wait for tickets any more.
     pub(crate) is_decided: bool,
     /// The reservation id as the buyer has it.
@@ -66,6 +70,7 @@ impl MailedEntry {
             doors_open_at: time("doors_open_at"),
             time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
             has_card: row.get("has_card"),
+            has_list: row.get::<_, Option<bool>>("has_list").unwrap_or_default(),
             is_decided: row.get("is_decided"),
             signed_id: row.get("signed_id"),
             email: row.get("email"),
