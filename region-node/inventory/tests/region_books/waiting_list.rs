@@ -264,9 +264,8 @@ async fn offers_holds_and_more_time_end_with_the_day_of_their_tickets() {
         concert
     };
     let ending_within = |minutes: u32| {
-        format!(
-            "SELECT count(*) FROM reservation WHERE hold_expires_at < now() + interval '{minutes} min'"
-        )
+        let end = format!("now() + interval '{minutes} min'");
+        format!("SELECT count(*) FROM reservation WHERE hold_expires_at < {end}")
     };
     let end = now.plus_ms(3_600_000);
     let region = SaleRegion::new(&day_until(end)).await;
