@@ -3,6 +3,8 @@
 //! Pure: no I/O, no clock, no randomness.
 
 pub mod body;
+#[doc(hidden)]
+pub mod clock_times;
 pub mod limits;
 pub mod money;
 pub mod names;

@@ -105,7 +105,7 @@ impl FromStr for TypedTime {
 }
 
 /// Reads `20:00`, `20:00:00.5` or `8:00 pm`, and returns the text after it.
-fn parse_clock(text: &str) -> Option<(Time, &str)> {
+pub(crate) fn parse_clock(text: &str) -> Option<(Time, &str)> {
     let end = text.find(|letter| !matches!(letter, '0'..='9' | ':' | '.')).unwrap_or(text.len());
     let (hour, minutes) = text[..end].split_once(':')?;
     let (hour, suffix) = (hour.parse::<u8>().ok()?, text[end..].trim_start());
