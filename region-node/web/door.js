@@ -153,11 +153,13 @@ function remember(ticket, admission) {
  */
 function findDay(tier) {
   const windows = Object.hasOwn(list.windows ?? {}, tier) ? list.windows[tier] : [], now = Date.now();
-  const begun = windows.filter(({ from }) => Date.parse(from) <= now);
-  const start = Math.max(...begun.map(({ from }) => Date.parse(from)));
+  /** @type {{ from: string, day: number | string }[]} */
+  const days = list.days?.[tier]?.[0] ? list.days[tier] : windows.map(({ from }) => ({ from, day: from }));
+  /** @param {number} at */
+  const dayOf = at => (days.filter(({ from }) => Date.parse(from) <= at).pop() ?? days[0])?.day;
   return {
-    isOpen: !windows.length || begun.some(({ until }) => now < Date.parse(until)),
-    isToday: at => Date.parse(at) >= start,
+    isOpen: !windows.length || windows.some(it => Date.parse(it.from) <= now && now < Date.parse(it.until)),
+    isToday: at => !!at && dayOf(Date.parse(at)) === dayOf(now),
   };
 }
 

@@ -27,8 +27,8 @@ use uuid::Uuid;
 const RESERVATIONS: u64 = 200_000;
 /// Connections of the program with row locks.
 const CONNECTIONS: usize = 8;
-/// The longest train. Its trips have 7 legs on average.
-const STOPS: usize = 20;
+/// The longest train. Its trips have 15 legs on average.
+const STOPS: usize = 45;
 /// Time limit for the allocator.
 const DECIDED_WITHIN: Duration = Duration::from_secs(120);
 
@@ -89,7 +89,7 @@ pub(super) async fn run_with_train(options: &BenchOptions) -> Result<Vec<BenchRe
     }
     let name = "decisions of a train, beside a plain concert";
     let result = BenchResult::with_baseline("allocate", name, "1/s", &rounds);
-    Ok(vec![result.with_limit(BenchLimit::AtLeast(0.333))])
+    Ok(vec![result.with_limit(BenchLimit::AtLeast(0.2))])
 }
 
 async fn create_plain(region: &BenchRegion) -> Result<JoinRequests> {

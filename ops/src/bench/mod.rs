@@ -139,7 +139,7 @@ pub struct BenchOptions {
     /// halls
     #[arg(long)]
     pub seats: bool,
-    /// Compare `allocate` for all trips of a train with 20 stops to a plain concert
+    /// Compare `allocate` for all trips of a train with 45 stops to a plain concert
     #[arg(long, conflicts_with = "seats")]
     #[doc(hidden)]
     pub train: bool,

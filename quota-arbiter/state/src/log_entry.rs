@@ -33,6 +33,7 @@ static NEWER_SETTINGS: LazyLock<String> = LazyLock::new(|| {
     let names = ConcertSetting::newer().map(|it| format!("{} (format {})", it.name, it.format));
     let others = [
         "a cancelled tier (format 12)",
+        "stop_times, a corrected or repeated stop, and more than 20 stops (format 12)",
         "passes, stops, classes, admits_from and the limit of a code (format 11)",
         "personal_codes (format 10)",
         "seat maps with from_middle (format 10)",

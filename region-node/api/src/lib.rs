@@ -59,6 +59,8 @@ pub use common_api::{search_text, title, typed_time, venue_zone};
 
 // Shared by all interfaces; to be named as `common_api` in new code.
 pub use code_table::{CodeAccess, CodeTable, PersonalCode};
+#[doc(hidden)]
+pub use common_api::clock_times;
 pub use common_api::{
     BodyError, Code, Currency, InvalidField, Money, Problem, SideEffects, Timestamp,
 };

@@ -12,11 +12,14 @@ pub const TIERS_PER_REQUEST_MAX: usize = 8;
 pub const TIERS_PER_CONCERT_MAX: usize = 64;
 /// Passes of one concert. Their numbers are 64..=127, and take one byte in an id.
 pub const PASSES_PER_CONCERT_MAX: usize = 64;
-/// Stops of a train. The legs of all its classes must fit into [`TIERS_PER_CONCERT_MAX`].
-pub const STOPS_MAX: usize = 20;
-/// Classes of a train, for the same reason.
+/// Stops of a train: they make 990 trips in a class, and each has a row in the database. The legs
+/// of all classes must also fit into [`TIERS_PER_CONCERT_MAX`].
+pub const STOPS_MAX: usize = 45;
+/// Stops of a train in format 11.
+pub(crate) const FORMAT_11_STOPS_MAX: usize = 20;
+/// Classes of a train. They share the tiers with its legs.
 pub const CLASSES_MAX: usize = 3;
-/// Name of a class: with `-19-20` it is the longest name of a tier.
+/// Name of a class: with `-44-45` it is the longest name of a tier.
 pub const CLASS_NAME_MAX_CHARS: usize = 10;
 /// A stop, or the title of a class: three of them make the title of a trip.
 pub const STOP_MAX_CHARS: usize = 60;

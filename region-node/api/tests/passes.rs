@@ -1,4 +1,4 @@
-//! The fields of format 11: passes, windows and trains, and the table of products.
+//! The fields of formats 11 and 12: passes, windows and trains, and the table of products.
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -30,6 +30,20 @@ fn class(name: &str) -> Value {
 fn train() -> Value {
     json!({"title": "T", "sale_opens_at": "2031-01-01T00:00:00Z",
         "stops": ["Köln", "Halle, Saale", "Wien – Mitte", "北京"], "classes": [class("second")]})
+}
+
+fn stops(count: usize) -> Value {
+    (1..=count).map(|number| format!("Stop {number}")).collect()
+}
+
+fn june(day_and_time: &str) -> Value {
+    json!(format!("2031-06-{day_and_time}:00Z"))
+}
+
+fn timed_train() -> Value {
+    let times = json!(["06T22:00", "06T23:00", "07T00:30", "07T02:00"].map(june));
+    let changes = [("/stop_times", times), ("/time_zone", json!("UTC")), ("/venue", json!("Hbf"))];
+    changes.into_iter().fold(train(), with)
 }
 
 fn parse(definition: &Value) -> Result<ConcertDefinition, BodyError> {
@@ -64,7 +78,7 @@ fn a_pass_has_the_pools_and_windows_of_its_tiers_in_their_order() {
 #[test]
 fn every_trip_of_the_largest_train_has_one_name_and_one_number() {
     let mut largest = train();
-    largest["stops"] = (1..=20).map(|number| format!("Stop {number}")).collect();
+    largest["stops"] = stops(20);
     largest["classes"] = json!([class("a"), class("a-1"), class("ten-letter")]);
     let definition = parse(&largest).unwrap();
     let (products, shown) = (Products::new(&definition), public(&definition));
@@ -82,6 +96,105 @@ fn every_trip_of_the_largest_train_has_one_name_and_one_number() {
     let numbers = ["a-1-3", "a-2-4", "a-1-1-2"].map(|name| products.named(name).unwrap().number);
     assert_eq!(numbers, [128, 146, 19]);
     assert_eq!(products.get(640).unwrap().pools, [55, 56]);
+}
+
+#[test]
+fn a_line_has_as_many_stops_as_its_legs_fit_into_the_tiers_and_may_end_where_it_began() {
+    for (classes, most) in [(1, 45), (2, 33), (3, 22)] {
+        let classes = ["ten-letter", "b", "c"][..classes].iter().map(|it| class(it)).collect();
+        let line = |count| {
+            parse(&with(
+                with(train(), ("/classes", Value::clone(&classes))),
+                ("/stops", stops(count)),
+            ))
+        };
+        let longest = line(most).unwrap();
+        assert!(longest.product_named(&format!("ten-letter-{}-{most}", most - 2)).is_some());
+        assert_eq!(longest.format_version(), 12);
+        assert!(line(most + 1).unwrap_err().to_string().ends_with(&most.to_string()));
+    }
+    let circle = parse(&with(train(), ("/stops", json!(["A", "B", "A"])))).unwrap();
+    assert_eq!(circle.product_named("second-1-3").unwrap().body.title, "A – A, second");
+    assert_eq!((circle.format_version(), parse(&train()).unwrap().format_version()), (12, 11));
+}
+
+#[test]
+fn a_stop_can_be_corrected_but_not_moved() {
+    let before = parse(&train()).unwrap();
+    let changed = |first: &str, second: &str| {
+        let stops = json!([first, second, before.stops[2], before.stops[3]]);
+        let mut changed = parse(&with(stored_train(), ("/stops", stops))).unwrap();
+        assert!(changed.check_change(&before).is_err(), "a log of format 11 keeps its meaning");
+        changed.note_corrected_stops(&before);
+        changed
+    };
+    let corrected = changed("Köln Hbf", "Halle, Saale");
+    assert_eq!((corrected.check_change(&before), corrected.format_version()), (Ok(()), 12));
+    assert_eq!(corrected.tiers[0].title, "Köln Hbf – Halle, Saale, second");
+    assert!(corrected.import_warnings(Some(&before))[0].contains("Köln Hbf instead of Köln"));
+    assert!(changed("Halle, Saale", "Köln").check_change(&before).is_err());
+}
+
+#[test]
+fn a_ticket_has_the_times_the_place_and_the_deadlines_of_its_own_day_or_trip() {
+    let festival = with(festival(), ("/starts_at", june("06T14:00")));
+    let untimed = with(train(), ("/starts_at", june("06T22:00")));
+    // Start, end, end of the sale, end of returns, and that with a deadline on the 7th at 0:00.
+    for (definition, name, venue, expected) in [
+        (&festival, "fri", "", "06T10:00 06T23:00 06T23:00 06T10:00 06T10:00"),
+        (&festival, "sat", "", "07T10:00 07T23:00 07T23:00 07T10:00 07T00:00"),
+        (&festival, "weekend", "", "06T10:00 07T23:00 06T23:00 06T10:00 06T10:00"),
+        (&timed_train(), "second-1-3", "Hbf", "06T22:00 07T00:30 06T22:00 06T22:00 06T22:00"),
+        (
+            &timed_train(),
+            "second-2-4",
+            "Halle, Saale",
+            "06T23:00 07T02:00 06T23:00 06T23:00 06T23:00",
+        ),
+        (
+            &timed_train(),
+            "second-3-4",
+            "Wien – Mitte",
+            "07T00:30 07T02:00 07T00:30 07T00:30 07T00:00",
+        ),
+        (&untimed, "second-3-4", "", "06T22:00 - - 06T22:00 07T00:00"),
+    ] {
+        let definition = parse(definition).unwrap();
+        let (shown, product) = (public(&definition), definition.product_named(name).unwrap());
+        let schedule = shown.ticket_schedule(name);
+        let returns =
+            [None, "2031-06-07T00:00:00Z".parse().ok()].map(|it| schedule.returns_end(it));
+        let times =
+            [schedule.starts_at, schedule.ends_at, product.sale_ends_at, returns[0], returns[1]];
+        let times =
+            times.map(|at| at.map_or("-".to_owned(), |at| at.to_string()[8..16].to_owned()));
+        assert_eq!(
+            (schedule.venue.as_str(), times.join(" ").as_str()),
+            (venue, expected),
+            "{name}"
+        );
+        assert_eq!(definition.own_times(&product), schedule.own);
+        assert_eq!(shown.product(name).unwrap().sale_closes_at, product.sale_ends_at);
+    }
+    let train = parse(&timed_train()).unwrap();
+    let ends = [train.sale_ends_at(), train.end_of_all_days()];
+    assert_eq!(ends, [2, 3].map(|stop| Some(train.stop_times[stop])));
+}
+
+#[test]
+fn a_forgotten_window_and_windows_that_stay_behind_a_new_start_get_a_warning() {
+    let before = parse(&with(festival(), ("/starts_at", june("06T14:00")))).unwrap();
+    let mut delayed = before.clone();
+    let [new, now] = ["16", "11"].map(|hour| format!("2031-06-06T{hour}:00:00Z").parse().unwrap());
+    delayed.move_start(new, true, now);
+    assert!(delayed.import_warnings(Some(&before))[0].contains("admits_from: stays for all"));
+
+    let mut forgotten = before.clone();
+    (forgotten.tiers[1].admits_from, forgotten.tiers[1].admits_until) = (None, None);
+    assert!(forgotten.import_warnings(None)[0].contains("is missing for sat, so weekend admits"));
+    assert!(forgotten.likely_mistakes(Some(&forgotten)).is_empty());
+    forgotten.tiers[1].hidden = true;
+    assert!(forgotten.likely_mistakes(None).is_empty(), "a hidden tier only counts passes");
 }
 
 #[test]
@@ -189,10 +302,10 @@ fn an_impossible_pass_or_window_is_refused_with_its_field() {
 #[test]
 fn an_impossible_train_is_refused_with_its_field() {
     let changes = vec![
-        ("/stops", json!(["A"]), "stops: a train needs 2 to 20"),
-        ("/stops", json!(vec!["A"; 21]), "stops: a train needs 2 to 20"),
+        ("/stops", json!(["A"]), "stops: a train needs 2 to 45"),
+        ("/stops", stops(46), "stops: a train needs 2 to 45"),
         ("/stops", json!(["A", " "]), "stops[1]: must have"),
-        ("/stops", json!(["A", "B", "A"]), "stops[2]: A is named twice"),
+        ("/stops", json!(["A", "B", "B"]), "stops[2]: B is named twice"),
         ("/stops", json!(["A", "B", "C"]), "tiers[2].tier: second-3-4 is named like a trip"),
         ("/stops", json!(["A", "B", "C", "D"]), "stops: must stay Köln"),
         ("/classes", json!([]), "classes: a train needs 1 to 3"),
@@ -206,6 +319,15 @@ fn an_impossible_train_is_refused_with_its_field() {
         ("/trip_prices", json!({"second-1-3": euros(1)}), "trip_prices.second-1-3"),
     ];
     assert_refused(&stored_train(), changes);
+
+    let backwards = ["06T22:00", "06T21:59", "07T00:30", "07T02:00"].map(june);
+    let changes = vec![
+        ("/stop_times", json!([june("06T22:00")]), "stop_times: has 1 times for 4 stops"),
+        ("/stop_times", json!(backwards), "stop_times: the time of Halle, Saale is before"),
+        ("/starts_at", june("06T21:00"), "stop_times: must begin with the start"),
+        ("/time_zone", Value::Null, "stop_times: needs the time zone"),
+    ];
+    assert_refused(&timed_train(), changes);
 }
 
 proptest! {

@@ -6,7 +6,8 @@
 use jiff::ZonedDateTime;
 use jiff::tz::TimeZone;
 use region_api::venue_zone::{venue_time, zone_label};
-use region_api::wire::{AdmissionWindow, Concert};
+use region_api::wire::Concert;
+use region_api::wire::ticket_schedule::{OwnTimes, TicketSchedule};
 use region_api::{Timestamp, VenueZone};
 
 use crate::texts::{HtmlText, PageLanguage, clock_time};
@@ -58,15 +59,36 @@ impl VenueClock<'_> {
         self.schedule_of(concert.starts_at, concert.ends_at, concert.doors_open_at)
     }
 
-    /// A line for each window in which the tickets of a tier or pass admit.
+    /// A line for each window of a ticket, or one for its trip. None if it has the concert's times.
     #[doc(hidden)]
-    pub fn validity(self, concert: &Concert, tier: &str) -> Vec<HtmlText> {
-        let mut windows = windows_of(concert, tier);
-        if windows.len() > LISTED_WINDOWS_MAX {
-            windows = Vec::from_iter(admission_span(concert, tier));
+    pub fn own_lines(self, schedule: &TicketSchedule) -> Vec<HtmlText> {
+        let Some(own) = &schedule.own else { return Vec::new() };
+        let (id, spans) = match own {
+            OwnTimes::Windows(all) if all.len() <= LISTED_WINDOWS_MAX => {
+                ("pass-valid", all.clone())
+            }
+            OwnTimes::Windows(_) => ("pass-valid", Vec::from_iter(own.span())),
+            OwnTimes::Trip { times, .. } => ("trip-times", vec![*times]),
+        };
+        let doors = schedule.doors_open_at;
+        let times = spans.iter().filter_map(|it| self.times(Some(it.from), Some(it.until), doors));
+        times.map(|when| self.language.fill(id, [("when", when.into())])).collect()
+    }
+
+    /// These lines, or else the times of the concert.
+    #[doc(hidden)]
+    pub fn lines(self, schedule: &TicketSchedule) -> Vec<HtmlText> {
+        let TicketSchedule { starts_at, ends_at, doors_open_at, .. } = *schedule;
+        match schedule.own {
+            Some(_) => self.own_lines(schedule),
+            None => Vec::from_iter(self.schedule_of(starts_at, ends_at, doors_open_at)),
         }
-        let times = windows.iter().filter_map(|it| self.times(Some(it.from), Some(it.until), None));
-        times.map(|when| self.language.fill("pass-valid", [("when", when.into())])).collect()
+    }
+
+    /// The same in one line.
+    #[doc(hidden)]
+    pub fn line(self, schedule: &TicketSchedule) -> Option<HtmlText> {
+        self.lines(schedule).into_iter().reduce(|all, next| HtmlText::joined(&all, " · ", &next))
     }
 
     /// Like [`Self::schedule`], from the times alone.
@@ -102,17 +124,6 @@ impl VenueClock<'_> {
         }
         Some(text)
     }
-}
-
-fn windows_of(concert: &Concert, tier: &str) -> Vec<AdmissionWindow> {
-    concert.product(tier).map(|it| it.admission_windows()).unwrap_or_default()
-}
-
-/// The time from the first window of a tier or pass to its last. `None` if it always admits.
-#[doc(hidden)]
-pub fn admission_span(concert: &Concert, tier: &str) -> Option<AdmissionWindow> {
-    let windows = windows_of(concert, tier).into_iter();
-    windows.reduce(|span, next| AdmissionWindow { until: span.until.max(next.until), ..span })
 }
 
 #[cfg(test)]

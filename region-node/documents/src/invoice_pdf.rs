@@ -199,6 +199,7 @@ mod tests {
                 time_zone: None,
                 tier: "Balcony ".repeat(20),
                 train: false,
+                own_departure: false,
             },
             vat_rate: "19".parse().unwrap(),
             vat_exemption: String::new(),

@@ -45,7 +45,10 @@ impl InvoiceView {
             }
             InvoiceKind::CreditNote => ("credit-note", "credit-note-is-paid"),
         };
-        let when = clock.schedule_of(concert.starts_at, None, None);
+        let when = match concert.starts_at.filter(|_| concert.own_departure) {
+            Some(departure) => Some(language.day_and_time(&clock.local(departure))),
+            None => clock.schedule_of(concert.starts_at, None, None),
+        };
         let venue = (!concert.venue.is_empty()).then(|| HtmlText::escape(&concert.venue));
         let lines = invoice.lines.iter().map(|line| line_row(language, invoice, line));
         let exemption = invoice.vat_exemption.lines();

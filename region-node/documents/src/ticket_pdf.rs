@@ -9,6 +9,7 @@ use krilla::metadata::Metadata;
 use krilla::page::PageSettings;
 use region_api::Money;
 use region_api::wire::ticket::TicketStatus;
+use region_api::wire::ticket_schedule::TicketSchedule;
 use region_api::wire::{Concert, Ticket};
 
 use crate::concert_times::VenueClock;
@@ -83,18 +84,9 @@ impl TicketPdf {
         VenueClock { language, zone: self.concert.time_zone.as_ref(), shop_zone: &self.time_zone }
     }
 
-    /// A line for each window of the tickets, which have one tier.
-    #[doc(hidden)]
-    pub fn validity(&self) -> Vec<HtmlText> {
-        let tier = self.tickets.first().map_or("", |ticket| ticket.tier.as_str());
-        self.clock().validity(&self.concert, tier)
-    }
-
-    /// These lines as one, or else the times of the concert.
-    pub(crate) fn schedule(&self) -> Option<HtmlText> {
-        let days = self.validity().into_iter();
-        let days = days.reduce(|first, next| HtmlText::joined(&first, " · ", &next));
-        days.or_else(|| self.clock().schedule(&self.concert))
+    /// The times and the place of the tickets, which have one tier.
+    pub(crate) fn schedule(&self) -> TicketSchedule {
+        self.concert.ticket_schedule(self.tickets.first().map_or("", |it| it.tier.as_str()))
     }
 
     fn write(&self, state: &OrderState) -> Result<Vec<u8>, TicketPdfError> {
@@ -148,7 +140,8 @@ impl TicketPdf {
     }
 
     fn order_texts(&self, language: &PageLanguage) -> OrderTexts {
-        let day = self.schedule().map(|text| text.to_plain_text());
+        let schedule = self.schedule();
+        let day = self.clock().line(&schedule).map(|text| text.to_plain_text());
         let seller = self.seller.sold_by(language).map(|text| text.to_plain_text());
         let number = self.tickets.first().and_then(|it| name_order(language, &it.reservation));
         let number = number.map(|text| text.to_plain_text());
@@ -157,8 +150,8 @@ impl TicketPdf {
             title: ShapedText::new(&self.concert.title, Bold, language),
             seller: ShapedText::new(&seller.unwrap_or_default(), Regular, language),
             day: ShapedText::new(&day.unwrap_or_default(), Regular, language),
-            address: ShapedText::new(&self.concert.address, Regular, language),
-            venue: ShapedText::new(&self.concert.venue, Regular, language),
+            address: ShapedText::new(&schedule.address, Regular, language),
+            venue: ShapedText::new(&schedule.venue, Regular, language),
             buyer: ShapedText::new(self.buyer.as_deref().unwrap_or_default(), Regular, language),
         }
     }

@@ -241,6 +241,7 @@ impl TicketService {
             void,
             used,
             windows: BTreeMap::new(),
+            days: BTreeMap::new(),
             transferred: BTreeMap::new(),
             unreachable: Vec::new(),
             legacy_digests: Vec::new(),
@@ -330,12 +331,20 @@ impl TicketService {
     ) -> Result<TicketCheckAnswer, DbError> {
         // The check-in decides, also about a ticket whose order cannot be read.
         let sold = self.load(code.ticket).await.ok().flatten();
-        if sold.as_ref().is_none_or(|it| it.used_at.is_some() && days::is_in_force(it, &code)) {
-            self.end_earlier_day(&code, days).await?;
+        let mut used_before = None;
+        if sold.as_ref().is_none_or(|it| days::is_in_force(it, &code)) {
+            used_before = self.find_use_of_resumed_day(code.ticket, days).await?;
+            if used_before.is_none() {
+                self.end_earlier_day(&code, sold.as_ref(), days).await?;
+            }
         }
         let seat = self.seat_for_door(sold.as_ref()).await;
         let line = sold.and_then(|sold| sold.line).unwrap_or_default();
-        let used = match self.check_in_own(&code, scan).await? {
+        let own = match used_before {
+            Some(at) => CheckInResult::AlreadyUsed(at),
+            None => self.check_in_own(&code, scan).await?,
+        };
+        let used = match own {
             CheckInResult::Unknown if self.has_copy(&code).await? => {
                 let holder = Uuid::from_bytes(code.holder);
                 ticket_copies::check_in_holder(&self.db, code.ticket, holder, scan).await?

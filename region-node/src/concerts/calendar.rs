@@ -3,11 +3,11 @@
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use common::http::Refusal;
-use documents::concert_times::admission_span;
 use http::HeaderValue;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::request::Parts;
 use region_api::Timestamp;
+use region_api::wire::ticket_schedule::TicketSchedule;
 use region_api::wire::{Concert, ConcertState};
 use sha2::{Digest as _, Sha256};
 use std::sync::Arc;
@@ -28,7 +28,7 @@ const LENGTH_DEFAULT_MS: u64 = 3 * 3_600_000;
 const SEQUENCE_START_S: u64 = 1_577_836_800;
 
 /// `GET /concerts/{concert}/calendar.ics`, with `?lang=` for translated texts, and `tier=` for the
-/// days of a tier or pass.
+/// times and the place of a tier, pass or trip.
 pub(crate) async fn get_calendar_entry(
     State(app): State<Arc<AppState>>,
     PathParam(name): PathParam,
@@ -36,19 +36,19 @@ pub(crate) async fn get_calendar_entry(
 ) -> Result<Response, Refusal> {
     let view = lookup::find_public_concert(&app, &name).await?;
     let language = query_value(&parts, "lang").unwrap_or_default();
-    let mut concert = view.concert(app.catalog.now_ms()).translated(&language);
-    if let [first, .., last] = concert.stops.as_slice() {
-        // The times are those of the whole route.
+    // With hidden tiers, because their owners need their times too.
+    let mut concert = view.whole_concert(app.catalog.now_ms()).translated(&language);
+    let tier = query_value(&parts, "tier").unwrap_or_default();
+    let schedule = concert.ticket_schedule(&tier);
+    let trip = concert.train().trip(&tier).filter(|_| schedule.is_trip());
+    if let [first, .., last] = trip.map_or(&concert.stops[..], |it| &concert.stops[it.from..=it.to])
+    {
         concert.title = format!("{} ({first} – {last})", concert.title);
     }
-    let mut subject = concert.concert.to_string();
-    if let Some(tier) = query_value(&parts, "tier")
-        && let Some(span) = admission_span(&concert, &tier)
-    {
-        (concert.starts_at, concert.ends_at) = (Some(span.from), Some(span.until));
-        subject = format!("{subject} {tier}");
-    }
-    let starts_at = concert.starts_at.ok_or_else(|| Refusal::not_found("date"))?;
+    let subject = match schedule.own {
+        Some(_) => format!("{} {tier}", concert.concert),
+        None => concert.concert.to_string(),
+    };
     let headers = [
         (CONTENT_TYPE, HeaderValue::from_static("text/calendar; charset=utf-8")),
         (CACHE_CONTROL, HeaderValue::from_static("public, max-age=60")),
@@ -58,8 +58,8 @@ pub(crate) async fn get_calendar_entry(
     let id = entry_id(&shop, &subject);
     let revised_at = view.parts().concert.revised_at;
     let picture = app.pages.brand.picture_of(&concert, &app.public_url);
-    let entry = calendar_entry(&concert, id, starts_at, revised_at, &app.public_url, picture);
-    Ok((headers, entry).into_response())
+    let entry = calendar_entry(&concert, &schedule, id, revised_at, &app.public_url, picture);
+    Ok((headers, entry.ok_or_else(|| Refusal::not_found("date"))?).into_response())
 }
 
 /// Must be unique worldwide, or one shop's entry replaces another's (RFC 5545, 3.8.4.7).
@@ -68,26 +68,29 @@ fn entry_id(shop: &str, concert: &str) -> Uuid {
     uuid::Builder::from_custom_bytes(std::array::from_fn(|index| digest[index])).into_uuid()
 }
 
+/// `None` without a date.
 fn calendar_entry(
     concert: &Concert,
+    schedule: &TicketSchedule,
     id: Uuid,
-    starts_at: Timestamp,
     revised_at: Timestamp,
     site: &str,
     picture: Option<String>,
-) -> String {
+) -> Option<String> {
+    let TicketSchedule { venue, address, .. } = schedule;
+    let starts_at = schedule.starts_at?;
     let compact = |at: Timestamp| {
         let digits: String = at.to_string().chars().filter(|c| !"-:".contains(*c)).collect();
         format!("{}Z", digits.split('.').next().unwrap_or_default())
     };
     let (name, title) = (&concert.concert, escape(&concert.title));
-    let separator = if concert.venue.is_empty() || concert.address.is_empty() { "" } else { ", " };
-    let place = escape(&format!("{}{separator}{}", concert.venue, concert.address));
+    let separator = if venue.is_empty() || address.is_empty() { "" } else { ", " };
+    let place = escape(&format!("{venue}{separator}{address}"));
     let texts = paragraphs(&concert.description).into_iter().map(|lines| lines.join("\n"));
     let description = texts.reduce(|above, below| format!("{above}\n\n{below}"));
-    let ends_at = concert.ends_at.unwrap_or(starts_at.plus_ms(LENGTH_DEFAULT_MS));
+    let ends_at = schedule.ends_at.unwrap_or(starts_at.plus_ms(LENGTH_DEFAULT_MS));
     let status = if concert.state == ConcertState::Cancelled { "CANCELLED" } else { "CONFIRMED" };
-    [
+    let lines = [
         "BEGIN:VCALENDAR",
         "VERSION:2.0",
         "PRODID:-//Boxoffice//EN",
@@ -111,7 +114,8 @@ fn calendar_entry(
     .into_iter()
     .filter(|line| !line.is_empty())
     .map(fold)
-    .collect()
+    .collect();
+    Some(lines)
 }
 
 fn escape(text: &str) -> String {

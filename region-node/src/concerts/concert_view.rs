@@ -5,6 +5,7 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::texts::{HtmlText, PageLanguage};
+use region_api::wire::ticket_schedule::TicketSchedule;
 use region_api::wire::{Concert, ConcertState, ConcertTier, TierAvailability};
 use region_api::{TierName, Timestamp};
 
@@ -52,10 +53,22 @@ pub(crate) struct ConcertFacts {
 
 impl ConcertFacts {
     pub(crate) fn new(request: &PageRequest<'_>, concert: &Concert) -> Self {
+        Self::of_ticket(request, concert, None)
+    }
+
+    /// Like [`Self::new`], with the times and the place of the buyer's tickets, if there are any.
+    pub(crate) fn of_ticket(
+        request: &PageRequest<'_>,
+        concert: &Concert,
+        tier: Option<&TierName>,
+    ) -> Self {
         let path = format!("/concerts/{}", concert.concert);
-        let day = request.venue_clock(concert).schedule(concert);
-        let venue = (!concert.venue.is_empty()).then(|| HtmlText::escape(&concert.venue));
-        let address = (!concert.address.is_empty()).then(|| HtmlText::escape(&concert.address));
+        let schedule = schedule_for(concert, tier);
+        let lines = request.venue_clock(concert).lines(&schedule).into_iter();
+        let day = lines.reduce(|all, line| HtmlText::joined(&all, "<br>", &line));
+        let venue = (!schedule.venue.is_empty()).then(|| HtmlText::escape(&schedule.venue));
+        let address = (!schedule.address.is_empty()).then(|| HtmlText::escape(&schedule.address));
+        let (calendar, tag) = (format!("{path}/calendar.ics"), &request.language().tag);
         let joined = |parts: &[&Option<HtmlText>], separator: &str| {
             let parts = parts.iter().copied().flatten().cloned();
             let text = parts.reduce(|left, right| HtmlText::joined(&left, separator, &right));
@@ -68,36 +81,27 @@ impl ConcertFacts {
             title: concert.title.clone(),
             link: request.link(&path),
             when_and_where: joined(&[&day, &venue], "<br>"),
-            address: concert.address.clone(),
-            map_link: map_link(&concert.address),
+            address: schedule.address.clone(),
+            map_link: map_link(&schedule.address),
             poster: Poster::of(request, concert),
             summary: joined(&[&day, &venue, &address], ", "),
-            calendar: day.is_some().then(|| match concert.translations.is_empty() {
-                true => format!("{path}/calendar.ics"),
-                false => format!("{path}/calendar.ics?lang={}", request.language().tag),
+            calendar: day.is_some().then(|| match tier.filter(|_| schedule.own.is_some()) {
+                Some(tier) => format!("{calendar}?lang={tag}&tier={tier}"),
+                None if concert.translations.is_empty() => calendar,
+                None => format!("{calendar}?lang={tag}"),
             }),
             notice: concert.notice.clone(),
-            terms: TicketTerms::of(request, concert),
+            terms: TicketTerms::of(request, concert, tier.map(|_| &schedule)),
             has_seats: concert.tiers.iter().any(|tier| tier.seated),
             has_seat_choice: concert.seat_choice.is_some_and(|mode| mode.is_for_buyers()),
             path,
         }
     }
+}
 
-    /// Like [`Self::new`], with the days of a ticket's tier in place of the concert's.
-    pub(crate) fn of_ticket(request: &PageRequest<'_>, concert: &Concert, tier: &str) -> Self {
-        let mut facts = Self::new(request, concert);
-        let mut lines = request.venue_clock(concert).validity(concert, tier).into_iter();
-        if let Some(first) = lines.next() {
-            let venue = (!concert.venue.is_empty()).then(|| HtmlText::escape(&concert.venue));
-            facts.when_and_where =
-                lines.chain(venue).fold(first, |all, it| HtmlText::joined(&all, "<br>", &it));
-            let (path, tag) = (&facts.path, &request.language().tag);
-            facts.calendar =
-                facts.calendar.map(|_| format!("{path}/calendar.ics?lang={tag}&tier={tier}"));
-        }
-        facts
-    }
+/// The times and the place of a ticket, or of the concert for a buyer who has none.
+pub(crate) fn schedule_for(concert: &Concert, tier: Option<&TierName>) -> TicketSchedule {
+    tier.map_or_else(|| concert.schedule(), |tier| concert.ticket_schedule(tier.as_str()))
 }
 
 /// A small ticket in a list that leads to a concert or a reservation.
@@ -129,8 +133,12 @@ pub(crate) struct RowDate {
 }
 
 impl RowDate {
-    pub(crate) fn of(request: &PageRequest<'_>, concert: &Concert) -> Option<Self> {
-        let at = concert.starts_at?;
+    pub(crate) fn of(
+        request: &PageRequest<'_>,
+        concert: &Concert,
+        tier: Option<&TierName>,
+    ) -> Option<Self> {
+        let at = schedule_for(concert, tier).starts_at?;
         let text = request.language().moment("day-of-row", &request.venue_time(concert, at));
         Some(Self { at, text })
     }
@@ -191,7 +199,7 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
     };
     ListRow {
         state,
-        date: RowDate::of(request, concert),
+        date: RowDate::of(request, concert, None),
         poster: None,
         link: Some(request.link(&format!("/concerts/{}", concert.concert))),
         title: HtmlText::escape(&concert.title),

@@ -50,7 +50,7 @@ pub(super) fn tier_notes(
         let titles = Vec::from_iter(tier.takes.iter().map(|it| product_title(concert, it)));
         language.fill("pass-includes", [("tiers", (&titles.join(" + ")).into())])
     });
-    let days = clock.validity(concert, tier.tier.as_str());
+    let days = clock.own_lines(&concert.ticket_schedule(tier.tier.as_str()));
     let kind = if tier.wheelchair { "seats-wheelchair" } else { "seats-numbered" };
     let seats = tier.seated.then(|| language.say(kind));
     let fee = tier.fee.filter(|fee| *fee > 0).map(|amount| {

@@ -1,8 +1,8 @@
 //! What buyers can do with a ticket that they do not need: return it, or transfer it. Pure.
 
 use documents::texts::HtmlText;
-use orders::payments::refunds::returns::returns_end;
 use region_api::Timestamp;
+use region_api::wire::ticket_schedule::TicketSchedule;
 use region_api::wire::{Concert, ConcertState};
 
 use crate::pages::frame::{PageFrame, PageRequest};
@@ -17,7 +17,12 @@ pub(crate) struct TicketTerms {
 }
 
 impl TicketTerms {
-    pub(super) fn of(request: &PageRequest<'_>, concert: &Concert) -> Self {
+    /// `ticket` is the schedule of one ticket; without it, the terms are those of all tickets.
+    pub(super) fn of(
+        request: &PageRequest<'_>,
+        concert: &Concert,
+        ticket: Option<&TicketSchedule>,
+    ) -> Self {
         let has_terms = concert.transferable
             || concert.refundable_if_wanted
             || concert.refundable_until.is_some();
@@ -30,8 +35,16 @@ impl TicketTerms {
             let time = request.venue_clock(concert).sale_moment("day-and-time", at);
             language.fill(id, [("time", time.into())])
         };
-        let end = returns_end(concert).filter(|_| concert.refundable);
+        let has_many_ends = concert.refundable && ticket.is_none() && concert.has_own_times();
+        let end = match ticket {
+            _ if has_many_ends => concert.refundable_until,
+            Some(ticket) => ticket.returns_end(concert.refundable_until),
+            None => concert.schedule().returns_end(concert.refundable_until),
+        };
+        let end = end.filter(|_| concert.refundable);
         let returns = match end {
+            Some(at) if has_many_ends => with_time("ticket-terms-return-own-until", at),
+            None if has_many_ends => language.say("ticket-terms-return-own"),
             Some(at) => with_time("ticket-terms-return-until", at),
             None if concert.refundable => language.say("ticket-terms-return"),
             None => language.say("ticket-terms-return-never"),

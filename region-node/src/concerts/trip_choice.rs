@@ -2,8 +2,8 @@
 //!
 //! A page offers one trip, whose classes take the place of a concert's tiers.
 
-use region_api::TierName;
 use region_api::wire::{Concert, ConcertTier, Trip};
+use region_api::{TierName, clock_times};
 use std::borrow::Cow;
 
 use super::join_form::JoinForm;
@@ -16,18 +16,21 @@ pub(crate) struct TripChoice<'a> {
 }
 
 /// An entry of the list From or To.
-pub(super) struct StopOption<'a> {
+pub(super) struct StopOption {
     pub(super) number: usize,
-    pub(super) title: &'a str,
+    /// With its time, if the train has a timetable.
+    pub(super) title: String,
 }
 
 impl<'a> TripChoice<'a> {
-    /// The stops that a form names, or else those of its tickets. The ends of the route replace
-    /// missing and impossible ones. `None` unless the concert is a train.
+    /// The stops that a form names, or else those of its tickets. The next stop and the last one
+    /// replace missing and impossible ones. `None` unless the concert is a train.
     pub(crate) fn of(concert: &'a Concert, form: &JoinForm) -> Option<Self> {
         let (last, named) = (concert.stops.len(), concert.train().trip(&form.first));
         let from = form.from.or(named.map(|trip| trip.from + 1));
-        let from = from.filter(|it| (1..last).contains(it)).unwrap_or(1);
+        let left = concert.stop_times.iter().take_while(|at| **at <= concert.as_of).count();
+        let next = Some(left + 1).filter(|it| *it < last).unwrap_or(1);
+        let from = from.filter(|it| (1..last).contains(it)).unwrap_or(next);
         let to = form.to.or(named.map(|trip| trip.to + 1));
         let to = to.filter(|it| (from + 1..=last).contains(it)).unwrap_or(last);
         concert.is_train().then_some(Self { concert, from, to })
@@ -68,9 +71,13 @@ impl<'a> TripChoice<'a> {
         format!("from={}&to={}", self.from, self.to)
     }
 
-    pub(super) fn options(&self) -> Vec<StopOption<'a>> {
-        let stops = (1..).zip(&self.concert.stops);
-        stops.map(|(number, title)| StopOption { number, title }).collect()
+    pub(super) fn options(&self) -> Vec<StopOption> {
+        let Concert { stops, stop_times, time_zone, .. } = self.concert;
+        let title = |index: usize| match stop_times.get(index..=index) {
+            Some(at) => format!("{}, {}", stops[index], clock_times::write(at, time_zone.as_ref())),
+            None => self.concert.train().stop_label(index),
+        };
+        (0..stops.len()).map(|at| StopOption { number: at + 1, title: title(at) }).collect()
     }
 }
 

@@ -138,9 +138,11 @@ impl ListEntryFacts<'_> {
         let reason = entry.and_then(|entry| action::show(app, view, entry).reason);
         let is_served =
             stage == ListEntryStage::Waiting && reason != Some(WaitingListReason::CodeUsedUp);
+        let wished = entry.map(|it| view.product_names(&it.tiers)).unwrap_or_default();
+        let only_wish = wished.first().filter(|_| wished.len() == 1);
         let html = render(&ListEntryPage {
             page,
-            concert: ConcertFacts::new(&request, &concert),
+            concert: ConcertFacts::of_ticket(&request, &concert, only_wish),
             why: language.say(why),
             reason: reason.map(|reason| language.say(&reason.text_id())),
             position: position.filter(|_| is_served).map(|position| {

@@ -14,7 +14,7 @@ use std::time::Duration;
 use super::action;
 use super::transfer_rows::{note_given_away, received_rows};
 use crate::app::AppState;
-use crate::concerts::concert_view::{ListRow, concert_row};
+use crate::concerts::concert_view::{ListRow, concert_row, schedule_for};
 use crate::concerts::list_form::list_path;
 use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
 use crate::pages::poster::Poster;
@@ -64,7 +64,8 @@ async fn render_mine(
     let mut found =
         futures::future::join_all(overview.reservations.into_iter().map(concert_of)).await;
     found.sort_by_key(|(concert, reservation)| {
-        let starts_at = concert.as_ref().and_then(|concert| concert.starts_at);
+        let starts_at =
+            concert.as_ref().and_then(|it| schedule_for(it, reservation.tier.as_ref()).starts_at);
         (urgency(reservation.status), starts_at, reservation.concert.clone())
     });
     let is_changing = !overview.unreachable.is_empty()

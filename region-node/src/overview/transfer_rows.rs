@@ -40,8 +40,9 @@ pub(super) async fn received_rows(
     let mut rows = Vec::new();
     for ticket in tickets.iter().filter(|ticket| ticket.is_of_other_order()) {
         let view = app.catalog.find(ticket.concert.as_str()).await.ok().flatten();
-        let concert =
-            view.map(|view| view.concert(app.catalog.now_ms()).translated(&request.language().tag));
+        let concert = view.map(|view| {
+            view.whole_concert(app.catalog.now_ms()).translated(&request.language().tag)
+        });
         let concert = concert.as_ref();
         let (state, status) = match ticket.status {
             TicketStatus::Void => ("ended", "ticket-void"),
@@ -49,7 +50,7 @@ pub(super) async fn received_rows(
         };
         rows.push(ListRow {
             state,
-            date: concert.and_then(|concert| RowDate::of(request, concert)),
+            date: concert.and_then(|concert| RowDate::of(request, concert, Some(&ticket.tier))),
             poster: concert.map(|concert| Poster::of(request, concert)),
             link: Some(ticket_link(request, ticket, "")),
             title: HtmlText::escape(concert.map_or(ticket.concert.as_str(), |it| &it.title)),

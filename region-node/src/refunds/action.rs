@@ -4,7 +4,7 @@ use common::http::Refusal;
 use inventory::fencing::services::RegionServices;
 use orders::payments::refunds::ReturnBatcher;
 use orders::payments::refunds::reconcile::ReconcileError;
-use orders::payments::refunds::returns::may_return_tickets;
+use orders::payments::refunds::returns::may_return;
 use orders::payments::refunds::sql::copy_refund;
 use orders::payments::refunds::sql::manual_refund::{self, ManualRefundError, RefundRequester};
 use orders::payments::refunds::sql::ticket_refunds::TicketRefund;
@@ -54,9 +54,13 @@ pub(crate) async fn refund_owned(
     };
     let now_ms = app.catalog.now_ms();
     let concert = view.whole_concert(now_ms);
-    if !may_return_tickets(&concert, Timestamp::from_ms(now_ms)) {
+    if !before.tier.as_ref().is_some_and(|it| may_return(&concert, it, Timestamp::from_ms(now_ms)))
+    {
         return conflict(match concert.refundable {
             true if concert.refundable_until.is_some() => "the time for returns has ended",
+            true if concert.has_own_times() => {
+                "tickets can be returned only until their day or their trip begins"
+            }
             true => "tickets can be returned only until the doors open or the concert starts",
             false => "tickets of this concert cannot be returned; ask the organiser",
         });

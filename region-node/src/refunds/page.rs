@@ -84,7 +84,7 @@ pub(crate) async fn show_form(
             let heading = page.language().say(heading);
             render(&RefusedReturnPage {
                 page: PageFrame::new(&page, heading, &concert.title, "sold", now),
-                concert: ConcertFacts::new(&page, &concert),
+                concert: ConcertFacts::of_ticket(&page, &concert, reservation.tier.as_ref()),
                 why: page.language().say(why),
                 back: page.link(&format!("/r/{}", reservation.reservation)),
             })
@@ -151,7 +151,7 @@ fn render_form(
     let path = format!("/r/{}", reservation.reservation);
     render(&RefundPage {
         page: PageFrame::new(request, language.say("refund"), &concert.title, "sold", now),
-        concert: ConcertFacts::new(request, concert),
+        concert: ConcertFacts::of_ticket(request, concert, reservation.tier.as_ref()),
         tickets: offered.map(choice).collect(),
         must_keep_one: left.must_keep_one(),
         price,

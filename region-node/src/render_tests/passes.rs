@@ -77,6 +77,24 @@ fn the_pages_of_a_train_name_the_trip_and_no_concert() {
 }
 
 #[test]
+fn the_pages_of_a_train_with_a_timetable_have_the_times_of_the_trip() {
+    let times = [0, 60, 125, 190].map(|minutes| now().plus_ms(minutes * 60_000));
+    let (time_zone, venue) = ("Europe/Lisbon".parse().ok(), "Berlin Hbf".to_owned());
+    let train = Concert { stop_times: times.into(), time_zone, venue, as_of: now(), ..train() };
+    let [_, halle, _, bamberg] = times.map(|at| at.to_string()[11..16].to_owned());
+
+    let (form, ticket) = (form_text(&train, ""), ticket_text(&train, "second-2-4"));
+    assert!(
+        form.contains("Halle – Bamberg") && form.contains(&format!("Halle, {halle}")),
+        "{form}"
+    );
+    for text in [&form, &ticket] {
+        assert!(text.contains(&format!("{halle} – {bamberg}")), "{text}");
+    }
+    assert!(!ticket.contains("first stop") && !ticket.contains("Berlin"), "{ticket}");
+}
+
+#[test]
 fn a_join_needs_stops_in_the_order_of_travel_whose_price_the_buyer_has_seen() {
     for (query, mistake, tier) in [
         ("from=1&to=3&n.second-1-3.full=1", None, "second-1-3"),
@@ -114,4 +132,7 @@ fn a_ticket_of_a_festival_names_its_own_days() {
         assert_eq!(days.each_ref().map(|day| text.contains(day)), expected, "{text}");
     }
     assert!(form_text(&festival(), "").contains("Includes: fri + sat"));
+
+    let returnable = Concert { refundable: true, transferable: true, ..festival() };
+    assert!(form_text(&returnable, "").contains("until it becomes valid"));
 }

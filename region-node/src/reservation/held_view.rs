@@ -209,7 +209,7 @@ pub(super) fn render_held(
         pays_with_contact: page.takes_contact() && !matches!(button, PaymentButton::None),
         billing: request.billing().filter(|_| matches!(button, PaymentButton::Pay(_))),
         page,
-        concert: ConcertFacts::new(request, facts.concert),
+        concert: ConcertFacts::of_ticket(request, facts.concert, facts.reservation.tier.as_ref()),
         is_refused: stage.is_refused(),
         has_won_draw: facts
             .concert

@@ -212,7 +212,10 @@ impl WishTexts {
 
     fn new(request: &PageRequest<'_>, facts: &ReservationFacts<'_>, is_unlikely: bool) -> Self {
         let (language, quantity) = (request.language(), facts.reservation.quantity);
-        let concert = ConcertFacts::new(request, facts.concert);
+        // Several wishes may be for different days.
+        let only_wish = facts.wished.first().filter(|_| facts.wished.len() == 1);
+        let concert =
+            ConcertFacts::of_ticket(request, facts.concert, only_wish.map(|it| &it.tier.tier));
         let hold_minutes = (facts.concert.hold_ms / 60_000).max(1);
         let hold = [("quantity", quantity.into()), ("minutes", hold_minutes.into())];
         let waiting = if facts.any_quantity { "seats-waiting-any" } else { "seats-waiting" };

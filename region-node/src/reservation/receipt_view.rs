@@ -71,7 +71,7 @@ pub(crate) fn render_receipt(
     let billing_path = format!("/r/{}/billing-address", reservation.reservation);
     render(&ReceiptPage {
         page: PageFrame::new(request, language.say("receipt"), &order.concert.title, "sold", now),
-        concert: ConcertFacts::new(request, order.concert),
+        concert: ConcertFacts::of_ticket(request, order.concert, order.reservation.tier.as_ref()),
         number: order_number(order.id),
         seats: SeatTexts::new(language, &reservation.seats),
         price_rows: price_rows(language, order.concert, reservation),

@@ -189,7 +189,7 @@ pub(super) fn requested_tiers(
 
 fn render_ended(request: &PageRequest<'_>, facts: ReservationFacts<'_>) -> Result<String, Refusal> {
     let (language, reservation) = (request.language(), facts.reservation);
-    let concert = ConcertFacts::new(request, facts.concert);
+    let concert = ConcertFacts::of_ticket(request, facts.concert, reservation.tier.as_ref());
     let mut refunds = facts.state.describe_refunds(language).into_iter();
     let (heading, explanation) = match refunds.next() {
         Some(OrderNotice { heading, mut lines }) => {
@@ -405,7 +405,7 @@ pub(crate) fn reservation_row(
     };
     ListRow {
         state,
-        date: concert.and_then(|concert| RowDate::of(request, concert)),
+        date: concert.and_then(|concert| RowDate::of(request, concert, reservation.tier.as_ref())),
         poster: concert.map(|concert| Poster::of(request, concert)),
         link: Some(request.link(&format!("/r/{}", reservation.reservation))),
         title: HtmlText::escape(

@@ -156,7 +156,7 @@ pub(crate) fn render_tickets(
     let mut lines = order.tickets.iter().filter_map(|ticket| ticket.line.as_ref());
     let has_invoice = lines.any(|line| line.vat_rate.is_some() && line.amount > 0);
     let receipt = format!("/r/{}/receipt", order.reservation);
-    let tier = order.tickets.first().map_or("", |ticket| ticket.tier.as_str());
+    let tier = order.tickets.first().map(|ticket| &ticket.tier);
     render(&TicketsPage {
         page: PageFrame::new(request, heading, &order.concert.title, "sold", now),
         concert: ConcertFacts::of_ticket(request, order.concert, tier),

@@ -14,7 +14,7 @@ use documents::seat_texts::SeatTexts;
 use http::header::REFERRER_POLICY;
 use http::request::Parts;
 use http::{HeaderValue, StatusCode};
-use orders::payments::refunds::returns::may_return_tickets;
+use orders::payments::refunds::returns::may_return;
 use orders::tickets::sql::owner_contacts::OwnerContact;
 use orders::tickets::transfers::{TransferError, TransferObstacle, TransferableTicket};
 use region_api::wire::{Concert, SoldTicket, Ticket};
@@ -81,13 +81,13 @@ impl TicketFacts {
         let category = sold.line.as_ref().and_then(|line| line.title.as_deref());
         let translation = concert.translations.of(&request.language().tag);
         Self {
-            concert: ConcertFacts::of_ticket(request, concert, sold.tier.as_str()),
+            concert: ConcertFacts::of_ticket(request, concert, Some(&sold.tier)),
             tier: product_title(concert, &sold.tier),
             category: category.map(|title| translation.text(title).to_owned()),
             seats: SeatTexts::new(request.language(), &sold.seat),
             binds_full_price: needs_full_price
                 && !sold.is_given_away()
-                && may_return_tickets(concert, now),
+                && may_return(concert, &sold.tier, now),
         }
     }
 }

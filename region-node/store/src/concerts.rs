@@ -41,6 +41,7 @@ use draws::ConcertDraw;
 use queue::ConcertQueue;
 use region_api::body::Checked as _;
 use region_api::keys::KeyId;
+use region_api::wire::admission_days::{AdmissionDays, FormerWindow};
 use region_api::wire::{ConcertDefinition, DrawMember, DrawState, PassDefinition, TierDefinition};
 use region_api::{Code, ConcertName, InvalidField, SeatSet, TierName, Timestamp, VenueZone};
 use seated_quota::SeatedQuota;
@@ -83,12 +84,21 @@ pub struct ConcertRow {
     pub halted: Option<String>,
     /// The concert's draw, if it has one.
     pub draw: Option<Box<ConcertDraw>>,
+    /// The windows that its tiers had earlier in this region.
+    #[doc(hidden)]
+    pub former_windows: Vec<FormerWindow>,
 }
 
 impl ConcertRow {
     /// The concert's queue.
     pub fn queue(&self) -> ConcertQueue {
         ConcertQueue { concert_id: self.concert_id, shards: self.shards }
+    }
+
+    /// The days of the tier, pass or trip with this name.
+    #[doc(hidden)]
+    pub fn admission_days(&self, name: &str) -> AdmissionDays {
+        self.definition.admission_days(name, &self.former_windows)
     }
 
     /// Whether the concert has a draw that is not done. Until then nobody in the queue is served or
@@ -156,7 +166,7 @@ SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
        (extract(epoch FROM c.refundable_until) * 1000)::bigint AS refundable_until,
        CASE WHEN c.draw_name IS NOT NULL
            THEN (SELECT state FROM draw d WHERE d.draw = c.draw_name) END AS draw_state,
-       t.admits_from, t.admits_until, t.tiers_cancelled_at,
+       t.admits_from, t.admits_until, t.tiers_cancelled_at, t.former_windows,
        t.names, t.titles, t.amounts, t.currencies, t.totals, t.fees, t.prices, t.hidden, ",
     concert_lock::halt_reason!(),
     " AS halt_reason
@@ -173,6 +183,8 @@ JOIN LATERAL (
            array_agg(t.admits_from ORDER BY t.tier) AS admits_from,
            array_agg(t.admits_until ORDER BY t.tier) AS admits_until,
            array_agg(t.cancelled_at ORDER BY t.tier) AS tiers_cancelled_at,
+           jsonb_agg(t.former_windows) FILTER (WHERE t.former_windows IS NOT NULL)
+               AS former_windows,
            array_agg(coalesce(c.gate_capacity, q.granted - q.returned) ORDER BY t.tier) AS totals
     FROM tier t JOIN quota q USING (concert_id, tier) WHERE t.concert_id = c.concert_id
 ) t ON true"
@@ -253,7 +265,9 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         ..ConcertDefinition::new(row.get("title"), sale_opens_at, tier_definitions(row)?)
     };
     concert_columns::read_settings(&mut definition, row.get("settings")).map_err(corrupt)?;
+    let former_windows: Option<Vec<Vec<FormerWindow>>> = read_json(row, "former_windows")?;
     Ok(ConcertRow {
+        former_windows: former_windows.unwrap_or_default().concat(),
         concert_id: row.get("concert_id"),
         draw: ConcertDraw::read(row, &concert, &definition).map(Box::new),
         concert,
@@ -351,7 +365,7 @@ async fn write(
         };
         let number =
             i16::try_from(index).map_err(|_| DbError::Corrupt("more than 64 tiers".into()))?;
-        changed |= upsert_tier(&tx, concert_id, number, tier).await?;
+        changed |= upsert_tier(&tx, concert_id, number, definition).await?;
         let change = to_i64(tier.total) - total;
         // A gate admits no more than its capacity, so its quota need not wait for visits to end.
         if change > 0 || (change < 0 && definition.gate.is_none()) {
@@ -393,8 +407,12 @@ async fn check_definition(
         draws::check_change(db, new, before.as_ref()).await?;
     }
     if let Some(ConcertRow { definition: before, .. }) = &before {
-        let corrected = before.with_corrected_currencies(definition);
-        definition.check_change(corrected.as_ref().unwrap_or(before))?;
+        let mut before = before.with_corrected_currencies(definition).unwrap_or(before.clone());
+        // This region may have missed the definition that has corrected a stop.
+        if !is_standalone && before.stops.len() == definition.stops.len() {
+            before.stops.clone_from(&definition.stops);
+        }
+        definition.check_change(&before)?;
     }
     if is_standalone {
         seating::check_change(db, definition, before.as_ref()).await?;
@@ -551,8 +569,8 @@ pub async fn add_missing_tiers(
     let stored = tiers_of(&tx, concert_id).await?;
     let names_agree = stored.iter().zip(&definition.tiers).all(|(old, new)| old.name == new.tier);
     if names_agree && (lacks_passes || stored.len() < definition.tiers.len()) {
-        for (number, tier) in (0_i16..).zip(&definition.tiers).skip(stored.len()) {
-            upsert_tier(&tx, concert_id, number, tier).await?;
+        for number in (0_i16..).take(definition.tiers.len()).skip(stored.len()) {
+            upsert_tier(&tx, concert_id, number, definition).await?;
         }
         if lacks_passes {
             store_passes(&tx, concert_id, definition).await?;

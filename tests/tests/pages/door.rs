@@ -191,16 +191,21 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     sign_in_by_link_and_admit_by_name(&shop, &mut phone).await;
 }
 
-/// Gives a used ticket a later window, which begins while the phone has no connection.
+/// Gives a used ticket a later window, which begins while the phone has no connection. The ticket
+/// stays used, unless the list says that another day begins then, as it does for a pass.
 async fn scan_on_other_days(shop: &mut TestShop, phone: &mut WebPhone, camera: &Path, code: &str) {
     // The page checks a code again when it has been out of sight.
+    const HIDE_SCANNER: &str = "document.getElementById('scanning').hidden = true";
     const LET_DAYS_PASS: &str = "
 const shift = Date.parse(arguments[0]) - Date.now(), now = Date.now;
-Date.now = () => now() + shift;
-document.getElementById('scanning').hidden = true;";
+Date.now = () => now() + shift;";
     const HAS_WINDOWS: &str = "
 return caches.match('/v1/tickets/void?concert=night-ferries').then(list => list.text()).then(text =>
   atob(text.split('.')[1].replace(/-/g, '+').replace(/_/g, '/')).includes('windows'));";
+    // The page keeps its list to itself, so that inherits the field.
+    const ADD_DAY: &str = "
+const days = { front: [{ from: '2020-01-01T00:00:00Z', day: 0 }, { from: arguments[0], day: 1 }] };
+Object.defineProperty(Object.prototype, 'days', { value: days, configurable: true });";
     const SCAN_AGAIN: &str = "document.getElementById('scanning').hidden = false";
     let (mut later, from) = (with_categories(), json!("2047-06-12T17:00:00Z"));
     later["max_per_identity"] = json!(4);
@@ -222,10 +227,13 @@ return caches.match('/v1/tickets/void?concert=night-ferries').then(list => list.
     shop.region.nodes[0].kill();
     phone.reload().await;
     phone.find("#answer", "for another day or time").await;
-    phone.evaluate(LET_DAYS_PASS, vec![from]).await;
-    phone.find("#scanner:has(#answer[hidden])", "").await;
-    phone.evaluate(SCAN_AGAIN, vec![]).await;
-    phone.find("#answer h1", "Valid").await;
+    for (script, answer) in [(LET_DAYS_PASS, "Already used"), (ADD_DAY, "Valid")] {
+        phone.evaluate(script, vec![from.clone()]).await;
+        phone.evaluate(HIDE_SCANNER, vec![]).await;
+        phone.find("#scanner:has(#answer[hidden])", "").await;
+        phone.evaluate(SCAN_AGAIN, vec![]).await;
+        phone.find("#answer h1", answer).await;
+    }
 
     // By the region's clock, the report would be of a second admission.
     phone.evaluate("localStorage.removeItem('door-admitted')", vec![]).await;

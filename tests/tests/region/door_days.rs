@@ -1,5 +1,5 @@
 //! The doors of a festival: a pass admits once on each day. A day passes by moving the windows and
-//! the admissions back.
+//! the admissions back, and erasing the record of that move.
 
 use harness::TestRegion;
 use harness::cluster::read_secret;
@@ -43,8 +43,24 @@ async fn begin_saturday(at: &TestRegion) {
     at.create_concert("demo", festival(friday)).await.unwrap();
     let is_moved = async || door_list(at).await.windows["fri"][0].from == friday;
     wait_until("the windows have moved", is_moved).await;
-    let move_back = "UPDATE ticket SET used_at = used_at - interval '24 hours'";
+    let move_back = "UPDATE ticket SET used_at = used_at - interval '24 hours';
+                     UPDATE tier SET former_windows = NULL;
+                     UPDATE concert SET version = version + 1";
     at.sql().await.unwrap().batch_execute(move_back).await.unwrap();
+    wait_until("no window was ever moved", async || door_list(at).await.days.is_empty()).await;
+}
+
+/// Gives Friday and Saturday windows of an hour, which begin so many minutes from now.
+async fn move_days(at: &TestRegion, minutes: [i64; 2]) {
+    let mut moved = festival(hours_ago(1));
+    let starts = minutes.map(|it| Timestamp::from_ms(now_ms().saturating_add_signed(it * 60_000)));
+    for (index, from) in starts.into_iter().enumerate() {
+        moved["tiers"][index]["admits_from"] = json!(from);
+        moved["tiers"][index]["admits_until"] = json!(from.plus_ms(HOUR_MS));
+    }
+    at.create_concert("demo", moved).await.unwrap();
+    let is_moved = async || door_list(at).await.windows["fri"][0].from == starts[0];
+    wait_until("the windows have moved", is_moved).await;
 }
 
 async fn buy(buyer: &Buyer, provider: &TestRegion, tier: &str, quantity: u32) -> Value {
@@ -107,6 +123,44 @@ async fn a_pass_admits_once_on_each_day_and_a_day_ticket_only_on_its_own() {
         assert_used(&ask(&east, &route, json!({ "code": code })).await, is_first);
     }
     assert_used(&decided(&east, &offline).await, true);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_admission_stays_with_its_day_when_a_storm_moves_the_windows() {
+    let east = region_with_spec(Default::default(), 0, festival(hours_ago(1))).await;
+    let (guest, buyer) = (Buyer::new(&east).await, Buyer::new(&east).await);
+    let friday = codes(&guest, &buy(&guest, &east, "fri", 1).await).await.remove(0);
+    let passes = codes(&buyer, &buy(&buyer, &east, "weekend", 2).await).await;
+    let [early, late] = <[_; 2]>::try_from(passes).unwrap();
+    let first_scan = hours_ago(0);
+    for code in [&friday, &early] {
+        assert_used(&decided(&east, code).await, true);
+    }
+
+    // The gates close, and open again. A door without a connection keeps the list of the pause.
+    move_days(&east, [30, 600]).await;
+    assert_eq!(decided(&east, &friday).await["reason"], "other_day");
+    assert_eq!(door_list(&east).await.used.len(), 2);
+    move_days(&east, [0, 600]).await;
+    for code in [&friday, &early] {
+        assert_used(&decided(&east, code).await, false);
+    }
+
+    // Friday is broken off, Saturday takes place, and Friday is repeated after it.
+    move_days(&east, [600, -30]).await;
+    for code in [&early, &late] {
+        assert_used(&decided(&east, code).await, true);
+    }
+    move_days(&east, [0, -90]).await;
+    let list = door_list(&east).await;
+    let since_first_scan = list.days["weekend"]
+        .iter()
+        .filter(|it| (first_scan..=list.as_of.plus_ms(60_000)).contains(&it.from));
+    assert_eq!(Vec::from_iter(since_first_scan.map(|it| it.day)), [1, 0]);
+    assert_eq!(list.used.len(), 2, "Friday's guests");
+    for (code, is_first) in [(&friday, false), (&early, false), (&late, true), (&late, false)] {
+        assert_used(&decided(&east, code).await, is_first);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -24,8 +24,17 @@ fn terms(offer_ms: Option<u64>) -> Value {
 }
 
 async fn enter(region: &TestRegion, server: &MailServer, name: &str) -> Buyer {
+    enter_for(region, server, name, "A").await
+}
+
+pub(super) async fn enter_for(
+    region: &TestRegion,
+    server: &MailServer,
+    name: &str,
+    tier: &str,
+) -> Buyer {
     let (buyer, email) = (Buyer::new(region).await, address(name));
-    let body = json!({ "quantity": 1, "tiers": ["A"], "email": email });
+    let body = json!({ "quantity": 1, "tiers": [tier], "email": email });
     assert_eq!(buyer.call("PUT", LIST, &body).await.status, 200);
     if name != "unconfirmed" {
         let link = || server.linked_paths(&email, "/confirm").pop();

@@ -60,6 +60,7 @@ mod order_links;
 mod order_numbers;
 mod other_regions;
 mod outages;
+mod own_times;
 mod pass_sales;
 mod paused_sales;
 mod personal_codes;

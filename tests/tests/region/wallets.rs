@@ -221,6 +221,16 @@ async fn only_the_holder_of_a_valid_ticket_gets_signed_passes_in_any_region() {
     let [moved, _] = wallets.add_to_google(&friend, ticket).await;
     assert_eq!([&moved["id"], &moved["dateTime"]["start"]], [&class["id"], &start]);
 
+    let mut festival = concert("2048-01-13T04:00:00Z");
+    festival["ends_at"] = json!("2048-01-15T07:00:00Z");
+    east.create_concert("demo", definition(100, festival)).await.unwrap();
+    let is_longer = async || get(&friend, ticket, "").await.text().contains("14 January 2048");
+    wait_until("the ticket is for three days", is_longer).await;
+    let (pass, end) = (wallets.add_to_apple(&friend, ticket).await, "2048-01-14T23:00:00-08:00");
+    assert_eq!((pass.get("relevantDate"), text(&pass["expirationDate"])), (None, end));
+    assert_eq!(pass["eventTicket"]["secondaryFields"][1]["value"], end);
+    assert_eq!(wallets.add_to_google(&friend, ticket).await[0]["dateTime"]["end"], end);
+
     let assertions = wallets.google.lock().assertions.clone();
     assert_eq!(assertions.len(), 1, "the access token is kept");
     assert_eq!(wallets.verify_token(&assertions[0])["aud"], format!("{}/token", wallets.url));

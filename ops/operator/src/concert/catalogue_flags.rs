@@ -313,6 +313,7 @@ fn with_flag(definition: &ConcertDefinition, error: InvalidField) -> Option<Inva
     let flag = match parts[..] {
         ["passes"] => "--pass".to_owned(),
         ["stops", ..] => "--stops".to_owned(),
+        ["stop_times"] => "--stop-times".to_owned(),
         ["classes", ..] => "--class".to_owned(),
         ["trip_prices", trip, ..] => format!("--trip-price {trip}"),
         ["codes"] => "--code".to_owned(),

@@ -37,15 +37,16 @@ Until the sale has ended:
   more tickets      at any time, also in a new tier
   fewer tickets     only those that no region has: `cargo ops quota move` takes them back
   passes            new ones and prices at any time; the tiers of a pass stay
-  a train           places and prices at any time; its stops and classes stay
+  a train           places, prices, times and names at any time; its route and classes stay
   numbered seats    with `cargo ops seats move`
   a gate            address, rate and capacity at any time; running visits go on
   a draw            until its entry opens; tiers and limits then stay until it is done
 Never: the names, order and currencies of existing tiers, and the number of shards.
 To change another setting, or to remove the limit per identity or a draw, repeat
 `cargo ops concert create` with all settings.
-The end, the doors and the windows move with --starts. So does the end of the sale, unless it is
-more than a day before the start, and the end of returns, if the concert moves before it.")]
+The end, the doors and a timetable move with --starts. So do the windows until the first has
+begun, the end of the sale unless it is more than a day before the start, and the end of returns
+if the concert moves before it.")]
 #[command(mut_group("ChangedSettings", |group| group.args(CatalogueFlags::ids())))]
 pub struct ChangeArgs {
     /// Name of the concert
@@ -207,6 +208,7 @@ impl ChangedSettings {
             refundable_until,
             announce_at,
             admits: catalogue.products.admits.clone(),
+            stop_times: catalogue.products.stop_times.clone(),
             draw,
         }
         .apply(&mut before, is_sale_over)
@@ -254,8 +256,8 @@ pub async fn run(
         let newer: String = newer.map(|it| it.flag() + ", ").collect();
         let why = format!(
             "the sale of {name} has ended, so only --title, --venue, --starts, --ends, \
-             --doors-open, --admits, --time-zone, --description, --address, --picture-url, \
-             {newer}--transferable and the terms of returns can change. \
+             --doors-open, --admits, --stop-times, --time-zone, --description, --address, \
+             --picture-url, {newer}--transferable and the terms of returns can change. \
              Run `cargo ops concert reopen {name}` first"
         );
         return Err(CommandFailure::Usage(why).into());

@@ -496,6 +496,7 @@ pub(super) fn definition_of(
         refundable_until,
         announce_at,
         admits: products.admits.clone(),
+        stop_times: products.stop_times.clone(),
         draw: create.draw.clone(),
     }
     .apply(&mut definition, false)

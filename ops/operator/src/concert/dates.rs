@@ -21,6 +21,7 @@ pub(super) struct TypedDates {
     pub(super) refundable_until: Option<Setting<TypedTime>>,
     pub(super) announce_at: Option<Setting<TypedTime>>,
     pub(super) admits: Vec<TypedWindow>,
+    pub(super) stop_times: Option<String>,
     pub(super) draw: DrawFlags,
 }
 
@@ -42,11 +43,24 @@ impl TypedDates {
         let instant = |flag: &str, time| instant_of(flag, time, for_others.as_ref());
         definition.time_zone = offset.or(zone);
 
+        let with_sale = !is_sale_over && self.closes.is_none();
         if let Some(new) = definition.starts_at.and(starts) {
-            follow_start(definition, new, !is_sale_over && self.closes.is_none())?;
+            follow_start(definition, new, with_sale)?;
         }
         let d = definition;
         d.starts_at = starts.or(d.starts_at);
+        if let Some(text) = &self.stop_times {
+            let is_removed = text.trim().eq_ignore_ascii_case("none");
+            let times = if is_removed {
+                Vec::new()
+            } else {
+                d.read_stop_times(text).map_err(with_flags)?
+            };
+            if let Some(&departure) = times.first().filter(|_| starts.is_none()) {
+                follow_start(d, departure, with_sale)?;
+            }
+            d.stop_times = times;
+        }
         d.ends_at = instant("--ends", self.ends)?.or(d.ends_at);
         d.doors_open_at = instant("--doors-open", self.doors_open)?.or(d.doors_open_at);
         d.sale_opens_at = instant("--opens", self.opens)?.unwrap_or(d.sale_opens_at);
@@ -101,7 +115,8 @@ fn follow_start(
     new: Timestamp,
     with_sale: bool,
 ) -> Result<(), InvalidField> {
-    if let Some(closes) = definition.move_start(new, with_sale).filter(|closes| *closes > new) {
+    let kept_end = definition.move_start(new, with_sale, crate::clock::now());
+    if let Some(closes) = kept_end.filter(|closes| *closes > new) {
         let closes = definition.time_text(closes);
         let message = format!("is before the end of the sale, {closes}; give --closes too");
         return Err(InvalidField::new("--starts", message));
@@ -122,6 +137,7 @@ pub(super) fn with_flags(error: InvalidField) -> InvalidField {
         ("starts_at", "--starts"),
         ("ends_at", "--ends"),
         ("admits_from", "--admits"),
+        ("stop_times", "--stop-times"),
         ("doors_open_at", "--doors-open"),
         ("sale_opens_at", "--opens"),
         ("sale_closes_at", "--closes"),
@@ -205,6 +221,24 @@ mod tests {
                 .map(|at| moved.time_text(at.unwrap()));
             assert_eq!(shown, ["2031-12-05 18:00 PST", "2031-12-05 22:00 PST", expected]);
         }
+    }
+
+    #[test]
+    fn a_timetable_moves_with_the_start_and_the_start_with_a_timetable() {
+        let mut train = in_los_angeles("2031-06-12 18:00");
+        let times = |text: &str| TypedDates { stop_times: Some(text.into()), ..Default::default() };
+        for (dates, doors, expected) in [
+            (times("20:00,20:40,22:15"), "2031-06-12 19:00 PDT", "20:00, 20:40, 22:15"),
+            (times("23:50,00:30,02:05"), "2031-06-12 22:50 PDT", "23:50, 00:30, 02:05"),
+            (starting("2031-12-05 06:00"), "2031-12-05 05:00 PST", "06:00, 06:40, 08:15"),
+            (times("none"), "2031-12-05 05:00 PST", ""),
+        ] {
+            dates.apply(&mut train, false).unwrap();
+            assert_eq!(train.time_text(train.doors_open_at.unwrap()), doors);
+            assert_eq!(train.stop_times_text(), expected);
+        }
+        let said = times("06:00").apply(&mut undated(), false).unwrap_err().to_string();
+        assert_eq!(said, "--stop-times: needs the start and the time zone of the train");
     }
 
     #[test]

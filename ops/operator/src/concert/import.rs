@@ -52,7 +52,8 @@ An existing concert gets the definition in the file, with defaults for what that
 Its draw stays, unless a JSON file has the field `draw`; null removes the draw. So do `codes`, a
 tier's `prices`, and the fields of the columns that are kept. A gate stays a gate; a JSON file
 changes it with the field `gate`. Numbered seats stay too, so `total` must be their number.
-Only a JSON file has passes, windows, stops and classes. They stay if a file leaves them out.",
+Only a JSON file has passes, windows, stops, classes and `stop_times`, which may be times of day.
+They stay if a file leaves them out.",
     newer_columns()))]
 pub struct ImportArgs {
     /// CSV, .xlsx or JSON file of up to 128 MiB

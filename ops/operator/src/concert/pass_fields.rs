@@ -45,7 +45,7 @@ pub(super) fn open_classes(d: &mut ConcertDefinition) {
     }
 }
 
-/// Copies the passes, the windows and the train that `new` leaves out. Windows follow a new start.
+/// Copies the passes, the windows and the train that `new` leaves out. Times follow a new start.
 /// `is_given` gets the tier or the pass, if the field is theirs, and the field's name.
 pub(super) fn keep_passes(
     new: &mut ConcertDefinition,
@@ -59,7 +59,7 @@ pub(super) fn keep_passes(
 
     let mut moved = old.clone();
     if let Some(start) = new.starts_at {
-        moved.move_start(start, true);
+        moved.move_start(start, true, crate::clock::now());
     }
     for tier in new.tiers.iter_mut().filter(|it| !is_given(Some(&it.tier), "admits_from")) {
         if let Some(old) = moved.tiers.iter().find(|old| old.tier == tier.tier) {
@@ -71,6 +71,10 @@ pub(super) fn keep_passes(
     if !new.is_train() {
         (new.stops, new.classes) = (moved.stops, moved.classes);
     }
+    if !is_given(None, "stop_times") && new.stops.len() == old.stops.len() {
+        new.stop_times = moved.stop_times;
+    }
+    new.note_corrected_stops(old);
     for class in new.classes.iter_mut().filter(|class| class.title.is_empty()) {
         if let Some(old) = old.classes.iter().find(|old| old.class == class.class) {
             class.title.clone_from(&old.title);
@@ -102,6 +106,9 @@ pub(super) fn settings(
     if d.is_train() {
         let stops = (1..).zip(&d.stops).map(|(number, stop)| format!("{number} {stop}"));
         all.push(("stops".to_owned(), Vec::from_iter(stops).join(", ")));
+    }
+    if !d.stop_times.is_empty() {
+        all.push(("stop times".to_owned(), d.stop_times_text()));
     }
     for (trip, price) in &d.trip_prices {
         all.push((format!("price of trip {trip}"), price.to_string()));

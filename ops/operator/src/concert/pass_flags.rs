@@ -25,9 +25,13 @@ pub(super) struct PassFlags {
     /// fri=now/12h, and fri=none removes the window. May be repeated
     #[arg(long, value_name = "TIER=START/END", value_parser = parse_window)]
     pub(super) admits: Vec<TypedWindow>,
-    /// The 2 to 20 stops of a train, such as Berlin,Halle,Erfurt. Write \, for a comma in a name
+    /// The 2 to 45 stops of a train, such as Berlin,Halle,Erfurt. Write \, for a comma in a name
     #[arg(long, value_name = "STOP,STOP", value_parser = parse_stops)]
     stops: Option<TypedStops>,
+    /// The departure from each stop and the arrival at the last, on the day of the start and in its
+    /// time zone: 23:40,00:15,02:03. With none, the train has no timetable
+    #[arg(long, value_name = "TIME,TIME")]
+    pub(super) stop_times: Option<String>,
     /// A class of a train, with the places and the price of each leg: second=300@12.00EUR. A change
     /// may leave out one of both. Repeat for up to 3 classes
     #[arg(long = "class", value_name = "NAME=PLACES@PRICE", value_parser = parse_class)]
@@ -173,7 +177,9 @@ impl PassFlags {
                 let why = "their number cannot change; for a draft, repeat `concert create`";
                 return Err(InvalidField::new("--stops", why));
             }
+            let before = d.clone();
             d.stops.clone_from(stops);
+            d.note_corrected_stops(&before);
         }
 
         for (index, TypedClass { name, total, price }) in self.classes.iter().enumerate() {

@@ -206,8 +206,11 @@ fn festival_definition(demo: &DemoConcert, now: Timestamp) -> Result<ConcertDefi
 }
 
 fn train_definition(demo: &DemoConcert, now: Timestamp) -> Result<ConcertDefinition> {
-    let mut train = ConcertDefinition { doors_open_at: None, ..demo.definition(now)? };
+    let mut train =
+        ConcertDefinition { doors_open_at: None, ends_at: None, ..demo.definition(now)? };
     train.stops = ["Berlin", "Halle", "Erfurt", "Nürnberg", "München"].map(String::from).into();
+    let after_start = |minutes: u64| Some(train.starts_at?.plus_ms(minutes * 60_000));
+    train.stop_times = [0, 70, 105, 180, 245].into_iter().filter_map(after_start).collect();
     let whole_way = Money { amount: 3_900, ..train.tiers[0].price };
     train.trip_prices.insert(TierName::new("second-1-5")?, whole_way);
     for TierDefinition { tier, title, price, total, .. } in std::mem::take(&mut train.tiers) {

@@ -151,12 +151,14 @@ pub fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bo
         && shown_tiers().zip(public_tiers()).all(tier)
 }
 
+/// Also compares the timetable.
 fn has_windows(shown: &Concert, definition: &ConcertDefinition) -> bool {
-    definition.tiers.iter().all(|tier| {
-        let (found, window) =
-            (shown.product(tier.tier.as_str()), (tier.admits_from, tier.admits_until));
-        found.is_none_or(|it| (it.admits_from, it.admits_until) == window)
-    })
+    shown.stop_times == definition.stop_times
+        && definition.tiers.iter().all(|tier| {
+            let (found, window) =
+                (shown.product(tier.tier.as_str()), (tier.admits_from, tier.admits_until));
+            found.is_none_or(|it| (it.admits_from, it.admits_until) == window)
+        })
 }
 
 /// Compares only the trips that buyers see.

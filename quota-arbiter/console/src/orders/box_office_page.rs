@@ -37,6 +37,8 @@ const KEPT_FIELDS: [&str; 5] = ["paid_by", "region", "language", "from", "to"];
 struct BoxOfficePage {
     head: ConcertHead,
     regions: Vec<RegionName>,
+    /// The labels of a train's stops.
+    stops: Vec<String>,
     typed: TypedSale,
     /// The tiers, passes and trips that the page lists.
     offers: Vec<TierDefinition>,
@@ -111,13 +113,23 @@ pub(crate) async fn sell_at_box_office(
 impl BoxOfficePage {
     fn new(head: ConcertHead, relay: &Relay, mut typed: TypedSale) -> Self {
         let definition = &head.order.definition;
-        for (field, stop) in [("from", definition.stops.first()), ("to", definition.stops.last())] {
+        let stops =
+            Vec::from_iter((0..definition.stops.len()).map(|at| definition.train().stop_label(at)));
+        for (field, stop) in [("from", stops.first()), ("to", stops.last())] {
             if let Some(stop) = stop {
                 typed.0.entry(field.to_owned()).or_insert_with(|| stop.clone());
             }
         }
         let offers = typed.offers(definition);
-        Self { head, regions: relay.regions().to_vec(), typed, offers, sold: None, problem: None }
+        Self {
+            head,
+            regions: relay.regions().to_vec(),
+            stops,
+            typed,
+            offers,
+            sold: None,
+            problem: None,
+        }
     }
 
     fn prices(&self) -> Vec<BoxOfficePrice<'_>> {
@@ -205,7 +217,7 @@ impl TypedSale {
         let train = definition.train();
         let is_chosen = |trip: &Trip| {
             let stops = [("from", trip.from), ("to", trip.to)];
-            stops.iter().all(|&(field, at)| self.text(field).trim() == train.stops[at].trim())
+            stops.iter().all(|&(field, at)| self.text(field).trim() == train.stop_label(at).trim())
         };
         let trips = train.trips().filter(is_chosen);
         let trips = trips.filter_map(|trip| definition.product(train.number(trip)));
@@ -359,10 +371,12 @@ mod tests {
     #[test]
     fn a_train_offers_the_chosen_trip_and_none_backwards() {
         let train = br#"{"title": "T", "sale_opens_at": "2047-01-01T00:00:00Z",
-            "stops": ["A", "B", "C"],
+            "stops": ["A", "B", "C", "A"],
             "classes": [{"class": "x", "total": 9, "price": {"amount": 900, "currency": "EUR"}}]}"#;
         let train: ConcertDefinition = region_api::body::parse(train).unwrap();
-        for (from, to, expected) in [("A", "C", "x-1-3"), ("B", "C", "x-2-3"), ("C", "A", "")] {
+        for (from, to, expected) in
+            [("A (1)", "C", "x-1-3"), ("B", "A (4)", "x-2-4"), ("C", "A (1)", "")]
+        {
             let typed = TypedSale([("from".into(), from.into()), ("to".into(), to.into())].into());
             let names: String = typed.offers(&train).iter().map(|it| it.tier.as_str()).collect();
             assert_eq!(names, expected);

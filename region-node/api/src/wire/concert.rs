@@ -96,7 +96,7 @@ pub struct Concert {
     /// Whether buyers may return unused tickets.
     #[serde(default)]
     pub refundable: bool,
-    /// End of the returns; by default `starts_at`.
+    /// End of the returns; by default `starts_at`. A ticket's own day or departure ends them too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refundable_until: Option<Timestamp>,
     /// Whether a return needs a sold-out tier, or a buyer in the region who waits for that tier.
@@ -148,9 +148,12 @@ pub struct Concert {
     pub gate: Option<GateDefinition>,
     /// Tiers, then passes, in the order of the definition. Of a train's trips, only the legs.
     pub tiers: Vec<ConcertTier>,
-    /// The 2 to 20 stops of a train, in the order of travel.
+    /// The stops of a train, in the order of travel.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stops: Vec<String>,
+    /// The departure from each stop, and the arrival at the last; missing without a timetable.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stop_times: Vec<Timestamp>,
     /// The 1 to 3 classes of a train. Each has a tier for each leg.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub classes: Vec<TrainClass>,
@@ -222,6 +225,7 @@ impl Concert {
             draw_state: None,
             tiers: Vec::new(),
             stops: definition.stops.clone(),
+            stop_times: definition.stop_times.clone(),
             classes: definition.classes.clone(),
             trip_prices: definition.trip_prices.clone(),
             queue: QueueSummary { waiting: 0, estimated_wait_ms: None },

@@ -60,15 +60,23 @@ impl ConcertDefinition {
 
     /// Sets the start, and moves the dates that depend on it. `with_sale`: a sale that closes at
     /// most a day before the start, or after it, moves too. An earlier end is a deadline of its
-    /// own, which stays and is returned.
+    /// own, which stays and is returned. Once a window has begun, all windows stay: a delay on
+    /// Friday must neither shut the doors nor move Saturday.
     #[doc(hidden)]
-    pub fn move_start(&mut self, new: Timestamp, with_sale: bool) -> Option<Timestamp> {
+    pub fn move_start(
+        &mut self,
+        new: Timestamp,
+        with_sale: bool,
+        now: Timestamp,
+    ) -> Option<Timestamp> {
         let old = self.starts_at.replace(new)?;
         let moved =
             |at: Timestamp| Timestamp::from_ms((at.ms() + new.ms()).saturating_sub(old.ms()));
         self.ends_at = self.ends_at.map(moved);
         self.doors_open_at = self.doors_open_at.map(moved);
-        for tier in &mut self.tiers {
+        self.stop_times.iter_mut().for_each(|at| *at = moved(*at));
+        let has_begun = self.tiers.iter().any(|it| it.admits_from.is_some_and(|at| at <= now));
+        for tier in self.tiers.iter_mut().filter(|_| !has_begun) {
             tier.admits_from = tier.admits_from.map(moved);
             tier.admits_until = tier.admits_until.map(moved);
         }
@@ -110,15 +118,32 @@ impl ConcertDefinition {
         })
     }
 
+    /// The windows, if a new start leaves all of them behind.
+    pub(super) fn unmoved_windows(&self, before: &Self) -> Option<InvalidField> {
+        let is_kept = self.tiers.iter().zip(&before.tiers).all(|(a, b)| a.window() == b.window());
+        let is_left = is_kept && self.starts_at? != before.starts_at?;
+        let message = "stays for all tiers, although the start moves; give the windows that move";
+        before
+            .last_window_end()
+            .filter(|_| is_left)
+            .map(|_| InvalidField::new("admits_from", message))
+    }
+
     fn expected_orders(&self) -> Vec<ExpectedOrder> {
         let (starts, ends, opens) = (self.starts_at, self.end_of_all_days(), self.sale_opens_at);
         let next_day = |at: Timestamp| at.plus_ms(DAY_MS);
+        let arrival = self.stop_times.last().copied();
         let last_day = self.tiers.iter().filter_map(|tier| tier.admits_from).max();
         vec![
             ExpectedOrder {
                 times: last_day.zip(self.ends_at),
                 field: "ends_at",
                 message: "is before a tier's admits_from, so the end of the last window counts",
+            },
+            ExpectedOrder {
+                times: arrival.zip(self.ends_at),
+                field: "ends_at",
+                message: "is before the train reaches its last stop, so that time counts",
             },
             ExpectedOrder {
                 times: self.sale_closes_at.zip(ends),

@@ -115,7 +115,7 @@ pub struct ConcertDefinition {
     /// Whether buyers may return unused tickets; by default they may not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refundable: bool,
-    /// End of the returns; by default `starts_at`.
+    /// End of the returns; by default `starts_at`. A ticket's own day or departure ends them too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refundable_until: Option<Timestamp>,
     /// Whether a return needs a sold-out tier, or a buyer in the region who waits for that tier.
@@ -171,9 +171,15 @@ pub struct ConcertDefinition {
     /// Up to 64 passes, each of which takes tickets from several tiers. New ones are appended.
     #[serde(default, deserialize_with = "objects", skip_serializing_if = "Vec::is_empty")]
     pub passes: Vec<PassDefinition>,
-    /// The 2 to 20 stops of a train, in the order of travel.
+    /// The stops of a train, in the order of travel: 2 to 45, with two classes 33, with three 22.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stops: Vec<String>,
+    /// The departure from each stop, and the arrival at the last. The first is `starts_at`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stop_times: Vec<Timestamp>,
+    /// Whether stops may have other names than in the stored definition. Sold tickets get them too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stops_corrected: bool,
     /// The 1 to 3 classes of a train. Each has a tier for each leg.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub classes: Vec<TrainClass>,
@@ -457,6 +463,8 @@ impl ConcertDefinition {
             tiers,
             passes: Vec::new(),
             stops: Vec::new(),
+            stop_times: Vec::new(),
+            stops_corrected: false,
             classes: Vec::new(),
             trip_prices: BTreeMap::new(),
             weights: None,
@@ -494,7 +502,9 @@ impl ConcertDefinition {
     }
 
     fn format_of_other_fields(&self) -> u32 {
-        if self.tiers.iter().any(|tier| tier.cancelled_at.is_some()) {
+        if self.tiers.iter().any(|tier| tier.cancelled_at.is_some())
+            || self.has_route_of_format_12()
+        {
             return 12;
         }
         if self.uses_passes() {

@@ -150,6 +150,9 @@ pub struct InvoiceConcert {
     /// Whether the tickets are for a trip by train.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub train: bool,
+    /// Whether `starts_at` and `venue` are the departure of that trip, and not of the whole train.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_departure: bool,
 }
 
 /// One ticket, or money that belongs to no ticket.

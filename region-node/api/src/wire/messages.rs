@@ -1,11 +1,12 @@
 //! Messages to all buyers of a concert, reminders, and the preview of a change's mails.
 
-use super::ConcertDefinition;
+use super::{AdmissionWindow, ConcertDefinition, TierDefinition};
 use crate::body::{Checked, InvalidField};
 use crate::limits::{MESSAGE_MAILS_PER_BATCH, MESSAGE_REPEAT_MS, MESSAGE_TEXT_MAX_BYTES};
 use crate::title::{clean_line, clean_paragraphs};
-use crate::{ConcertName, Timestamp, TitleText, VenueZone};
+use crate::{ConcertName, TierName, Timestamp, TitleText, VenueZone};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// A mail in plain text. Body of `POST /v1/concerts/{concert}/messages`.
@@ -207,10 +208,34 @@ pub struct ConcertDetails {
     pub ends_at: Option<Timestamp>,
     /// The opening of the doors.
     pub doors_open_at: Option<Timestamp>,
+    /// The window of each tier that has one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub windows: BTreeMap<TierName, AdmissionWindow>,
+    /// The timetable of a train.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stop_times: Vec<Timestamp>,
+}
+
+impl ConcertDetails {
+    /// The same definition with these times.
+    pub fn move_times(&self, definition: &ConcertDefinition) -> ConcertDefinition {
+        let Self { starts_at, ends_at, doors_open_at, .. } = *self;
+        let mut moved =
+            ConcertDefinition { starts_at, ends_at, doors_open_at, ..definition.clone() };
+        if self.stop_times.is_empty() || self.stop_times.len() == moved.stops.len() {
+            moved.stop_times.clone_from(&self.stop_times);
+        }
+        for tier in &mut moved.tiers {
+            let window = self.windows.get(&tier.tier).map(|it| (it.from, it.until));
+            (tier.admits_from, tier.admits_until) = window.unzip();
+        }
+        moved
+    }
 }
 
 impl From<&ConcertDefinition> for ConcertDetails {
     fn from(definition: &ConcertDefinition) -> Self {
+        let window = |tier: &TierDefinition| Some((tier.tier.clone(), tier.window()?));
         Self {
             title: definition.title.clone(),
             venue: definition.venue.clone(),
@@ -219,6 +244,8 @@ impl From<&ConcertDefinition> for ConcertDetails {
             starts_at: definition.starts_at,
             ends_at: definition.ends_at,
             doors_open_at: definition.doors_open_at,
+            windows: definition.tiers.iter().filter_map(window).collect(),
+            stop_times: definition.stop_times.clone(),
         }
     }
 }

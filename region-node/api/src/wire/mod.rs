@@ -62,6 +62,9 @@ pub mod settlement;
 pub mod ticket;
 pub mod ticket_changes;
 pub mod ticket_copies;
+#[doc(hidden)]
+pub mod ticket_schedule;
+mod timetable;
 mod train;
 mod train_checks;
 pub mod transfer;

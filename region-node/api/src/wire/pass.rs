@@ -72,14 +72,6 @@ pub struct AdmissionWindow {
     pub until: Timestamp,
 }
 
-impl AdmissionWindow {
-    /// Whether it has ended, so that no ticket for it is sold any more.
-    #[doc(hidden)]
-    pub fn is_over(&self, now_ms: u64) -> bool {
-        self.until.ms() <= now_ms
-    }
-}
-
 impl TierDefinition {
     /// When its tickets admit; `None` if they always do.
     pub fn window(&self) -> Option<AdmissionWindow> {

@@ -23,6 +23,7 @@ impl ConcertDefinition {
             tiers: Vec::new(),
             passes: Vec::new(),
             stops: Vec::new(),
+            stop_times: Vec::new(),
             classes: Vec::new(),
             trip_prices: BTreeMap::new(),
             ..self.clone()

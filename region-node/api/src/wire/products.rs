@@ -55,7 +55,7 @@ impl Product {
     }
 }
 
-/// All products of a concert. A train has up to 570, so keep the table with its definition.
+/// All products of a concert. A train has up to 1,056, so keep the table with its definition.
 #[doc(hidden)]
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Products {
@@ -153,12 +153,13 @@ impl ConcertDefinition {
         tiers.chain(passes).filter_map(|number| self.product(number))
     }
 
-    /// From when a tier, and whatever takes it, is not sold any more: the end of its window, or its
-    /// cancellation.
+    /// From when a tier, and whatever takes it, is not sold any more: the end of its window, its
+    /// cancellation, or the departure of a leg.
     #[doc(hidden)]
-    pub fn tier_sale_end(&self, tier: TierNo) -> Option<Timestamp> {
-        let tier = self.tiers.get(usize::from(tier))?;
-        tier.admits_until.into_iter().chain(tier.cancelled_at).min()
+    pub fn tier_sale_end(&self, number: TierNo) -> Option<Timestamp> {
+        let tier = self.tiers.get(usize::from(number))?;
+        let departure = self.departure_of_leg(number.into());
+        [tier.admits_until, tier.cancelled_at, departure].into_iter().flatten().min()
     }
 
     pub(super) fn tiers_taken_by(&self, pass: &PassDefinition) -> Vec<TierNo> {

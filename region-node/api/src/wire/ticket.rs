@@ -177,11 +177,15 @@ pub struct DoorTicketList {
     pub as_of: Timestamp,
     /// Tickets that were refunded or whose payment is disputed.
     pub void: Vec<Uuid>,
-    /// Tickets that were used at a door; those with windows only if that was in the present one.
+    /// Tickets that were used at a door; those with windows only if that was on the present day.
     pub used: Vec<Uuid>,
     /// When tickets admit, by tier and pass. Absent if none has a window.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub windows: BTreeMap<String, Vec<AdmissionWindow>>,
+    /// For those whose windows were changed: for which day an admission at a time counts. For the
+    /// others, each window starts a day.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub days: BTreeMap<String, Vec<super::admission_days::DayStart>>,
     /// Transferred tickets by their id. A code with another holder admits nobody. Absent if there
     /// are none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

@@ -76,6 +76,15 @@ impl Train<'_> {
         })
     }
 
+    /// The name of a stop in a list, with its number if the train calls there twice.
+    pub fn stop_label(self, index: usize) -> String {
+        let stop = &self.stops[index];
+        match self.stops.iter().filter(|it| *it == stop).count() {
+            1 => stop.clone(),
+            _ => format!("{stop} ({})", index + 1),
+        }
+    }
+
     /// The trips over one leg, in the order of their tiers.
     pub fn legs(self) -> impl Iterator<Item = Trip> + use<> {
         self.trips().filter(|trip| trip.to == trip.from + 1)
@@ -194,8 +203,8 @@ impl ConcertDefinition {
     }
 
     /// Makes a train's legs its first tiers, gives them their titles, and moves `total` and `price`
-    /// of each class to them. Servers do this with each request. Idempotent. Changes nothing if a
-    /// leg cannot be made; the check then gives the reason.
+    /// of each class to them. The first departure becomes a missing start. Servers do this with
+    /// each request. Idempotent. Changes nothing if a leg cannot be made; the check then says why.
     pub fn make_legs(&mut self) {
         if self.check_route().is_err() {
             return;
@@ -220,6 +229,7 @@ impl ConcertDefinition {
         }
         tiers.append(&mut self.tiers);
         self.tiers = tiers;
+        self.starts_at = self.starts_at.or(self.stop_times.first().copied());
         for class in &mut self.classes {
             (class.total, class.price) = (None, None);
         }

@@ -1,16 +1,46 @@
 //! The rules for a train's stops, classes, legs and prices of trips.
 //!
-//! Stops and classes give every trip its number, so they never change.
+//! Stops and classes give every trip its number, so their number and their order never change.
 
 use super::definition_checks::check_line;
 use super::prices::check_amount;
 use super::{ConcertDefinition, Products, TrainClass};
 use crate::body::InvalidField;
-use crate::limits::{CLASS_NAME_MAX_CHARS, CLASSES_MAX, STOP_MAX_CHARS, STOPS_MAX};
+use crate::limits::{
+    CLASS_NAME_MAX_CHARS, CLASSES_MAX, FORMAT_11_STOPS_MAX, STOP_MAX_CHARS, STOPS_MAX,
+    TIERS_PER_CONCERT_MAX,
+};
 use crate::title::clean_line;
 use common_api::product_numbers::FIRST_TRIP;
 
 impl ConcertDefinition {
+    /// Whether servers that know only format 11 would refuse the train.
+    pub(super) fn has_route_of_format_12(&self) -> bool {
+        let repeats = |(index, stop): (usize, &String)| {
+            self.stops[..index].iter().any(|other| other.trim() == stop.trim())
+        };
+        self.stops_corrected
+            || !self.stop_times.is_empty()
+            || self.stops.len() > FORMAT_11_STOPS_MAX
+            || self.stops.iter().enumerate().any(repeats)
+    }
+
+    /// Sets `stops_corrected` if a stop has another name than in `before`, or had one earlier.
+    #[doc(hidden)]
+    pub fn note_corrected_stops(&mut self, before: &Self) {
+        let is_corrected = self.stops.len() == before.stops.len()
+            && (before.stops_corrected || self.renamed_stops(before).next().is_some());
+        self.stops_corrected |= is_corrected && !before.draft;
+    }
+
+    /// The former and the new name of each stop that has another one than in `before`.
+    pub(super) fn renamed_stops(&self, before: &Self) -> impl Iterator<Item = [String; 2]> {
+        // An accent may be a character of its own in one file, and not in the next.
+        let pairs = before.stops.iter().zip(&self.stops);
+        let names = pairs.map(|(old, new)| [clean_line(old), clean_line(new)]);
+        names.filter(|[old, new]| old != new)
+    }
+
     /// The rules that must hold before legs can be made.
     pub(super) fn check_route(&self) -> Result<(), InvalidField> {
         if self.stops.is_empty() && self.classes.is_empty() && self.trip_prices.is_empty() {
@@ -23,11 +53,17 @@ impl ConcertDefinition {
             return Err(InvalidField::new("classes", format!("a train needs 1 to {CLASSES_MAX}")));
         }
 
+        let most = TIERS_PER_CONCERT_MAX / self.classes.len() + 1;
+        if self.stops.len() > most {
+            let message = format!("a train with {} classes has up to {most}", self.classes.len());
+            return Err(InvalidField::new("stops", message));
+        }
+
         for (index, stop) in self.stops.iter().enumerate() {
             let field = format!("stops[{index}]");
             check_part_of_title(&field, stop)?;
-            if self.stops[..index].iter().any(|other| other.trim() == stop.trim()) {
-                return Err(InvalidField::new(field, format!("{stop} is named twice")));
+            if self.stops[..index].last().is_some_and(|before| before.trim() == stop.trim()) {
+                return Err(InvalidField::new(field, format!("{stop} is named twice in a row")));
             }
         }
         for (index, class) in self.classes.iter().enumerate() {
@@ -47,6 +83,7 @@ impl ConcertDefinition {
 
     pub(super) fn check_train(&self) -> Result<(), InvalidField> {
         self.check_route()?;
+        self.check_timetable()?;
         let (field, message) = if !self.is_train() {
             return Ok(());
         } else if self.gate.is_some() {
@@ -113,14 +150,17 @@ impl ConcertDefinition {
             classes.iter().map(|it| it.class.as_str()).collect()
         }
 
-        // An accent may be a character of its own in one file, and not in the next.
-        let stops = |of: &Self| Vec::from_iter(of.stops.iter().map(|stop| clean_line(stop)));
+        let renamed = Vec::from_iter(self.renamed_stops(before));
+        let is_reordered = renamed.iter().any(|[old, _]| renamed.iter().any(|[_, new]| old == new));
+        let stay = || format!("must stay {}", before.stops.join(", "));
         let (field, message) = if before.tiers.is_empty() {
             return Ok(());
         } else if self.is_train() && !before.is_train() {
             ("stops", "can only be set for a new concert or a draft".to_owned())
-        } else if stops(self) != stops(before) {
-            ("stops", format!("must stay {}", before.stops.join(", ")))
+        } else if self.stops.len() != before.stops.len() || is_reordered {
+            ("stops", stay())
+        } else if !renamed.is_empty() && !self.stops_corrected {
+            ("stops", format!("{}; to correct a name, set stops_corrected", stay()))
         } else if names(&self.classes) != names(&before.classes) {
             ("classes", format!("must stay {}", names(&before.classes).join(", ")))
         } else {

@@ -26,6 +26,16 @@ impl ConcertDefinition {
     pub fn likely_mistakes(&self, before: Option<&Self>) -> Vec<InvalidField> {
         let mut mistakes = self.doubtful_dates(before);
         mistakes.extend(before.and_then(|before| self.unmoved_returns(before)));
+        mistakes.extend(before.and_then(|before| self.unmoved_windows(before)));
+        let known = before.map(Self::forgotten_windows).unwrap_or_default();
+        mistakes.extend(self.forgotten_windows().into_iter().filter(|it| !known.contains(it)));
+        let renamed = before.filter(|it| self.stops_corrected && !it.draft).into_iter();
+        mistakes.extend(renamed.flat_map(|before| self.renamed_stops(before)).map(|[old, new]| {
+            InvalidField::new(
+                "stops",
+                format!("will have {new} instead of {old}, also on sold tickets"),
+            )
+        }));
         mistakes.extend(self.doubtful_translations(before));
         mistakes.extend(before.into_iter().flat_map(|before| self.removed_series(before)));
         if let Some(rate) = self.vat_rate.filter(|rate| rate.may_be_fraction())
@@ -44,6 +54,25 @@ impl ConcertDefinition {
             mistakes.push(InvalidField::new("vat_exemption", message));
         }
         mistakes
+    }
+
+    /// The public tiers without a window that a pass takes beside tiers with one.
+    fn forgotten_windows(&self) -> Vec<InvalidField> {
+        let mut found = Vec::new();
+        for pass in self.passes.iter().filter(|it| !it.body().is_code_limit()) {
+            let taken = || self.tiers.iter().filter(|it| pass.takes.contains(&it.tier));
+            if taken().any(|it| it.window().is_some()) {
+                found.extend(taken().filter(|it| !it.hidden && it.window().is_none()).map(|it| {
+                    let (tier, pass) = (&it.tier, &pass.tier);
+                    let message = format!(
+                        "is missing for {tier}, so {pass} admits only in the windows of its other \
+                         tiers"
+                    );
+                    InvalidField::new("admits_from", message)
+                }));
+            }
+        }
+        found
     }
 
     /// The same for an import, each with the name of the concert.

@@ -3,10 +3,12 @@
 use region_api::wire::TicketStatus;
 
 use super::limits::CODES_MAX;
+use crate::concert_times::VenueClock;
 use crate::price_texts::{product_title, proof_text, ticket_price, tier_and_category};
 use crate::seat_texts::SeatTexts;
 use crate::texts::{HtmlText, PageLanguage, isolate};
 use crate::ticket_pdf::TicketPdf;
+use region_api::wire::ticket_schedule::TicketSchedule;
 
 /// The content of a mail. Empty parts are left out.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -114,6 +116,11 @@ fn join<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> String 
 }
 
 impl MailedConcert {
+    /// Adds the times and the place of a ticket, or of the whole concert.
+    pub fn on(self, schedule: &TicketSchedule, clock: VenueClock<'_>) -> Self {
+        self.at(clock.line(schedule), &schedule.venue, &schedule.address)
+    }
+
     /// A concert without date and place.
     pub fn new(name: &str, title: &str) -> Self {
         Self { name: name.to_owned(), title: title.to_owned(), facts: Vec::new() }

@@ -37,8 +37,14 @@ pub fn write_apple_pass(
     Ok(pack(files)?)
 }
 
-/// Names no `expirationDate`, because the ticket stays valid if the concert is postponed.
+/// A ticket for one day has no `expirationDate`, because it stays valid if the concert is
+/// postponed. One for several days has that date alone: a phone files a pass under "expired" a day
+/// after its `relevantDate` (<https://github.com/pretix/pretix-passbook/pull/45>).
 fn describe_pass(content: &PassContent, certificate: &PassCertificate) -> Value {
+    let (relevant, expires) = match content.has_several_days() {
+        true => ("", content.end.as_str()),
+        false => (content.start.as_str(), ""),
+    };
     let barcode = json!({
         "format": "PKBarcodeFormatQR",
         "message": content.ticket.code,
@@ -54,7 +60,8 @@ fn describe_pass(content: &PassContent, certificate: &PassCertificate) -> Value 
         "organizationName": content.shop_name,
         "logoText": content.shop_name,
         "description": format!("{}, {}", content.concert.title, content.number),
-        "relevantDate": content.start,
+        "relevantDate": relevant,
+        "expirationDate": expires,
         "backgroundColor": rgb(content.hue.deep()),
         "labelColor": rgb(content.hue.pale()),
         "foregroundColor": rgb(0xff_ff_ff),
@@ -68,23 +75,32 @@ fn describe_fields(content: &PassContent) -> Value {
         "" => Value::Null,
         _ => json!({ "key": id, "label": content.say(id), "value": value }),
     };
-    let mut start = field("wallet-start", &content.start);
-    if start.is_object() {
-        start["dateStyle"] = json!("PKDateStyleMedium");
-        start["timeStyle"] = json!("PKDateStyleShort");
-        // Shows the time at the venue, wherever the phone is.
-        start["ignoresTimeZone"] = json!(true);
-    }
+    let time = |id: &str, value: &str| {
+        let mut time = field(id, value);
+        if time.is_object() {
+            time["dateStyle"] = json!("PKDateStyleMedium");
+            time["timeStyle"] = json!("PKDateStyleShort");
+            // Shows the time at the venue, wherever the phone is.
+            time["ignoresTimeZone"] = json!(true);
+        }
+        time
+    };
+    let (concert, schedule) = (&content.concert, &content.schedule);
+    let start = if schedule.is_trip() { "wallet-departure" } else { "wallet-start" };
+    let end = if content.has_several_days() { content.end.as_str() } else { "" };
 
     // A phone cuts long texts on the front, so the back repeats them.
-    let concert = &content.concert;
-    let lines = [&concert.title, &content.schedule, &concert.venue, &concert.address];
+    let lines = [&concert.title, &content.when, &schedule.venue, &schedule.address];
     let lines = lines.into_iter().chain([&content.details]).filter(|line| !line.is_empty());
     let details = Vec::from_iter(lines.map(String::as_str)).join("\n");
     let changes = format!("{}\n{}", content.say("wallet-changes-why"), content.link);
     json!({
         "primaryFields": [{ "key": "title", "value": concert.title }],
-        "secondaryFields": [start, field("wallet-venue", &concert.venue)],
+        "secondaryFields": [
+            time(start, &content.start),
+            time("wallet-end", end),
+            field("wallet-venue", &schedule.venue),
+        ],
         "auxiliaryFields": [
             field("wallet-tier", &content.tier),
             field("wallet-section", &content.section),

@@ -20,7 +20,7 @@ impl GooglePass {
     /// `poster` is the address of the concert's picture.
     pub fn new(content: &PassContent, issuer_id: &str, poster: Option<&str>) -> Self {
         // All passes of a class show the same times.
-        let event_id = match content.has_own_times {
+        let event_id = match content.schedule.own.is_some() {
             true => short_hash(&format!("{} {}", content.link, content.ticket.tier)),
             false => short_hash(&content.link),
         };
@@ -40,10 +40,10 @@ impl GooglePass {
 }
 
 fn describe_concert(content: &PassContent, poster: Option<&str>) -> Value {
-    let concert = &content.concert;
+    let (concert, place) = (&content.concert, &content.schedule);
     // Google demands both the name and the address of a venue.
-    let name = if concert.venue.is_empty() { &concert.address } else { &concert.venue };
-    let address = if concert.address.is_empty() { name } else { &concert.address };
+    let name = if place.venue.is_empty() { &place.address } else { &place.venue };
+    let address = if place.address.is_empty() { name } else { &place.address };
     without_blanks(json!({
         "issuerName": content.shop_name,
         "reviewStatus": "UNDER_REVIEW",

@@ -1,15 +1,18 @@
 //! The texts and times of a pass, for both wallets.
 
 use region_api::seat_map::SeatNamePart;
+use region_api::wire::ticket_schedule::{OwnTimes, TicketSchedule};
 use region_api::wire::{Concert, Ticket};
 
-use crate::concert_times::admission_span;
 use crate::order_state::name_order;
 use crate::picture::PosterHue;
 use crate::price_texts::{product_title, proof_text, ticket_price, tier_and_category};
 use crate::seat_texts::SeatTexts;
 use crate::texts::{HtmlText, PageLanguage};
 use crate::ticket_pdf::TicketPdf;
+
+/// A ticket that lasts longer is for several days.
+const ONE_DAY_MAX_MS: u64 = 24 * 3_600_000;
 
 /// One valid ticket in the buyer's language. Missing texts are empty.
 pub struct PassContent {
@@ -21,9 +24,8 @@ pub struct PassContent {
     pub(super) link: String,
     pub(super) hue: PosterHue,
     /// The times as a sentence.
-    pub(super) schedule: String,
-    /// Whether the times are those of the tier, and not of the whole concert.
-    pub(super) has_own_times: bool,
+    pub(super) when: String,
+    pub(super) schedule: TicketSchedule,
     /// In ISO 8601 with the venue's offset, like the next two.
     pub(super) start: String,
     pub(super) end: String,
@@ -44,11 +46,8 @@ impl PassContent {
         let language = PageLanguage::or_default(&order.language).about(&order.concert);
         let (concert, ticket) = (order.concert.clone(), order.tickets.first()?.clone());
 
-        let (clock, span) = (order.clock(), admission_span(&concert, ticket.tier.as_str()));
-        let times = match span {
-            Some(span) => [Some(span.from), Some(span.until), None],
-            None => [concert.starts_at, concert.ends_at, concert.doors_open_at],
-        };
+        let (clock, schedule) = (order.clock(), order.schedule());
+        let times = [schedule.starts_at, schedule.ends_at, schedule.doors_open_at];
         let [start, end, doors_open] =
             times.map(|at| at.map(|at| clock.iso_time(at)).unwrap_or_default());
         let tier = product_title(&concert, &ticket.tier);
@@ -60,8 +59,8 @@ impl PassContent {
             shop_name: shop_name.to_owned(),
             link: format!("{site}/concerts/{}", concert.concert),
             hue: PosterHue::of(concert.picture.as_deref(), concert.concert.as_str()),
-            schedule: plain(order.schedule()),
-            has_own_times: span.is_some(),
+            when: plain(clock.line(&schedule)),
+            schedule,
             start,
             end,
             doors_open,
@@ -74,6 +73,12 @@ impl PassContent {
             concert,
             ticket,
         })
+    }
+
+    pub(super) fn has_several_days(&self) -> bool {
+        let TicketSchedule { starts_at, ends_at, own, .. } = &self.schedule;
+        matches!(own, Some(OwnTimes::Windows(windows)) if windows.len() > 1)
+            || starts_at.is_some_and(|start| Some(start.plus_ms(ONE_DAY_MAX_MS)) < *ends_at)
     }
 
     pub(super) fn say(&self, id: &str) -> String {

@@ -281,6 +281,7 @@ mail-former-date = Bisheriger Termin: { $date }
 mail-former-venue = Bisheriger Ort: { $venue }
 mail-new-times = Die Zeiten haben sich geändert. Bitte prüfen Sie Beginn, Ende und Einlass.
 mail-moved-sold = Ihre Tickets bleiben gültig. Im Anhang finden Sie sie mit den neuen Angaben.
+mail-moved-listed = Sie behalten Ihren Platz auf der Warteliste. Wenn Ihnen die Änderung nicht passt, verlassen Sie bitte die Liste.
 mail-moved-held = Bitte prüfen Sie die neuen Angaben, bevor Sie bezahlen.
 find = Meine Tickets finden
 find-how = Geben Sie die E-Mail-Adresse Ihrer Bestellung ein. Wir senden Ihnen einen Link zu Ihren Tickets.

@@ -64,3 +64,5 @@ list-free = Das ist kostenlos. Wir schreiben Ihnen nur zu dieser Fahrt.
 wallet-failed-why = Ihr Ticket bleibt gültig. Versuchen Sie es später erneut oder zeigen Sie im Zug seine Seite oder die PDF-Datei.
 wallet-start = Abfahrt am ersten Halt
 schedule = Ab dem Startbahnhof des Zuges: { $when }
+ticket-terms-return-own = Sie können ein Ticket bis zur Abfahrt zum vollen Preis zurückgeben.
+ticket-terms-return-own-until = Sie können ein Ticket bis zur Abfahrt zum vollen Preis zurückgeben, längstens bis { $time }.

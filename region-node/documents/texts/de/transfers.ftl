@@ -4,6 +4,8 @@
 ticket-terms = Rückgabe und Weitergabe
 ticket-terms-return = Sie können Tickets zum vollen Preis zurückgeben.
 ticket-terms-return-until = Sie können Tickets bis { $time } zum vollen Preis zurückgeben.
+ticket-terms-return-own = Sie können ein Ticket zum vollen Preis zurückgeben, bis seine Gültigkeit beginnt.
+ticket-terms-return-own-until = Sie können ein Ticket zum vollen Preis zurückgeben, bis seine Gültigkeit beginnt, längstens bis { $time }.
 ticket-terms-return-ended = Eine Rückgabe ist nicht mehr möglich. Die Frist endete am { $time }.
 ticket-terms-return-never = Eine Rückgabe der Tickets ist nicht möglich.
 ticket-terms-return-if-listed = Eine Rückgabe ist nur möglich, solange jemand auf der Warteliste diese Tickets braucht.

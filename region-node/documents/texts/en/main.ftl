@@ -282,6 +282,7 @@ mail-former-date = The date was: { $date }
 mail-former-venue = The venue was: { $venue }
 mail-new-times = The times have changed. Please check the start, the end and when the doors open.
 mail-moved-sold = Your tickets stay valid. The attached file has them with the new details.
+mail-moved-listed = You keep your place on the waiting list. If the change does not suit you, please leave the list.
 mail-moved-held = Please check the new details before you pay.
 find = Find my tickets
 find-how = Enter the e-mail address that you gave with your order. We send you a link to your tickets.

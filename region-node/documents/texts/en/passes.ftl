@@ -6,6 +6,7 @@ trip-show = Show prices
 trip-backwards = Choose a destination that comes after your first stop
 trip-changed = You chose other stops. Check the price, then continue.
 trip-sold-out = This trip is sold out. Other parts of the route still have tickets.
+trip-times = Departure and arrival: { $when }
 pass-includes = Includes: { $tiers }
 pass-valid = Valid: { $when }
 left-over = No longer on sale

@@ -70,3 +70,5 @@ wallet-start = Departure from the first stop
 wallet-venue = Station
 wallet-changes-why = This pass does not update itself. If the date or station changes, add the ticket again. After a return or transfer, its code admits nobody.
 schedule = From the train’s first stop: { $when }
+ticket-terms-return-own = You can return a ticket for its full price until its trip begins.
+ticket-terms-return-own-until = You can return a ticket for its full price until its trip begins, but only until { $time }.

@@ -4,6 +4,8 @@
 ticket-terms = Returns and transfers
 ticket-terms-return = You can return tickets for their full price.
 ticket-terms-return-until = You can return tickets for their full price until { $time }.
+ticket-terms-return-own = You can return a ticket for its full price until it becomes valid.
+ticket-terms-return-own-until = You can return a ticket for its full price until it becomes valid, but only until { $time }.
 ticket-terms-return-ended = Tickets cannot be returned any more. Returns ended on { $time }.
 ticket-terms-return-never = Tickets cannot be returned.
 ticket-terms-return-if-listed = A return is possible only while somebody on the waiting list needs these tickets.

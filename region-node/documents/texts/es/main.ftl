@@ -280,6 +280,7 @@ mail-former-date = Fecha anterior: { $date }
 mail-former-venue = Recinto anterior: { $venue }
 mail-new-times = El horario ha cambiado. Compruebe el inicio, el final y la apertura de puertas.
 mail-moved-sold = Sus entradas siguen siendo válidas. Están en el archivo adjunto, con los nuevos datos.
+mail-moved-listed = Conserva su lugar en la lista de espera. Si el cambio no le conviene, salga de la lista.
 mail-moved-held = Compruebe los nuevos datos antes de pagar.
 find = Recuperar mis entradas
 find-how = Escriba la dirección de correo que indicó en su pedido. Le enviaremos un enlace a sus entradas.

@@ -69,3 +69,5 @@ wallet-venue = Estación
 wallet-changes-why = Este pase no se actualiza solo. Si cambia la fecha o la estación, vuelva a añadir la entrada. Tras una devolución o transferencia, su código ya no da acceso.
 schedule = Desde la primera estación del tren: { $when }
 mine-cancelled = <b>Tren cancelado</b>, le reembolsamos el importe
+ticket-terms-return-own = Puede devolver un billete con reembolso íntegro hasta su salida.
+ticket-terms-return-own-until = Puede devolver un billete con reembolso íntegro hasta su salida, y como máximo hasta el { $time }.

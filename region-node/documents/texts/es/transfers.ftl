@@ -4,6 +4,8 @@
 ticket-terms = Devoluciones y transferencias
 ticket-terms-return = Puede devolver entradas con reembolso íntegro.
 ticket-terms-return-until = Puede devolver entradas con reembolso íntegro hasta el { $time }.
+ticket-terms-return-own = Puede devolver una entrada con reembolso íntegro hasta que empiece su validez.
+ticket-terms-return-own-until = Puede devolver una entrada con reembolso íntegro hasta que empiece su validez, y como máximo hasta el { $time }.
 ticket-terms-return-ended = Ya no se pueden devolver entradas. El plazo terminó el { $time }.
 ticket-terms-return-never = No se admiten devoluciones.
 ticket-terms-return-if-listed = Solo se admite la devolución mientras alguien de la lista de espera necesite estas entradas.

@@ -284,6 +284,7 @@ mail-former-date = Ancienne date : { $date }
 mail-former-venue = Ancien lieu : { $venue }
 mail-new-times = Les horaires ont changé. Veuillez vérifier le début, la fin et l’ouverture des portes.
 mail-moved-sold = Vos billets restent valables. Vous les trouverez mis à jour en pièce jointe.
+mail-moved-listed = Vous gardez votre rang sur la liste d’attente. Si ce changement ne vous convient pas, quittez la liste.
 mail-moved-held = Veuillez vérifier les nouvelles informations avant de payer.
 find = Retrouver mes billets
 find-how = Saisissez l’adresse e-mail de votre commande. Nous vous enverrons un lien vers vos billets.

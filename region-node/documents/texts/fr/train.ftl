@@ -65,3 +65,5 @@ wallet-failed-why = Votre billet reste valable. Réessayez plus tard, ou présen
 wallet-start = Départ de la première gare
 schedule = Au départ de la gare d’origine du train : { $when }
 mine-cancelled = <b>Train annulé</b>, nous vous remboursons
+ticket-terms-return-own = Vous pouvez rendre un billet contre un remboursement intégral jusqu’à votre départ.
+ticket-terms-return-own-until = Vous pouvez rendre un billet contre un remboursement intégral jusqu’à votre départ, et au plus tard le { $time }.

@@ -4,6 +4,8 @@
 ticket-terms = Retours et transferts
 ticket-terms-return = Vous pouvez rendre vos billets contre un remboursement intégral.
 ticket-terms-return-until = Vous pouvez rendre vos billets contre un remboursement intégral jusqu’au { $time }.
+ticket-terms-return-own = Vous pouvez rendre un billet contre un remboursement intégral jusqu’au début de sa validité.
+ticket-terms-return-own-until = Vous pouvez rendre un billet contre un remboursement intégral jusqu’au début de sa validité, et au plus tard le { $time }.
 ticket-terms-return-ended = Les billets ne peuvent plus être rendus. Les retours ont pris fin le { $time }.
 ticket-terms-return-never = Les billets ne peuvent pas être rendus.
 ticket-terms-return-if-listed = Un retour n’est possible que si une personne sur la liste d’attente a besoin de ces billets.

@@ -61,3 +61,5 @@ wallet-start = 始発駅の出発時刻
 wallet-venue = 駅
 wallet-changes-why = このパスは自動では更新されません。日時や駅が変わった場合は、チケットを追加し直してください。払い戻しや譲渡のあとは、このコードでは乗車できません。
 schedule = 始発駅発：{ $when }
+ticket-terms-return-own = チケットは乗車駅の出発時刻まで全額払い戻しできます。
+ticket-terms-return-own-until = チケットは乗車駅の出発時刻まで（遅くとも{ $time }まで）全額払い戻しできます。

@@ -4,6 +4,8 @@
 ticket-terms = 払い戻しと譲渡
 ticket-terms-return = チケットは全額払い戻しできます。
 ticket-terms-return-until = チケットは{ $time }まで全額払い戻しできます。
+ticket-terms-return-own = チケットは有効期間の開始まで全額払い戻しできます。
+ticket-terms-return-own-until = チケットは有効期間の開始まで（遅くとも{ $time }まで）全額払い戻しできます。
 ticket-terms-return-ended = 払い戻しの受付は{ $time }に終了しました。
 ticket-terms-return-never = チケットの払い戻しはできません。
 ticket-terms-return-if-listed = 払い戻しは、このチケットをキャンセル待ちしている方がいる場合に限ります。

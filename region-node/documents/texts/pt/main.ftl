@@ -282,6 +282,7 @@ mail-former-date = A data era: { $date }
 mail-former-venue = O local era: { $venue }
 mail-new-times = Os horários mudaram. Confira o início, o término e a abertura das portas.
 mail-moved-sold = Seus ingressos continuam válidos. Eles estão no arquivo anexo, com os novos dados.
+mail-moved-listed = Você mantém seu lugar na lista de espera. Se a mudança não for boa para você, saia da lista.
 mail-moved-held = Confira os novos dados antes de pagar.
 find = Encontrar meus ingressos
 find-how = Digite o e-mail que você informou no pedido. Enviaremos um link para os seus ingressos.

@@ -65,3 +65,5 @@ list-free = É grátis. Só escrevemos sobre este trem.
 wallet-failed-why = Seu ingresso continua válido. Tente mais tarde, ou mostre a página ou o PDF dele no trem.
 wallet-start = Partida da primeira estação
 schedule = Da primeira estação do trem: { $when }
+ticket-terms-return-own = Você pode devolver uma passagem com reembolso integral até a partida.
+ticket-terms-return-own-until = Você pode devolver uma passagem com reembolso integral até a partida, no máximo até { $time }.

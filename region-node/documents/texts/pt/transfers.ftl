@@ -4,6 +4,8 @@
 ticket-terms = Devoluções e transferências
 ticket-terms-return = Você pode devolver ingressos com reembolso integral.
 ticket-terms-return-until = Você pode devolver ingressos com reembolso integral até { $time }.
+ticket-terms-return-own = Você pode devolver um ingresso com reembolso integral até o início da validade.
+ticket-terms-return-own-until = Você pode devolver um ingresso com reembolso integral até o início da validade, no máximo até { $time }.
 ticket-terms-return-ended = Não é mais possível devolver ingressos. O prazo terminou { $time }.
 ticket-terms-return-never = Não é possível devolver ingressos.
 ticket-terms-return-if-listed = A devolução só é possível enquanto alguém na lista de espera precisar destes ingressos.

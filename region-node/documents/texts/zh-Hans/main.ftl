@@ -231,6 +231,7 @@ mail-former-date = 原定时间：{ $date }
 mail-former-venue = 原定地点：{ $venue }
 mail-new-times = 演出时间有调整，请确认入场、开始和结束时间。
 mail-moved-sold = 您的票仍然有效。附件中是更新后的票。
+mail-moved-listed = 您的候补顺序不变。如果变更后不合适，请退出候补。
 mail-moved-held = 付款前请确认新的时间和地点。
 find = 找回我的票
 find-how = 请填写您购票时留下的邮箱地址，我们会把票的链接发给您。

@@ -64,3 +64,5 @@ wallet-start = 始发站发车时间
 wallet-venue = 车站
 wallet-changes-why = 此凭证不会自动更新。如日期或车站有变，请重新添加。退票或转赠后，此二维码将无法乘车。
 schedule = 始发站发车：{ $when }
+ticket-terms-return-own = 从您的上车站发车之前可按原价退票。
+ticket-terms-return-own-until = 从您的上车站发车之前可按原价退票，最晚至 { $time }。

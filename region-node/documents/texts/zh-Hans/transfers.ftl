@@ -4,6 +4,8 @@
 ticket-terms = 退票与转赠
 ticket-terms-return = 可按原价退票。
 ticket-terms-return-until = { $time } 之前可按原价退票。
+ticket-terms-return-own = 票生效之前可按原价退票。
+ticket-terms-return-own-until = 票生效之前可按原价退票，最晚至 { $time }。
 ticket-terms-return-ended = 已无法退票。退票已于 { $time } 截止。
 ticket-terms-return-never = 此演出不可退票。
 ticket-terms-return-if-listed = 仅当候补名单中有人需要这些票时才能退票。

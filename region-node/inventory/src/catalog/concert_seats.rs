@@ -1,7 +1,7 @@
 //! The names of a concert's seats, from the map in its view. Reads no database.
 
 use region_api::wire::{ConcertState, SoldTicket, Ticket};
-use region_api::{SeatRun, TicketSeat, Timestamp};
+use region_api::{SeatRun, TicketSeat};
 
 use super::concert_view::ConcertView;
 
@@ -30,8 +30,8 @@ impl ConcertView {
 
     /// Like [`SoldTicket::show`], with the seat. A pass stays valid while it has a further day.
     pub fn show_ticket(&self, sold: &SoldTicket) -> Ticket {
-        let days = self.parts().concert.definition.admission_days(sold.tier.as_str());
-        let status = days.status_at(sold, Timestamp::MAX);
+        let days = self.parts().concert.admission_days(sold.tier.as_str());
+        let status = days.status_at(sold, days.last_day());
         Ticket { seat: self.seat_of(sold), status, ..sold.show() }
     }
 }

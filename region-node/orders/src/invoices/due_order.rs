@@ -2,6 +2,7 @@
 
 use super::tax_terms::ConcertTaxTerms;
 use deadpool_postgres::Transaction;
+use region_api::wire::ticket_schedule::TicketSchedule;
 use region_api::wire::{
     BillingAddress, Invoice, InvoiceConcert, InvoiceKind, InvoiceLine, InvoiceSeller, OrderLine,
     VatRate,
@@ -54,6 +55,7 @@ WHERE (SELECT archived_at FROM concert c WHERE c.concert_id = $1) IS NULL";
 
 const TIERS: &str = "
 SELECT (SELECT region FROM region), c.concert, c.title, c.venue, c.starts_at, c.time_zone, t.tier,
+       t.own_times,
        t.name AS tier_name, t.title AS tier_title, t.price_currency,
        (c.settings ? 'stops') IS TRUE AS is_train
 FROM concert c JOIN tier t USING (concert_id) WHERE concert_id = $1 AND t.tier = ANY ($2)";
@@ -98,11 +100,15 @@ fn corrupt(problem: impl ToString) -> DbError {
 
 fn read_concert(tier: &Row) -> Result<InvoiceConcert, DbError> {
     let title: &str = tier.get("tier_title");
+    let starts_at = tier.get::<_, Option<_>>("starts_at").map(Timestamp::from_datetime);
+    let of_concert = TicketSchedule { starts_at, venue: tier.get("venue"), ..Default::default() };
+    let schedule = of_concert.with_own(tier.json_or_null("own_times")?);
     Ok(InvoiceConcert {
+        own_departure: schedule.is_trip(),
         name: tier.get::<_, &str>("concert").parse().map_err(corrupt)?,
         title: tier.get("title"),
-        venue: tier.get("venue"),
-        starts_at: tier.get::<_, Option<_>>("starts_at").map(Timestamp::from_datetime),
+        venue: schedule.venue,
+        starts_at: schedule.starts_at,
         time_zone: tier.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
         tier: if title.is_empty() { tier.get("tier_name") } else { title.to_owned() },
         train: tier.get("is_train"),

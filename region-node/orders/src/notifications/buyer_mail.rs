@@ -45,8 +45,7 @@ pub(crate) fn write_mail(
 }
 
 pub(super) fn describe_concert(order: &ReservedOrder, clock: VenueClock<'_>) -> MailedConcert {
-    let when = clock.schedule_of(order.starts_at, order.ends_at, order.doors_open_at);
-    MailedConcert::new(&order.concert, &order.concert_title).at(when, &order.venue, &order.address)
+    MailedConcert::new(&order.concert, &order.concert_title).on(&order.schedule(), clock)
 }
 
 pub(super) fn order_button(language: &PageLanguage, state: &OrderState, link: &str) -> MailLink {
@@ -184,7 +183,7 @@ fn explain_win(
 fn explain_move(order: &ReservedOrder, state: &OrderState, clock: VenueClock<'_>) -> HtmlText {
     let (language, former) = (clock.language, &order.former);
     let former_clock = VenueClock { zone: former.time_zone.as_ref(), ..clock };
-    let date = former.starts_at.filter(|at| Some(*at) != order.starts_at).map(|at| {
+    let date = former.starts_at.filter(|at| Some(*at) != order.schedule().starts_at).map(|at| {
         let date = language.day_and_time(&former_clock.local(at));
         language.fill("mail-former-date", [("date", date.into())])
     });
@@ -286,6 +285,7 @@ mod tests {
             time_zone: None,
             ends_at: None,
             doors_open_at: None,
+            own_times: None,
             former: Default::default(),
             tier_title: "Front seats".into(),
             is_train: false,

@@ -212,7 +212,7 @@ impl BuyerMailer {
                 let (mail, wished) = (self.list_mail(&entry), view.product_names(&entry.tiers));
                 match event {
                     NotificationEvent::ListPassed => mail.about_passing(&concert, &wished),
-                    _ => mail.about_entry(&concert, &wished),
+                    _ => mail.about_entry(event, &concert, &wished),
                 }
             }
         };
@@ -384,7 +384,6 @@ async fn add_tickets(
 ) -> anyhow::Result<PdfAttachment> {
     let pdf = pdf.translated();
     mail.tickets = MailTicket::list(&pdf);
-    mail.concert.facts.extend(pdf.validity().iter().map(|day| day.to_plain_text()));
     Ok(PdfAttachment { name: "tickets.pdf".into(), content: pdf.render_with(state).await? })
 }
 
@@ -401,7 +400,8 @@ impl NotificationSender for BuyerMailer {
             NotificationEvent::OrderLost => return self.deliver_lost_order(notification).await,
             NotificationEvent::ListEntered
             | NotificationEvent::ListCancelled
-            | NotificationEvent::ListPassed => {
+            | NotificationEvent::ListPassed
+            | NotificationEvent::ListMoved => {
                 return self.deliver_list_entry(*notification_id, *event).await;
             }
             NotificationEvent::TicketsHeld => self.apply_discounts(notification).await?,

@@ -7,6 +7,7 @@ use documents::texts::PageLanguage;
 use jiff::tz::TimeZone;
 use region_api::TierName;
 use region_api::wire::{Concert, ConcertState, WaitingListStatus};
+use store::notifications::event::NotificationEvent;
 
 use super::sql::order::ReservedOrder;
 use crate::list_entries::stored::StoredListEntry;
@@ -25,21 +26,45 @@ impl WaitingListMail<'_> {
         MailLink::new(language, &format!("list-{step}"), &url)
     }
 
-    fn head(&self, language: &'static PageLanguage, concert: &Concert) -> MailedConcert {
+    /// Has the times and the place of the `wished` tickets, or the concert's if there are none.
+    fn head(
+        &self,
+        language: &'static PageLanguage,
+        concert: &Concert,
+        wished: &[TierName],
+    ) -> MailedConcert {
         let clock =
             VenueClock { language, zone: concert.time_zone.as_ref(), shop_zone: self.shop_zone };
         let head = MailedConcert::new(&self.entry.concert, &concert.title);
-        head.at(clock.schedule(concert), &concert.venue, &concert.address)
+        let mut all = Vec::from_iter(wished.iter().map(|it| concert.ticket_schedule(it.as_str())));
+        all.dedup();
+        let mut head = head.on(all.first().unwrap_or(&concert.schedule()), clock);
+        let others = all.iter().skip(1).flat_map(|it| clock.lines(it));
+        for line in others.map(|it| it.to_plain_text()) {
+            if !head.facts.iter().any(|known| known.contains(&line)) {
+                head.facts.push(line);
+            }
+        }
+        head
     }
 
-    /// The first mail. `None` if the entry does not wait any more. `concert` has all tiers.
-    pub(super) fn about_entry(&self, concert: &Concert, wished: &[TierName]) -> Option<BuyerMail> {
+    /// The first mail, or one about a new date or place. `None` if the entry does not wait any
+    /// more. `concert` has all tiers.
+    pub(super) fn about_entry(
+        &self,
+        event: NotificationEvent,
+        concert: &Concert,
+        wished: &[TierName],
+    ) -> Option<BuyerMail> {
         let (entry, language) =
             (self.entry, PageLanguage::or_default(&self.entry.language).about(concert));
         let (heading, why, button) = match entry.status {
             _ if concert.state != ConcertState::Open => return None,
             WaitingListStatus::Unconfirmed => {
                 ("list-to-confirm", "list-to-confirm-why", Some(self.link(language, "confirm")))
+            }
+            WaitingListStatus::Waiting if event == NotificationEvent::ListMoved => {
+                ("mail-moved", "mail-moved-listed", None)
             }
             WaitingListStatus::Waiting => ("list-waiting", "list-waiting-why", None),
             WaitingListStatus::Offered | WaitingListStatus::Ended => return None,
@@ -53,7 +78,7 @@ impl WaitingListMail<'_> {
             notes: vec![say(if button.is_some() { "list-mail-ignore" } else { "list-free" })],
             button,
             leave: Some(self.link(language, "leave")),
-            ..BuyerMail::new(language, say(heading), self.head(language, concert))
+            ..BuyerMail::new(language, say(heading), self.head(language, concert, wished))
         })
     }
 
@@ -78,7 +103,7 @@ impl WaitingListMail<'_> {
             explanation: format!("{}\n{}", say(&entry.reason?.text_id()), say(next)),
             button: Some(MailLink::new(language, "list-title", &url)),
             leave: Some(self.link(language, "leave")),
-            ..BuyerMail::new(language, say("list-passed"), self.head(language, concert))
+            ..BuyerMail::new(language, say("list-passed"), self.head(language, concert, wished))
         })
     }
 
@@ -89,7 +114,7 @@ impl WaitingListMail<'_> {
         BuyerMail {
             explanation: say("list-mail-cancelled"),
             leave: Some(self.link(language, "leave")),
-            ..BuyerMail::new(language, say("concert-cancelled"), self.head(language, concert))
+            ..BuyerMail::new(language, say("concert-cancelled"), self.head(language, concert, &[]))
         }
     }
 

@@ -52,7 +52,7 @@ pub(super) fn write_mail(
 
     let clock = VenueClock { language, zone: concert.time_zone.as_ref(), shop_zone };
     let head = MailedConcert::new(concert.concert.as_str(), &concert.title);
-    let head = head.at(clock.schedule(concert), &concert.venue, &concert.address);
+    let head = head.on(&concert.ticket_schedule(ticket.tier.as_str()), clock);
     let link = format!("{shop_url}/concerts/{}", concert.concert);
     let trip = concert.is_train().then(|| product_title(concert, &ticket.tier));
     Some(BuyerMail {

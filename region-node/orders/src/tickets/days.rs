@@ -6,9 +6,10 @@
 use inventory::catalog::concert_view::ConcertView;
 use region_api::wire::admission_days::AdmissionDays;
 use region_api::wire::undo_check::{UndoCause, UndoneCheckIn};
-use region_api::wire::{DoorTicketList, SoldTicket, TicketStatus, TicketUse};
+use region_api::wire::{DoorTicketList, Product, SoldTicket, TicketStatus, TicketUse};
 use region_api::{ConcertName, TicketCode, TierName, Timestamp};
 use store::db::DbError;
+use time::OffsetDateTime;
 use uuid::Uuid;
 
 use super::TicketService;
@@ -30,13 +31,13 @@ impl TicketService {
         tier: &TierName,
     ) -> Result<AdmissionDays, DbError> {
         if let Some(view) = self.catalog.as_ref().and_then(|it| it.view(concert.as_str())) {
-            return Ok(view.parts().concert.definition.admission_days(tier.as_str()));
+            return Ok(view.parts().concert.admission_days(tier.as_str()));
         }
         if !days::has_windows(&self.db, concert).await? {
             return Ok(AdmissionDays::default());
         }
         match store::concerts::load(&self.db, concert).await {
-            Ok(Some(row)) => Ok(row.definition.admission_days(tier.as_str())),
+            Ok(Some(row)) => Ok(row.admission_days(tier.as_str())),
             Ok(None) | Err(DbError::Corrupt(_)) => Ok(AdmissionDays::default()),
             Err(error) => Err(error),
         }
@@ -46,29 +47,40 @@ impl TicketService {
     pub(super) async fn end_earlier_day(
         &self,
         code: &TicketCode,
+        sold: Option<&SoldTicket>,
         days: &AdmissionDays,
     ) -> Result<(), DbError> {
-        if let Some(start) = days.start_of(self.now()) {
+        let now = days.present(self.now());
+        let is_of_other_day =
+            |sold: &SoldTicket| sold.used_at.is_some_and(|at| !days.is_same_day(at, now));
+        if sold.is_none_or(is_of_other_day) {
+            let start = days.start_of(now);
             let is_copy = self.has_copy(code).await?;
             door_events::exit_if_used_before(&self.db, code, is_copy, start).await?;
         }
         Ok(())
     }
 
-    /// Whether another admission of the day of `at` was in force until that day ended.
-    async fn was_day_used(
+    /// Another admission of the day of `at` that was in force until that day ended.
+    async fn find_ended_use(
         &self,
         ticket: Uuid,
         days: &AdmissionDays,
         at: Timestamp,
-    ) -> Result<bool, DbError> {
-        let is_that_day = |time| days.is_same_day(Timestamp::from_datetime(time), at);
-        let exits = days::load_exits(&self.db, ticket).await?;
-        Ok(exits.iter().any(|exit| {
-            exit.admitted_at != at.to_datetime()
-                && is_that_day(exit.admitted_at)
-                && !is_that_day(exit.at)
-        }))
+    ) -> Result<Option<OffsetDateTime>, DbError> {
+        let exits = days::load_exits(&self.db, ticket).await?.into_iter();
+        let mut uses = exits.filter(|it| uses_up_day(days, at, it.admitted_at, Some(it.at)));
+        Ok(uses.find(|it| it.admitted_at != at.to_datetime()).map(|it| it.admitted_at))
+    }
+
+    /// Such an admission of the present day, if that day was moved behind another one.
+    pub(super) async fn find_use_of_resumed_day(
+        &self,
+        ticket: Uuid,
+        days: &AdmissionDays,
+    ) -> Result<Option<OffsetDateTime>, DbError> {
+        let now = days.present(self.now());
+        if days.is_resumed(now) { self.find_ended_use(ticket, days, now).await } else { Ok(None) }
     }
 
     /// Records a door's admission on a day that is over, and leaves the present day unused.
@@ -82,7 +94,7 @@ impl TicketService {
         at: Timestamp,
     ) -> Result<bool, DbError> {
         if sold.used_at.is_some_and(|used_at| days.is_same_day(used_at, at))
-            || self.was_day_used(code.ticket, days, at).await?
+            || self.find_ended_use(code.ticket, days, at).await?.is_some()
         {
             return Ok(false);
         }
@@ -102,7 +114,7 @@ impl TicketService {
 
             let days = self.find_days(&sold.concert, &sold.tier).await?;
             if !days.is_same_day(used_at, used_here_at)
-                && !self.was_day_used(ticket, &days, used_at).await?
+                && self.find_ended_use(ticket, &days, used_at).await?.is_none()
             {
                 let exit = UndoneCheckIn {
                     ticket,
@@ -121,16 +133,53 @@ impl TicketService {
     pub async fn list_for_doors(&self, view: &ConcertView) -> Result<DoorTicketList, DbError> {
         let (concert, now) = (&view.parts().concert.concert, self.now());
         let mut list = self.list_ended(view.concert_id(), concert.clone(), now).await?;
-        let timed = view.products().iter().filter(|it| !it.windows.is_empty());
-        list.windows = timed.map(|it| (it.body.tier.to_string(), it.windows.clone())).collect();
+        let mut timed = timed_products(view);
+        if timed.is_empty() {
+            return Ok(list);
+        }
+        for (product, days) in &timed {
+            let name = product.body.tier.to_string();
+            list.days.extend(days.starts_after_changes().map(|it| (name.clone(), it.to_vec())));
+            list.windows.insert(name, product.windows.clone());
+        }
 
-        if !list.windows.is_empty() {
-            let starts = DayStarts::new(view.products(), now);
-            let today = days::list_used(&self.db, view.concert_id(), concert, &starts).await?;
-            list.used.retain(|ticket| today.contains(ticket));
+        // Also while the doors are closed: after a delay they open for the same day again.
+        let start =
+            |days: &AdmissionDays| days.admits_after(now).then(|| days.start_of(days.present(now)));
+        let starts = DayStarts::new(&timed, start);
+        let today = days::list_used(&self.db, view.concert_id(), concert, &starts).await?;
+        list.used.retain(|ticket| today.contains(ticket));
+
+        timed.retain(|(_, days)| days.admits_after(now) && days.is_resumed(days.present(now)));
+        if !timed.is_empty() {
+            let resumed = DayStarts::new(&timed, |_| None);
+            let visits = days::list_visits(&self.db, view.concert_id(), concert, &resumed).await?;
+            let earlier = visits.into_iter().filter(|visit| {
+                let (_, days) = &timed[visit.place.unsigned_abs() as usize - 1];
+                uses_up_day(days, days.present(now), visit.admitted_at, visit.left_at)
+            });
+            list.used.extend(earlier.map(|it| it.ticket_id).filter(|it| !today.contains(it)));
         }
         Ok(list)
     }
+}
+
+/// The products with windows, each with its days.
+pub(super) fn timed_products(view: &ConcertView) -> Vec<(&Product, AdmissionDays)> {
+    let row = &view.parts().concert;
+    let timed = view.products().iter().filter(|it| !it.windows.is_empty());
+    timed.map(|it| (it, AdmissionDays::new(&row.definition, it, &row.former_windows))).collect()
+}
+
+/// Whether a visit began on the day of `at`, and its guest was not checked out on that day.
+fn uses_up_day(
+    days: &AdmissionDays,
+    at: Timestamp,
+    admitted_at: OffsetDateTime,
+    left_at: Option<OffsetDateTime>,
+) -> bool {
+    let is_that_day = |time| days.is_same_day(Timestamp::from_datetime(time), at);
+    is_that_day(admitted_at) && !left_at.is_some_and(is_that_day)
 }
 
 /// Whether the ticket is not void, and this is its present code.

@@ -22,7 +22,7 @@ impl TicketService {
         let sold = self.load(code.ticket).await?.filter(|sold| sold.region == code.region);
         // The former owner must not check the new one out.
         let transferred = sold.as_ref().is_some_and(|sold| sold.has_replaced(code.holder));
-        let reason = match sold.map(|sold| sold.status) {
+        let reason = match sold.as_ref().map(|sold| sold.status) {
             _ if transferred => Some(TicketRefusal::Void),
             None => Some(TicketRefusal::Unknown),
             Some(TicketStatus::Void) => Some(TicketRefusal::Void),
@@ -32,7 +32,7 @@ impl TicketService {
         // A mistake today must not erase the visit of an earlier day.
         if reason.is_none() && cause == UndoCause::Mistake {
             let days = self.find_days(&code.concert, &code.tier).await?;
-            self.end_earlier_day(&code, &days).await?;
+            self.end_earlier_day(&code, sold.as_ref(), &days).await?;
         }
         let undone = match reason {
             Some(_) => false,
@@ -85,7 +85,8 @@ impl TicketService {
         }
 
         let days = self.find_days(&code.concert, &code.tier).await?;
-        let answer = if let Some(at) = at.filter(|at| Some(*at) < days.start_of(self.now()))
+        let now = days.present(self.now());
+        let answer = if let Some(at) = at.filter(|at| *at < now && !days.is_same_day(*at, now))
             && let Some(sold) = self.load(code.ticket).await?
             && is_in_force(&sold, &code)
         {

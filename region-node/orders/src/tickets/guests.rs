@@ -1,16 +1,17 @@
 //! This region's part of the search and the count at the entrance.
 
 use inventory::catalog::concert_view::ConcertView;
-use region_api::wire::admission_days::AdmissionDays;
+use region_api::wire::SoldTicket;
 use region_api::wire::door::{DoorCount, DoorTicket};
-use region_api::wire::{SoldTicket, TierDefinition};
 use region_api::{OrderNumber, ReservationId, Timestamp};
 use store::db::DbError;
 
 use super::TicketService;
+use super::days::timed_products;
 use super::sql::days::DayStarts;
 use super::sql::guest_search::{self, GuestTicketRow};
 use crate::name_words;
+use region_api::wire::admission_days::AdmissionDays;
 
 impl TicketService {
     /// Finds the tickets that this region answers for, by order number or by the buyer's name.
@@ -34,7 +35,7 @@ impl TicketService {
         let tickets = rows.into_iter().zip(loaded).filter_map(|(row, sold)| {
             let sold = sold?;
             let id = ReservationId::parse_unverified(&sold.reservation).ok()?;
-            let days = view.parts().concert.definition.admission_days(sold.tier.as_str());
+            let days = view.parts().concert.admission_days(sold.tier.as_str());
             order.as_ref().is_none_or(|order| order.fits(&id)).then(|| DoorTicket {
                 ticket: sold.ticket_id,
                 region: self.region.clone(),
@@ -43,7 +44,7 @@ impl TicketService {
                 number: sold.number,
                 title: ticket_title(view, &sold),
                 seat: view.seat_of(&sold),
-                status: days.status_at(&sold, self.now()),
+                status: days.status_at(&sold, days.present(self.now())),
                 transferred: sold.is_given_away(),
             })
         });
@@ -75,9 +76,9 @@ impl TicketService {
         let after = written_off_at.unwrap_or(Timestamp::from_ms(0));
         let inherited = backups.map(|backups| backups.written_off()).unwrap_or_default();
 
-        let tiers = view.parts().concert.definition.tiers.iter();
-        let all = AdmissionDays(tiers.filter_map(TierDefinition::window).collect());
-        let days = &DayStarts::new(view.products(), all.nearest_open_time(self.now()));
+        let at = view.parts().concert.definition.nearest_open_time(self.now());
+        let start = |days: &AdmissionDays| days.is_open(at).then(|| days.start_of(at));
+        let days = &DayStarts::new(&timed_products(view), start);
 
         let mut counts = vec![guest_search::count(&self.db, view.concert_id(), after, days).await?];
         for (region, until) in inherited {

@@ -2,6 +2,8 @@
 
 use super::connect;
 use harness::local::testing;
+use region_api::wire::ConcertDefinition;
+use serde_json::{Value, json};
 use tests::region::east;
 
 const CONCERT: &str = "
@@ -39,5 +41,76 @@ async fn buyers_get_a_mail_only_if_their_tickets_say_a_wrong_time_or_place() {
         let row = client.query_one(noted, &[]).await.unwrap();
         assert_eq!((row.get::<_, bool>(0), row.get::<_, Option<&str>>(1)), expected, "{change}");
         client.batch_execute("ROLLBACK").await.unwrap();
+    }
+}
+
+fn june(day_and_hour: &str) -> Value {
+    json!(format!("2047-06-{day_and_hour}:00:00Z"))
+}
+
+fn festival() -> Value {
+    let price = json!({"amount": 900, "currency": "EUR"});
+    let day = |name: &str, day: u8| {
+        json!({"tier": name, "total": 1, "price": price,
+            "admits_from": june(&format!("{day}T10")), "admits_until": june(&format!("{day}T22"))})
+    };
+    json!({"title": "T", "sale_opens_at": june("01T00"), "starts_at": june("14T12"),
+        "ends_at": june("20T00"),
+        "passes": [{"tier": "both", "price": price, "takes": ["fri", "sat"]}],
+        "tiers": [day("fri", 14), day("sat", 15), {"tier": "bar", "total": 1, "price": price}]})
+}
+
+fn train(hours: &[u8]) -> Value {
+    let times = Vec::from_iter(hours.iter().map(|hour| june(&format!("14T{hour}"))));
+    json!({"title": "T", "sale_opens_at": june("01T00"), "time_zone": "UTC",
+        "starts_at": times.first().unwrap_or(&june("14T10")), "stop_times": times,
+        "stops": ["A", "B", "C", "D"],
+        "classes": [{"class": "x", "total": 1, "price": {"amount": 900, "currency": "EUR"}}]})
+}
+
+#[tokio::test]
+async fn a_move_concerns_only_the_tickets_of_that_day_or_stop_during_and_after_the_sale() {
+    const MOVED: &str = "
+        SELECT coalesce(string_agg(name, ' ' ORDER BY tier), '') FROM tier
+        WHERE concert_id = $1 AND product_moved_at(concert_id, tier) IS NOT NULL";
+    let database = testing::database().await.unwrap();
+    let db = connect(&database).await;
+    db.migrate(&east()).await.unwrap();
+
+    let changed = |fields: &[(&str, &str)]| {
+        let mut changed = festival();
+        fields.iter().for_each(|(field, at)| *changed.pointer_mut(field).unwrap() = june(at));
+        changed
+    };
+    let sunday = [("/tiers/1/admits_from", "16T10"), ("/tiers/1/admits_until", "16T22")];
+    let cases = [
+        (festival(), changed(&sunday), "sat both"),
+        (festival(), changed(&[("/tiers/0/admits_until", "14T20")]), "fri both"),
+        (festival(), changed(&[("/tiers/0/admits_until", "15T02")]), ""),
+        (festival(), changed(&[("/starts_at", "14T14")]), "bar"),
+        (train(&[10, 11, 13, 15]), train(&[10, 12, 13, 15]), "x-1-2 x-2-3 x-2-4"),
+        (train(&[]), train(&[10, 11, 13, 15]), ""),
+        (train(&[]), train(&[11, 11, 13, 15]), "x-1-2 x-2-3 x-3-4 x-1-3 x-1-4 x-2-4"),
+    ];
+    for (number, (before, after, expected)) in cases.iter().enumerate() {
+        let [before, after] = [before, after].map(|it| {
+            region_api::body::parse::<ConcertDefinition>(it.to_string().as_bytes()).unwrap()
+        });
+        let name_of = |number| after.product(number).unwrap().body.tier.to_string();
+        let announced = Vec::from_iter(after.moved_products(&before).into_iter().map(name_of));
+        assert_eq!(announced.join(" "), *expected, "the console's question");
+
+        for is_over in [false, true] {
+            let name = format!("case-{number}-{is_over}").parse().unwrap();
+            let first = store::concerts::define(&db, &name, &before, 1, 1, "").await.unwrap();
+            let last = match is_over {
+                true => store::concerts::set_details(&db, &name, &after, "").await.unwrap(),
+                false => store::concerts::define(&db, &name, &after, 1, 1, "").await.unwrap(),
+            };
+            let moved = db.query_one(MOVED, &[&first.concert_id]).await.unwrap();
+            assert_eq!(moved.get::<_, &str>(0), *expected, "{name}");
+            assert!(last.revised_at > first.revised_at, "calendars miss {name}");
+            assert_eq!(last.definition.stop_times, after.stop_times);
+        }
     }
 }

@@ -18,6 +18,7 @@ pub(crate) fn view(change: ViewChange) -> ConcertView {
     let tiers = ["A", "B"].map(|name| TierDefinition::new(name.parse().unwrap(), price, 100));
     let opening = Timestamp::from_ms(1_000);
     let concert = ConcertRow {
+        former_windows: Vec::new(),
         concert_id: 1,
         concert: "demo".parse().unwrap(),
         shards: 1,

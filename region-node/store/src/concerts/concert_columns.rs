@@ -7,7 +7,7 @@ use super::concert_list::search_text;
 use region_api::InvalidField;
 use region_api::keys::KeyId;
 use region_api::wire::setting::{CONCERT_SETTINGS, ConcertSetting};
-use region_api::wire::{ConcertDefinition, Product, Products, TierDefinition};
+use region_api::wire::{ConcertDefinition, Product, Products};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
@@ -19,11 +19,12 @@ const OTHER_SALE_COLUMNS: &str =
 /// A key of `settings` that has no row in that table. It changes until the sale is over.
 const SERIES_KEY: &str = "personal_codes";
 /// The other such keys.
-pub(super) const PASS_KEYS: [&str; 4] = ["passes", "stops", "classes", "trip_prices"];
+pub(super) const PASS_KEYS: [&str; 6] =
+    ["passes", "stops", "stop_times", "stops_corrected", "classes", "trip_prices"];
 /// Columns of the table `tier` besides its numbers and its name.
 pub(crate) const TIER_COLUMNS: &str = "title, price_amount, price_currency, fee, prices, hidden, \
                                        seats, wheelchair, admits_from, admits_until, takes, \
-                                       cancelled_at";
+                                       cancelled_at, own_times, starts_at";
 
 /// The columns of `concert` that a definition sets.
 pub(crate) struct ChangingColumns {
@@ -106,6 +107,8 @@ pub(super) fn read_settings(
     definition.personal_codes = read_key(&stored, SERIES_KEY)?;
     definition.passes = read_key(&stored, "passes")?;
     definition.stops = read_key(&stored, "stops")?;
+    definition.stop_times = read_key(&stored, "stop_times")?;
+    definition.stops_corrected = read_key(&stored, "stops_corrected")?;
     definition.classes = read_key(&stored, "classes")?;
     definition.trip_prices = read_key(&stored, "trip_prices")?;
     ConcertSetting::newer().try_for_each(|it| it.set(definition, stored[it.name].clone()))
@@ -148,18 +151,24 @@ pub(crate) fn new_values(
 
 /// Values of the rows of all passes and trips, without their concert.
 pub(crate) fn pass_values(definition: &ConcertDefinition) -> Vec<Value> {
-    let row = |pass: &Product| {
-        let mut values = tier_values(pass.number as i16, &pass.body);
-        values["takes"] = json!(pass.pools);
-        values
-    };
-    Products::new(definition).iter().filter(|it| !it.is_tier()).map(row).collect()
+    let products = Products::new(definition);
+    products.iter().filter(|it| !it.is_tier()).map(|it| product_values(definition, it)).collect()
 }
 
-/// Values of the row of a tier, without its concert.
-pub(crate) fn tier_values(number: i16, tier: &TierDefinition) -> Value {
+/// Values of the row of the tier with this number, without its concert.
+pub(crate) fn tier_values(definition: &ConcertDefinition, number: i16) -> Value {
+    let product = definition.product(number.unsigned_abs());
+    product.map_or(Value::Null, |it| product_values(definition, &it))
+}
+
+/// Values of the row of a tier, pass or trip, without its concert.
+pub(super) fn product_values(definition: &ConcertDefinition, product: &Product) -> Value {
+    let (tier, own_times) = (&product.body, definition.own_times(product));
     let mut values = json!(tier);
-    values["tier"] = json!(number);
+    values["tier"] = json!(product.number);
+    values["takes"] = json!((!product.is_tier()).then_some(&product.pools));
+    values["starts_at"] = json!(own_times.as_ref().and_then(|it| it.span()).map(|it| it.from));
+    values["own_times"] = json!(own_times);
     values["name"] = json!(tier.tier);
     values["title"] = json!(tier.title());
     values["price_amount"] = json!(tier.price.amount);

@@ -38,8 +38,8 @@ pub async fn replace_if_unused(
 
     tx.execute("DELETE FROM global_stock WHERE concert_id = $1", &[&concert_id]).await?;
     tx.execute("DELETE FROM tier WHERE concert_id = $1", &[&concert_id]).await?;
-    for (number, tier) in (0_i16..).zip(&definition.tiers) {
-        upsert_tier(&tx, concert_id, number, tier).await?;
+    for number in (0_i16..).take(definition.tiers.len()) {
+        upsert_tier(&tx, concert_id, number, definition).await?;
     }
     store_passes(&tx, concert_id, definition).await?;
     // These columns refer to tiers, and must fit them at every moment.

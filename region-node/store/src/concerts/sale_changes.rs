@@ -7,6 +7,7 @@ use super::{ConcertRow, PutConcertError, concert_lock, load, load_definition};
 use crate::db::{Db, DbError, query_opt};
 use common::http::Refusal;
 use region_api::wire::ConcertDefinition;
+use region_api::wire::messages::ConcertDetails;
 use region_api::wire::setting::ConcertSetting;
 use region_api::{Code, ConcertName, TierName, Timestamp};
 use serde_json::json;
@@ -111,11 +112,11 @@ pub async fn set_details(
         row = load(db, concert).await?.ok_or(DbError::NoConcert)?;
     }
 
-    let mut tiers = row.definition.tiers.iter().zip(&definition.tiers);
-    if tiers.all(|(old, new)| old.window() == new.window()) {
+    let moved = ConcertDetails::from(definition).move_times(&row.definition);
+    if moved.tiers == row.definition.tiers && moved.stop_times == row.definition.stop_times {
         return Ok(row);
     }
-    super::tier_rows::set_windows(db, concert, definition).await?;
+    super::tier_rows::set_own_times(db, concert, &moved).await?;
     super::load(db, concert).await?.ok_or(DbError::NoConcert)
 }
 

@@ -86,8 +86,8 @@ pub async fn move_seats(
     let concert_id = before.concert_id;
     let locked = concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
     move_quota(&tx, &before, &changed, &map, locked.commit_seq).await?;
-    for (number, tier) in (0_i16..).zip(&changed.tiers) {
-        upsert_tier(&tx, concert_id, number, tier).await?;
+    for number in (0_i16..).take(changed.tiers.len()) {
+        upsert_tier(&tx, concert_id, number, &changed).await?;
     }
     let totals = "UPDATE concert SET draw_totals = ARRAY(
                       SELECT granted - returned FROM quota WHERE concert_id = $1 ORDER BY tier)
@@ -170,12 +170,14 @@ pub async fn set_seats(
     tx.execute(set_map, &[&concert_id, &map]).await?;
 
     let mut changed = stored.definition.seat_map != definition.seat_map;
+    let mut seated = stored.definition.clone();
     for (number, old) in (0_i16..).zip(&stored.definition.tiers) {
         let Some(new) = definition.tiers.iter().find(|new| new.tier == old.tier) else { continue };
         let (seats, wheelchair) = (new.seats.clone(), new.wheelchair);
         let tier = TierDefinition { seats, wheelchair, ..old.clone() };
         if tier != *old {
-            changed |= upsert_tier(&tx, concert_id, number, &tier).await?;
+            seated.tiers[usize::from(number.unsigned_abs())] = tier;
+            changed |= upsert_tier(&tx, concert_id, number, &seated).await?;
         }
     }
     if changed {

@@ -6,7 +6,7 @@
 use super::concert_columns::{self, PASS_KEYS, TIER_COLUMNS, of_table};
 use super::{PutConcertError, corrupt, parse, seating};
 use crate::db::{Db, DbError, to_u64};
-use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::wire::{ConcertDefinition, Products, TierDefinition};
 use region_api::{ConcertName, Currency, Money, TierName, Timestamp};
 use serde_json::{Value, json};
 use tokio_postgres::{Row, Transaction};
@@ -51,9 +51,10 @@ pub(super) async fn upsert_tier(
     tx: &Transaction<'_>,
     concert_id: i32,
     number: i16,
-    tier: &TierDefinition,
+    definition: &ConcertDefinition,
 ) -> Result<bool, PutConcertError> {
-    let rows = json!([concert_columns::tier_values(number, tier)]);
+    let tier = &definition.tiers[usize::from(number.unsigned_abs())];
+    let rows = json!([concert_columns::tier_values(definition, number)]);
     let changed = upsert_rows(tx, concert_id, &rows).await?;
     seating::prepare_quota(tx, concert_id, number, tier).await?;
     Ok(changed)
@@ -103,45 +104,48 @@ pub(super) async fn store_passes(
     upsert_passes(tx, concert_id, definition).await
 }
 
-/// Takes the windows of the stored tiers from a definition, also after the sale: a festival can be
+/// Stores the windows and the timetable of a definition, also after the sale: a festival can be
 /// postponed. Idempotent.
-pub(super) async fn set_windows(
+pub(super) async fn set_own_times(
     db: &Db,
     concert: &ConcertName,
     definition: &ConcertDefinition,
 ) -> Result<(), DbError> {
     let update = "
-        WITH locked AS (
-            SELECT concert_id FROM concert WHERE concert = $1 FOR NO KEY UPDATE
-        ), moved AS (
-            UPDATE tier t SET admits_from = given.admits_from, admits_until = given.admits_until
-            FROM locked, jsonb_to_recordset($2)
-                AS given (tier text, admits_from timestamptz, admits_until timestamptz)
-            WHERE t.concert_id = locked.concert_id AND t.name = given.tier
-              AND (t.admits_from, t.admits_until)
-                  IS DISTINCT FROM (given.admits_from, given.admits_until)
-            RETURNING t.concert_id
+        WITH changed AS (
+            UPDATE concert SET version = version + 1,
+                settings = nullif((coalesce(settings, '{}') - 'stop_times') || $3::jsonb, '{}')
+            WHERE concert = $1 RETURNING concert_id
         )
-        UPDATE concert SET version = version + 1
-        WHERE concert_id = (SELECT min(concert_id) FROM moved)";
-    db.execute(update, &[&concert.as_str(), &json!(definition.tiers)]).await?;
-    Ok(())
+        UPDATE tier t SET (admits_from, admits_until, own_times, starts_at) =
+            (given.admits_from, given.admits_until, given.own_times, given.starts_at)
+        FROM changed, jsonb_populate_recordset(NULL::tier, $2) given
+        WHERE t.concert_id = changed.concert_id AND t.tier = given.tier AND t.name = given.name";
+    let products = Products::new(definition);
+    let rows = products.iter().map(|it| concert_columns::product_values(definition, it));
+    let times = Value::from(concert_columns::fields_of(&json!(definition), &["stop_times"]));
+    db.execute(update, &[&concert.as_str(), &Value::from_iter(rows), &times]).await.map(drop)
 }
 
-/// Marks the stored tiers and passes that a definition has as cancelled. A trigger then begins
-/// their refunds. Requires the lock on the concert's row. Returns whether any is new.
+/// Marks the stored tiers and passes that a definition has as cancelled, and takes cancelled days
+/// from the other passes. A trigger then begins their refunds. Requires the lock on the concert's
+/// row. Returns whether any is new.
 pub(super) async fn store_cancellations(
     tx: &Transaction<'_>,
     concert_id: i32,
     definition: &ConcertDefinition,
 ) -> Result<bool, DbError> {
     let update = "
-        UPDATE tier t SET cancelled_at = given.cancelled_at
-        FROM jsonb_to_recordset($2) AS given (tier text, cancelled_at timestamptz)
-        WHERE t.concert_id = $1 AND t.name = given.tier
-          AND t.cancelled_at IS NULL AND given.cancelled_at IS NOT NULL";
-    let products = Vec::from_iter(definition.listed_products().map(|it| it.body));
-    let has_changed = tx.execute(update, &[&concert_id, &json!(products)]).await? > 0;
+        UPDATE tier t SET (cancelled_at, own_times, starts_at) =
+            (given.cancelled_at, given.own_times, given.starts_at)
+        FROM jsonb_populate_recordset(NULL::tier, $2) given
+        WHERE t.concert_id = $1 AND t.name = given.name
+          AND (t.cancelled_at IS NULL AND given.cancelled_at IS NOT NULL
+               OR t.takes IS NOT NULL AND t.own_times IS DISTINCT FROM given.own_times)";
+    let products = definition.listed_products();
+    let products = products.filter(|it| definition.cancelled_pools(&it.pools).next().is_some());
+    let rows = products.map(|it| concert_columns::product_values(definition, &it));
+    let has_changed = tx.execute(update, &[&concert_id, &Value::from_iter(rows)]).await? > 0;
     if has_changed {
         super::raise_version(tx, concert_id).await?;
     }

@@ -93,7 +93,8 @@ pub async fn insert_concerts(
 }
 
 fn tier_columns(order: &ConcertOrder) -> Value {
-    let tiers = (0..).zip(&order.definition.tiers).map(|(number, tier)| tier_values(number, tier));
+    let numbers = (0..).take(order.definition.tiers.len());
+    let tiers = numbers.map(|number| tier_values(&order.definition, number));
     tiers.chain(pass_values(&order.definition)).collect()
 }
 

@@ -96,10 +96,13 @@ pub enum NotificationEvent {
     /// An entry in a waiting list was passed, because its buyer may not have the tickets.
     #[doc(hidden)]
     ListPassed,
+    /// The tickets for which an entry waits have another date or venue.
+    #[doc(hidden)]
+    ListMoved,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 28] = [
+    const ALL: [Self; 29] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::ConcertMoved,
@@ -128,6 +131,7 @@ impl NotificationEvent {
         Self::AmountRefunded,
         Self::OwnerDayCancelled,
         Self::ListPassed,
+        Self::ListMoved,
     ];
 
     /// Name in the database and in logs.
@@ -161,6 +165,7 @@ impl NotificationEvent {
             Self::AmountRefunded => "amount.refunded",
             Self::OwnerDayCancelled => "owner.day_cancelled",
             Self::ListPassed => "list.passed",
+            Self::ListMoved => "list.moved",
         }
     }
 
@@ -194,7 +199,8 @@ impl NotificationEvent {
             Self::TicketsHeld | Self::PaymentReturned | Self::RefundFailed => (true, false),
             Self::DrawLost | Self::DrawReserve | Self::CardRefused => (true, false),
             Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
-            Self::OrderLost | Self::ConcertMessage | Self::ListPassed => (true, false),
+            Self::OrderLost | Self::ConcertMessage => (true, false),
+            Self::ListPassed | Self::ListMoved => (true, false),
             Self::TicketsVoided | Self::TicketGiven | Self::OwnerReceived => (true, false),
             Self::OwnerGave | Self::OwnerMoved | Self::OwnerVoided | Self::OwnerMessage => {
                 (true, false)

@@ -5,6 +5,7 @@ use crate::concert::catalogue_fields::without_fields;
 use crate::concert::dates::check_sale_ends_first;
 use anyhow::{Context as _, Result, ensure};
 use region_api::body::{self, BodyError, Checked};
+use region_api::clock_times;
 use region_api::title::clean_paragraphs;
 use region_api::wire::ConcertDefinition;
 use region_api::wire::setting::{CONCERT_SETTINGS, ConcertSetting, SettingKind};
@@ -66,7 +67,7 @@ fn take_given_fields(fields: &mut Value) -> GivenFields {
             value => value.is_some(),
         }
     };
-    let lists = ["codes", "personal_codes", "passes", "trip_prices"];
+    let lists = ["codes", "personal_codes", "passes", "stop_times", "trip_prices"];
     let kept = ConcertSetting::kept().map(|it| it.name).chain(lists);
     let of_concert = kept.filter(|field| take(fields, field));
     let mut given: GivenFields = of_concert.map(|field| (None, field)).collect();
@@ -136,6 +137,7 @@ fn resolve_times(fields: &mut Value) -> Result<()> {
             fields["time_zone"] = json!(time.offset_zone());
         }
     }
+    resolve_stop_times(fields).context("stop_times")?;
     for field in DRAW_TIME_FIELDS {
         let Some(text) = fields["draw"][field].as_str() else { continue };
         let place = || format!("draw.{field}");
@@ -149,6 +151,23 @@ fn resolve_times(fields: &mut Value) -> Result<()> {
             tier[field] = json!(time.instant(zone.as_ref()).context(field)?);
         }
     }
+    Ok(())
+}
+
+/// Replaces times of day, which count from the start, or whole times by their instants.
+fn resolve_stop_times(fields: &mut Value) -> Result<()> {
+    let Ok(texts) = Vec::<String>::deserialize(&fields["stop_times"]) else { return Ok(()) };
+    let zone = Option::<VenueZone>::deserialize(&fields["time_zone"])?;
+    let whole: Result<Vec<TypedTime>, _> = texts.iter().map(|text| text.parse()).collect();
+    let times = match whole {
+        Ok(times) => times.iter().map(|it| it.instant(zone.as_ref())).collect::<Result<_, _>>()?,
+        Err(_) => {
+            let start = Option::deserialize(&fields["starts_at"])?.zip(zone);
+            let (start, zone) = start.context("times of day need starts_at and time_zone")?;
+            clock_times::read(&texts.join(","), start, &zone)?
+        }
+    };
+    fields["stop_times"] = json!(times);
     Ok(())
 }
 

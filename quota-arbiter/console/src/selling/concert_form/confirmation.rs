@@ -46,7 +46,12 @@ pub(super) fn warnings(form: &ConcertForm, new: &ConcertDefinition, now: Timesta
 
     let text = |InvalidField { field, message }: InvalidField| {
         let label = form_settings().find(|it| it.name == field).map(|it| it.label);
-        let label = label.or((field == "personal_codes").then_some("Personal codes"));
+        let label = label.or(match field.as_str() {
+            "personal_codes" => Some("Personal codes"),
+            "admits_from" => Some("Admits from"),
+            "stops" => Some("Stops"),
+            _ => None,
+        });
         format!("“{}” {message}.", label.unwrap_or(&field))
     };
     found.into_iter().map(text).collect()
@@ -61,7 +66,7 @@ pub(super) fn mailed_change(
 ) -> Option<MailedChange> {
     let address = |it: &ConcertDefinition| (!it.address.is_empty()).then(|| plain(&it.address));
     let clock = |it: &ConcertDefinition| {
-        let local = venue_time(Some(it.time_zone.as_ref()?), &TimeZone::UTC, it.starts_at?);
+        let local = venue_time(Some(it.time_zone.as_ref()?), &TimeZone::UTC, new.starts_at?);
         Some(local.strftime("%Y-%m-%d %H:%M").to_string())
     };
     let is_reminder_due = |it: &ConcertDefinition| {
@@ -71,11 +76,7 @@ pub(super) fn mailed_change(
 
     if plain(&old.venue) != plain(&new.venue) || differ(address(old), address(new)) {
         Some(MailedChange::NewPlace(new.into()))
-    } else if old.starts_at != new.starts_at
-        || differ(old.ends_at, new.ends_at)
-        || differ(old.doors_open_at, new.doors_open_at)
-        || differ(clock(old), clock(new))
-    {
+    } else if !new.moved_products(old).is_empty() || differ(clock(old), clock(new)) {
         Some(MailedChange::NewTime(new.into()))
     } else {
         (is_reminder_due(new) && !is_reminder_due(old)).then_some(MailedChange::Reminder)

@@ -3,7 +3,7 @@
 //! The page carries the dates that it has shown. So a second correction of the start moves them
 //! again, and a date that the editor sets back stays.
 
-use region_api::{TypedTime, VenueZone};
+use region_api::{Timestamp, TypedTime, VenueZone};
 use serde_json::json;
 
 use super::{
@@ -40,9 +40,10 @@ impl ConcertForm {
             let at = instant(shown.text(setting.name));
             setting.set(&mut before, json!(at)).ok();
         }
+        before.stop_times = before.read_stop_times(shown.text("stop_times")).unwrap_or_default();
 
         let mut after = before.clone();
-        after.move_start(start, !self.facts.is_sale_over);
+        after.move_start(start, !self.facts.is_sale_over, Timestamp::from_ms(self.facts.now_ms));
         let (before, after) = (FormValues::of(&before), FormValues::of(&after));
         for field in fields.iter().filter(|it| before.text(it) != after.text(it)) {
             if self.values.text(field) == shown.text(field) {
@@ -53,7 +54,9 @@ impl ConcertForm {
     }
 
     fn following_fields(&self) -> Vec<String> {
-        DATES.map(String::from).into_iter().chain(self.values.window_fields()).collect()
+        let timetable = (!self.base.stop_times.is_empty()).then_some("stop_times");
+        let of_concert = DATES.into_iter().chain(timetable).map(String::from);
+        of_concert.chain(self.values.window_fields()).collect()
     }
 
     pub(super) fn note_shown_dates(&mut self) {

@@ -41,6 +41,8 @@ pub(super) struct FormFacts {
     /// The edited concert may have buyers, so it stays published and in its hall.
     pub(super) has_pools: bool,
     pub(super) is_sale_over: bool,
+    /// Milliseconds since 1970.
+    pub(super) now_ms: u64,
 }
 
 impl ConcertForm {

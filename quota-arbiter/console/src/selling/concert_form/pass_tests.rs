@@ -37,6 +37,7 @@ fn train_form() -> ConcertForm {
         ("tier-0-title", ""),
         ("tier-0-price", ""),
         ("tier-0-total", ""),
+        ("starts_at", "2047-06-14T20:00"),
         ("stops", "Berlin \r\n\r\nHalle\r\nErfurt"),
         ("class-0-title", "Second class"),
         ("class-0-price", "12"),
@@ -89,6 +90,20 @@ fn windows_follow_the_start_and_a_copy_needs_new_ones() {
 }
 
 #[test]
+fn a_timetable_follows_the_start_and_a_published_stop_can_be_corrected() {
+    let texts = [("starts_at", "2047-06-14T23:00"), ("stop_times", "23:00\r\n23:40\r\n01:05")];
+    let train = read(&typed(train_form(), &texts)).unwrap();
+    assert_eq!(train.time_text(train.stop_times[2]), "2047-06-15 01:05 CEST");
+
+    let texts = [("starts_at", "2047-06-14T23:30"), ("stops", "Berlin\nHalle (Saale)\nErfurt")];
+    let mut form = typed(ConcertForm::edit(train.clone()), &texts);
+    form.follow_start();
+    let late = read(&form).unwrap();
+    assert_eq!(late.stop_times_text(), "23:30, 00:10, 01:35");
+    assert_eq!(late.check_change(&train), Ok(()));
+}
+
+#[test]
 fn a_class_sets_all_its_legs_and_a_draft_can_lose_a_stop() {
     let train = read(&train_form()).unwrap();
     let trip = train.product_named("second-1-3").unwrap().body;
@@ -113,7 +128,9 @@ fn a_mistake_is_at_its_field() {
         (festival_form(), "pass-0-name", "stalls", "Is in use"),
         (festival_form(), "tier-1-admits_until", "", "Is missing"),
         (new_form(), "stops", "Berlin\nHalle", "A train needs a class"),
-        (train_form(), "stops", "Berlin\nHalle\nBerlin", "Berlin is named twice"),
+        (train_form(), "stops", "Berlin\nHalle\nHalle", "Halle is named twice"),
+        (train_form(), "stop_times", "20:00, 20:40", "Has 2 times for 3 stops"),
+        (train_form(), "stop_times", "20:00, 2040", "\"2040\" is no time"),
         (train_form(), "class-0-total", "", "Enter how many places"),
         (train_form(), "trip-0-to", "0", "Choose a stop"),
     ] {

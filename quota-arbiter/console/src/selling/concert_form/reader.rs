@@ -288,6 +288,7 @@ fn is_of_sale(field: &str) -> bool {
     ["tier-", "pass-", "class-", "trip-", "code-", "series-", "currency", "hall", "draw", "gate-"]
         .iter()
         .any(|it| field.starts_with(it))
+        || field == "stops"
         || CONCERT_SETTINGS.iter().any(|it| field_name(it) == field && !it.changes_after_sale())
 }
 

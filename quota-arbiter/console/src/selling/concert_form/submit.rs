@@ -333,6 +333,7 @@ async fn read_facts(
         let facts = FormFacts {
             has_pools: edited.is_some_and(|concert| state.has_pools(&concert)),
             is_sale_over: order.is_some_and(|order| order.has_ended(now)),
+            now_ms: now.ms(),
             ..FormFacts::default()
         };
         (facts, hall.and_then(|id| state.seat_maps().get(&id).cloned()), now)

@@ -24,6 +24,7 @@ use super::{
 impl FormValues {
     pub(super) fn show_train(&mut self, definition: &ConcertDefinition) {
         self.set("stops", &definition.stops.join("\n"));
+        self.set("stop_times", &definition.stop_times_text());
         for (row, class) in RowList::classes().all_rows().zip(&definition.classes) {
             self.set(&row.field("name"), class.class.as_str());
             self.set(&row.field("title"), &class.title);
@@ -62,7 +63,12 @@ impl FormReader<'_> {
         let rows = form.values.rows(&RowList::classes());
         if !self.is_untouched("stops") {
             d.stops = form.values.stops().map(clean_line).collect();
+            if form.is_edit() {
+                d.note_corrected_stops(&form.base);
+            }
         }
+        d.stops_corrected &= form.is_edit();
+        self.read_timetable(d);
         if d.is_train() && rows.is_empty() {
             self.mistakes.add("stops", "a train needs a class; add one below");
         }
@@ -91,6 +97,20 @@ impl FormReader<'_> {
         d.trip_prices.clear();
         for row in form.values.rows(&RowList::trips()) {
             self.read_trip_price(&row, &rows, currency, d);
+        }
+    }
+
+    fn read_timetable(&mut self, d: &mut ConcertDefinition) {
+        let (base, text) = (&self.form.base, self.form.values.text("stop_times"));
+        // Stored times may have seconds, or a gap that times of day cannot express.
+        let is_kept = (d.starts_at, &d.time_zone) == (base.starts_at, &base.time_zone);
+        if text.trim().is_empty() {
+            d.stop_times.clear();
+        } else if !(is_kept && self.is_untouched("stop_times")) {
+            match d.read_stop_times(text) {
+                Ok(times) => d.stop_times = times,
+                Err(error) => self.mistakes.add("stop_times", &error.message),
+            }
         }
     }
 
@@ -172,9 +192,16 @@ impl FormLayout<'_> {
         if form.purpose != FormPurpose::Create && !form.base.is_train() {
             return None;
         }
-        let hint = "One in each line, up to 20. Fixed once published. A train needs no tier.";
-        let stops = FormField { is_fixed, ..self.plain_field("stops", Paragraphs, "Stops", hint) };
-        let mut parts = vec![FormPart::from(stops)];
+        let hint = match is_fixed {
+            true => "You can correct a name. Their number and their order stay.",
+            false => "One in each line, up to 45. A train needs no tier.",
+        };
+        let times_hint = "Optional. The departure from each stop, and the arrival at the last, \
+                          such as 23:40, 00:15, 02:03. The first is the start.";
+        let mut parts = vec![
+            self.field("stops", Paragraphs, "Stops", hint),
+            self.field("stop_times", Paragraphs, "Times", times_hint),
+        ];
 
         let (classes, trips) = (RowList::classes(), RowList::trips());
         let rows = form.values.rows(&classes);

@@ -60,7 +60,7 @@ impl RowList {
     }
 
     pub(super) fn trips() -> Self {
-        let rows_max = CLASSES_MAX * STOPS_MAX * (STOPS_MAX - 1) / 2;
+        let rows_max = TIERS_PER_CONCERT_MAX * STOPS_MAX / 2;
         Self { id: "trip".to_owned(), rows_max, first_field: "from" }
     }
 

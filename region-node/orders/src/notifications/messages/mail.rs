@@ -31,7 +31,8 @@ impl MessageMail<'_> {
             return Ok(Some(self.write(MailText { subject, text })));
         }
         let at = Timestamp::from_datetime(at);
-        let is_ahead = self.order.starts_at == Some(at) && at.ms() > store::clock::now_ms();
+        let is_ahead =
+            self.order.schedule().starts_at == Some(at) && at.ms() > store::clock::now_ms();
         let has_tickets = !(self.state.kept.is_empty() && self.state.given.is_empty());
         Ok((is_ahead && has_tickets && !self.order.is_cancelled).then(|| self.write_reminder()))
     }

@@ -9,6 +9,7 @@ use documents::order_state::{OrderRefund, OrderState, RefundOrigin, RefundPayout
 use jiff::tz::TimeZone;
 use region_api::ConcertName;
 use region_api::wire::messages::{ConcertDetails, MailPreview, MailText, MailedChange};
+use region_api::wire::ticket_schedule::OwnTimes;
 use sale::reservation_state::ReservationState;
 use store::db::{Db, DbError};
 use store::notifications::event::NotificationEvent;
@@ -31,15 +32,25 @@ pub async fn preview_mails(
         MailedChange::NewTime(_) | MailedChange::NewPlace(_) => vec!["held", "expiring", "sold"],
         _ => vec!["sold"],
     };
-    let row = db.query_one(AUDIENCE.sql, &[&concert.concert_id, &states, &is_message]).await?;
-    let MailAudienceRow { orders, addresses, entry } = MailAudienceRow::read(&row);
+    let (id, before) = (concert.concert_id, &concert.definition);
+    let after = match &change {
+        MailedChange::NewTime(new) | MailedChange::NewPlace(new) => new.move_times(before),
+        _ => before.clone(),
+    };
+    // A new zone alone moves no instant, and concerns everybody.
+    let products = Vec::from_iter(after.moved_products(before).into_iter().map(u16::cast_signed));
+    let products =
+        Some(products).filter(|it| matches!(change, MailedChange::NewTime(_)) && !it.is_empty());
+    let row = db.query_one(AUDIENCE.sql, &[&id, &states, &is_message, &products]).await?;
+    let MailAudienceRow { orders, addresses, entry, tier } = MailAudienceRow::read(&row);
     let mails = if is_message { addresses } else { orders };
 
     let order = match entry {
         Some(entry) => order::load_in(db, concert.concert_id, entry, None, Some("en")).await?,
         None => None,
     };
-    let sample = order.and_then(|order| write_sample(order, change, shop_zone));
+    let own_times = tier.and_then(|tier| after.own_times(&after.product(tier.unsigned_abs())?));
+    let sample = order.and_then(|order| write_sample(order, change, own_times, shop_zone));
     let sample = sample.map(|mail| MailText { text: mail.text(), subject: mail.subject });
     Ok(MailPreview { sends_mails, mails: mails.unsigned_abs(), sample })
 }
@@ -47,6 +58,7 @@ pub async fn preview_mails(
 fn write_sample(
     order: ReservedOrder,
     change: MailedChange,
+    own_times: Option<OwnTimes>,
     shop_zone: &TimeZone,
 ) -> Option<BuyerMail> {
     let (signed_id, language) = (String::new(), "en".to_owned());
@@ -58,12 +70,13 @@ fn write_sample(
         MailedChange::Message(mail) => return Some(message.write(mail)),
         MailedChange::Reminder => return Some(message.write_reminder()),
         MailedChange::NewTime(details) => {
-            order = moved(order, details, None);
+            order = ReservedOrder { own_times, ..moved(order, details, None) };
             NotificationEvent::ConcertMoved
         }
         MailedChange::NewPlace(details) => {
             let place = format!("{}, {}", order.venue, order.address);
-            order = moved(order, details, Some(place.trim_matches([',', ' ']).to_owned()));
+            let place = Some(place.trim_matches([',', ' ']).to_owned());
+            order = ReservedOrder { own_times, ..moved(order, details, place) };
             NotificationEvent::ConcertMoved
         }
         MailedChange::Cancellation => {
@@ -82,7 +95,7 @@ fn write_sample(
 }
 
 fn moved(order: ReservedOrder, new: ConcertDetails, former_venue: Option<String>) -> ReservedOrder {
-    let (starts_at, time_zone) = (order.starts_at, order.time_zone.clone());
+    let (starts_at, time_zone) = (order.schedule().starts_at, order.time_zone.clone());
     ReservedOrder {
         former: FormerDateAndVenue { starts_at, time_zone, venue: former_venue },
         concert_title: new.title,

@@ -79,7 +79,8 @@ impl MessageSender {
 
     async fn list_recipients(&self, message: &OpenMessageRow, after: i64) -> anyhow::Result<()> {
         let (db, most) = (&self.db, MESSAGE_CONTACTS_PER_BATCH as i64);
-        let rows = db.query(sql::NEXT_CONTACTS.sql, &[&message.concert_id, &after, &most]).await?;
+        let (id, start) = (message.concert_id, message.is_reminder.then_some(message.at));
+        let rows = db.query(sql::NEXT_CONTACTS.sql, &[&id, &after, &most, &start]).await?;
         let mut contacts: Vec<_> = rows.iter().map(BuyerContactRow::read).collect();
         let position = contacts.get(MESSAGE_CONTACTS_PER_BATCH - 1).map(|last| last.entry);
         contacts.retain(|contact| contact.is_recipient);

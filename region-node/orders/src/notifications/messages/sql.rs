@@ -9,15 +9,25 @@ use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
 statements! {
-    /// One for each start time. No reminder is due more than `$1` milliseconds before the start.
+    /// One for each time at which tickets start. No reminder is due more than `$1` milliseconds
+    /// before that. A window may begin up to a day before its concert, and up to a year after it.
     ADD_REMINDERS finds [] = "
 INSERT INTO message (concert_id, is_reminder, at)
-SELECT concert_id, true, starts_at FROM concert c
-WHERE settings ? 'remind_before_ms' AND cancelled_at IS NULL AND archived_at IS NULL
-    AND starts_at > now() AND starts_at <= now() + $1::bigint * interval '1 ms'
-    AND starts_at <= now() + (settings ->> 'remind_before_ms')::bigint * interval '1 ms'
+SELECT concert_id, true, own.starts_at FROM (
+    SELECT concert_id, starts_at,
+           now() + (settings ->> 'remind_before_ms')::bigint * interval '1 ms' AS due_until
+    FROM concert
+    WHERE settings ? 'remind_before_ms' AND cancelled_at IS NULL AND archived_at IS NULL
+        AND starts_at > now() - interval '1 year' AND greatest(starts_at, ends_at) > now()
+        AND starts_at <= now() + $1::bigint * interval '1 ms' + interval '1 day'
+) c CROSS JOIN LATERAL (
+    SELECT DISTINCT coalesce(t.starts_at, c.starts_at) AS starts_at FROM tier t
+    WHERE t.concert_id = c.concert_id AND t.tier < 128 AND t.name NOT LIKE 'code-limit.%'
+) own
+WHERE c.starts_at <= due_until + interval '1 day'
+    AND own.starts_at > now() AND own.starts_at <= due_until
     AND (SELECT true FROM message m
-         WHERE m.concert_id = c.concert_id AND m.is_reminder AND m.at = c.starts_at) IS NULL
+         WHERE m.concert_id = c.concert_id AND m.is_reminder AND m.at = own.starts_at) IS NULL
 ON CONFLICT DO NOTHING";
 
     /// Unfinished lists come first, because other regions wait for them.
@@ -31,13 +41,15 @@ FROM message m
 CROSS JOIN LATERAL (SELECT * FROM concert c WHERE c.concert_id = m.concert_id LIMIT 1) c
 WHERE m.mailed_to IS NOT NULL ORDER BY m.listed_to_entry IS NULL, m.message_id LIMIT 16";
 
-    /// The buyers of a cancelled concert can still be written to.
+    /// The buyers of a cancelled concert can still be written to. A reminder, with the time `$4`,
+    /// goes only to those whose tickets start then.
     NEXT_CONTACTS finds [
         "contact_pkey(concert_id, entry)", "reservation_pkey(concert_id, entry)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
     ] returns BuyerContactRow { entry: i64, user_hash: Uuid, email: String, is_recipient: bool } = "
 SELECT entry, user_hash, email, email <> '' AND (
-    SELECT r.user_hash = k.user_hash AND (
+    SELECT r.user_hash = k.user_hash
+        AND ($4::timestamptz IS NULL OR product_starts_at($1, r.tier) = $4) AND (
         SELECT bool_or(t.status <> 'void'
             OR coalesce(t.refund_reason, r.reason) = 'concert_cancelled')
         FROM ticket t WHERE t.concert_id = k.concert_id AND t.entry = k.entry)
@@ -109,15 +121,19 @@ FROM message m CROSS JOIN LATERAL (
 WHERE m.concert_id = (SELECT concert_id FROM concert WHERE concert = $1) ORDER BY m.at DESC";
 
     /// The orders with an address in the states `$2`; with `$3`, also those that the cancellation
-    /// has refunded. `entry` is one of them, if possible a sold one.
+    /// has refunded. `entry` is one of them, if possible a sold one. `$4` limits the products.
     AUDIENCE finds ["contact_pkey(concert_id)", "reservation_pkey(concert_id, entry)"]
-    returns MailAudienceRow { orders: i64, addresses: i64, entry: Option<i64> } = "
+    returns MailAudienceRow {
+        orders: i64, addresses: i64, entry: Option<i64>, tier: Option<i16>,
+    } = "
 SELECT count(*) AS orders, count(DISTINCT lower(k.email) COLLATE \"C\") AS addresses,
-       coalesce(min(k.entry) FILTER (WHERE r.state = 'sold'), min(k.entry)) AS entry
+       (min(ARRAY[(r.state <> 'sold')::integer, k.entry]))[2] AS entry,
+       (min(ARRAY[(r.state <> 'sold')::integer, k.entry, r.tier]))[3]::smallint AS tier
 FROM contact k CROSS JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = k.concert_id AND r.entry = k.entry LIMIT 1
 ) r
 WHERE k.concert_id = $1 AND k.email <> '' AND r.user_hash = k.user_hash
+    AND coalesce(r.tier = ANY ($4::smallint[]), true)
     AND (r.state::text = ANY ($2::text[])
          OR $3 AND r.state = 'refunded' AND r.reason = 'concert_cancelled')";
 }

@@ -8,14 +8,15 @@ use crate::list_entries::stored::{self, StoredListEntry};
 use anyhow::Context as _;
 use documents::order_state::OrderState;
 use inventory::catalog::ConcertCatalog;
-use region_api::wire::{Concert, InvoiceList};
+use region_api::wire::{Concert, InvoiceList, TierAvailability};
 use region_api::{ReservationId, Timestamp, VenueZone};
 use store::db::shared_query::{QueryKey, SharedQuery};
 use store::db::{Db, DbError};
 use uuid::Uuid;
 
 const DATE_AND_PLACE: &str = "
-SELECT venue, coalesce(address, '') AS address, starts_at, ends_at, doors_open_at, time_zone
+SELECT venue, coalesce(address, '') AS address, starts_at, ends_at, doors_open_at, time_zone,
+       revised_at
 FROM concert WHERE concert_id = $1";
 
 /// Handles of the shared queries.
@@ -93,6 +94,14 @@ impl MailReads {
         let key = QueryKey { concert_id: view.concert_id(), ..QueryKey::default() };
         let row = self.concerts.query_opt(key).await?.ok_or(DbError::NoConcert)?;
         let time = |column: &str| row.get::<_, Option<_>>(column).map(Timestamp::from_datetime);
+        let mut concert = view.whole_concert(catalog.now_ms());
+        if time("revised_at") > Some(view.parts().concert.revised_at) {
+            let stored = store::concerts::load(&self.db, &concert.concert).await?;
+            let stored = stored.ok_or(DbError::NoConcert)?.definition;
+            let tiers = stored.listed_products();
+            concert.tiers = tiers.map(|it| it.public(&stored, TierAvailability::Plenty)).collect();
+            (concert.stops, concert.stop_times) = (stored.stops, stored.stop_times);
+        }
         Ok(Concert {
             venue: row.get("venue"),
             address: row.get("address"),
@@ -100,7 +109,7 @@ impl MailReads {
             ends_at: time("ends_at"),
             doors_open_at: time("doors_open_at"),
             time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
-            ..view.whole_concert(catalog.now_ms())
+            ..concert
         })
     }
 }

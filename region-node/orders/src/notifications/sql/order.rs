@@ -3,6 +3,7 @@
 
 use documents::texts::PageLanguage;
 use inventory::catalog::status::CardChargeState;
+use region_api::wire::ticket_schedule::{OwnTimes, TicketSchedule};
 use region_api::wire::{Contact, OrderLine, Translations};
 use region_api::{Currency, Money, TicketSeat, Timestamp, VenueZone};
 use sale::reservation_state::ReservationState;
@@ -32,7 +33,12 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
        c.settings -> 'translations' AS translations,
        CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
            AS hold_expires_at,
-       c.ends_at, c.doors_open_at, c.former_starts_at, c.former_time_zone, c.former_venue,
+       c.ends_at, c.doors_open_at, c.former_time_zone, c.former_venue, t.own_times,
+       CASE WHEN t.own_times IS NULL THEN c.former_starts_at ELSE (
+           SELECT min(p.former_starts_at) FROM tier p
+           WHERE p.concert_id = t.concert_id AND p.tier = ANY (moving_tiers(t))
+               AND p.moved_at > coalesce(c.mailed_moves_at, '-infinity')
+       ) END AS former_starts_at,
        k.signed_id, k.name, k.email, k.language, r.paid_by IS NOT NULL AS is_of_box_office,
        (SELECT amount FROM refund WHERE refund_id = $3) AS returned,
        (SELECT array_agg(i.number) FILTER (WHERE i.refund_id = $3) FROM ticket i
@@ -80,6 +86,9 @@ pub struct ReservedOrder {
     pub ends_at: Option<Timestamp>,
     /// When its doors open.
     pub doors_open_at: Option<Timestamp>,
+    /// The tickets' windows or trip, which [`Self::schedule`] puts in place of the concert's times.
+    #[doc(hidden)]
+    pub own_times: Option<OwnTimes>,
     /// Date and venue before their last change.
     pub former: FormerDateAndVenue,
     /// Title of the tier.
@@ -142,6 +151,14 @@ impl ReservedOrder {
         PageLanguage::or_default(&self.language).for_train(self.is_train)
     }
 
+    /// The times and the place of its tickets.
+    pub(crate) fn schedule(&self) -> TicketSchedule {
+        let Self { starts_at, ends_at, doors_open_at, .. } = *self;
+        let (venue, address) = (self.venue.clone(), self.address.clone());
+        TicketSchedule { starts_at, ends_at, doors_open_at, venue, address, own: None }
+            .with_own(self.own_times.clone())
+    }
+
     fn read(row: &Row, seats: Vec<TicketSeat>, language: &str) -> Result<Self, DbError> {
         let currency = Currency::new(row.get("price_currency"));
         let currency = currency.map_err(|error| DbError::Corrupt(error.to_string()))?;
@@ -164,7 +181,12 @@ impl ReservedOrder {
         };
         let mut lines: Vec<OrderLine> = row.json_or_null("lines")?.unwrap_or_default();
         lines.iter_mut().for_each(|line| translation.translate_line(line));
+        let mut own_times = row.json_or_null("own_times")?;
+        if let Some(OwnTimes::Trip { stop, .. }) = &mut own_times {
+            *stop = text(stop);
+        }
         Ok(Self {
+            own_times,
             concert: row.get("concert"),
             concert_title: translation.title(row.get("title")).to_owned(),
             venue: text(row.get("venue")),

@@ -1,6 +1,6 @@
 //! Admissions of tickets with windows, by their days.
 
-use region_api::wire::Products;
+use region_api::wire::Product;
 use region_api::wire::admission_days::AdmissionDays;
 use region_api::{ConcertName, TicketCode, Timestamp};
 use std::collections::HashSet;
@@ -30,6 +30,26 @@ SELECT ticket_id FROM (
     SELECT ticket_id, used_at, array_position($4::text[], tier)
     FROM ticket_copy WHERE concert = $2 AND status <> 'valid' OFFSET 0
 ) ended WHERE place IS NULL OR used_at >= ($5::timestamptz[])[place]";
+
+    /// `place` is the position of the ticket's product in `$3` and `$4`, from 1.
+    VISITS finds [
+        "ticket_concert_id_entry_number_key(concert_id)", "ticket_copy_not_cancelled(concert)",
+        "door_event_pkey(ticket_id, kind)",
+    ] returns TicketVisitRow {
+        ticket_id: Uuid, place: i32, admitted_at: OffsetDateTime, left_at: Option<OffsetDateTime>,
+    } = "
+SELECT t.ticket_id, t.place, visit.* FROM (
+    SELECT ticket_id, status::text, used_at, array_position($3::smallint[], tier) AS place
+    FROM ticket WHERE concert_id = $1
+    UNION ALL
+    SELECT ticket_id, status::text, used_at, array_position($4::text[], tier)
+    FROM ticket_copy WHERE concert = $2 AND refund_owed IS NULL OFFSET 0
+) t CROSS JOIN LATERAL (
+    SELECT used_at AS admitted_at, NULL::timestamptz AS left_at WHERE status = 'used'
+    UNION ALL
+    SELECT admitted_at, at FROM door_event e WHERE e.ticket_id = t.ticket_id AND kind = 'exit'
+    OFFSET 0
+) visit WHERE place IS NOT NULL AND status <> 'void'";
 }
 
 /// The start of the present day for each product with windows, as parallel arrays.
@@ -37,19 +57,21 @@ SELECT ticket_id FROM (
 pub(crate) struct DayStarts {
     pub(super) numbers: Vec<i16>,
     pub(super) names: Vec<String>,
-    /// `None` for a product that does not admit now.
+    /// `None` for a product that is left out.
     pub(super) starts: Vec<Option<OffsetDateTime>>,
 }
 
 impl DayStarts {
-    pub(crate) fn new(products: &Products, now: Timestamp) -> Self {
+    /// `start` gives `None` to leave a product out.
+    pub(crate) fn new(
+        products: &[(&Product, AdmissionDays)],
+        start: impl Fn(&AdmissionDays) -> Option<Timestamp>,
+    ) -> Self {
         let mut all = Self::default();
-        for product in products.iter().filter(|it| !it.windows.is_empty()) {
-            let days = AdmissionDays(product.windows.clone());
-            let start = days.start_of(now).filter(|_| days.is_open(now));
+        for (product, days) in products {
             all.numbers.push(product.number.cast_signed());
             all.names.push(product.body.tier.to_string());
-            all.starts.push(start.map(Timestamp::to_datetime));
+            all.starts.push(start(days).map(Timestamp::to_datetime));
         }
         all
     }
@@ -87,4 +109,15 @@ pub(crate) async fn list_used(
     let (DayStarts { numbers, names, starts }, concert) = (days, concert.as_str());
     let rows = db.query(USED_TODAY.sql, &[&concert_id, &concert, numbers, names, starts]).await?;
     Ok(rows.iter().map(|row| row.get("ticket_id")).collect())
+}
+
+/// All admissions of the tickets and copies of these products, also those that have ended.
+pub(crate) async fn list_visits(
+    db: &Db,
+    concert_id: i32,
+    concert: &ConcertName,
+    DayStarts { numbers, names, .. }: &DayStarts,
+) -> Result<Vec<TicketVisitRow>, DbError> {
+    let rows = db.query(VISITS.sql, &[&concert_id, &concert.as_str(), numbers, names]).await?;
+    Ok(rows.iter().map(TicketVisitRow::read).collect())
 }

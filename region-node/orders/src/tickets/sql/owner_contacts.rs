@@ -57,9 +57,11 @@ WHERE m.event IS NOT NULL AND m.email <> ''";
 SELECT o.ticket_id, o.transfers, o.email, o.language, c.cancelled_at IS NOT NULL AS is_cancelled,
        CASE WHEN NOT m.is_reminder THEN m.subject END AS subject,
        CASE WHEN NOT m.is_reminder THEN m.text END AS text,
-       (m.is_reminder AND m.at = c.starts_at AND m.at > now()) IS TRUE AS is_due_reminder,
        (SELECT refund_reason = 'day_cancelled' FROM ticket t WHERE t.ticket_id = n.ticket_id)
-           IS TRUE AS is_day_cancelled
+           IS TRUE AS is_day_cancelled,
+       (m.is_reminder AND m.at > now() AND m.at = product_starts_at(
+           o.concert_id, (SELECT tier FROM ticket t WHERE t.ticket_id = o.ticket_id))
+       ) IS TRUE AS is_due_reminder
 FROM notification n CROSS JOIN LATERAL (
     SELECT * FROM owner_contact o WHERE o.ticket_id = n.ticket_id AND o.transfers = n.transfers
     LIMIT 1

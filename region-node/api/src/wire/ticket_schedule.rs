@@ -1,0 +1,163 @@
+//! When and where a ticket is used.
+//!
+//! Every page, mail, document and deadline of a ticket takes its times and its place from here. The
+//! concert's own apply only to a ticket without a window or a departure.
+
+use super::{AdmissionWindow, Concert, ConcertDefinition, Product, Products, Trip};
+use crate::{ProductNo, TierNo, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// The times that a product has in place of the concert's. Stored in `tier.own_times`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OwnTimes {
+    /// The windows of a tier or pass, earliest first; at least one.
+    Windows(Vec<AdmissionWindow>),
+    /// A trip in a train with a timetable.
+    Trip {
+        /// Where it begins.
+        stop: String,
+        /// Whether the train begins there too, so that the concert's venue and doors apply.
+        is_first_stop: bool,
+        /// Its departure and its arrival.
+        times: AdmissionWindow,
+    },
+}
+
+impl OwnTimes {
+    fn new(
+        trip: Option<Trip>,
+        (stops, stop_times): (&[String], &[Timestamp]),
+        windows: Vec<AdmissionWindow>,
+    ) -> Option<Self> {
+        let of_trip = |Trip { from, to, .. }| {
+            let times =
+                AdmissionWindow { from: *stop_times.get(from)?, until: *stop_times.get(to)? };
+            Some(Self::Trip { stop: stops.get(from)?.clone(), is_first_stop: from == 0, times })
+        };
+        trip.and_then(of_trip).or((!windows.is_empty()).then_some(Self::Windows(windows)))
+    }
+
+    /// From the first instant to the last.
+    pub fn span(&self) -> Option<AdmissionWindow> {
+        match self {
+            Self::Trip { times, .. } => Some(*times),
+            Self::Windows(windows) => {
+                let until = windows.iter().map(|it| it.until).max()?;
+                Some(AdmissionWindow { until, ..windows[0] })
+            }
+        }
+    }
+}
+
+/// The times and the place of a ticket.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct TicketSchedule {
+    /// The start of its first window, its departure, or the start of the concert.
+    pub starts_at: Option<Timestamp>,
+    /// The end of its last window, its arrival, or the end of the concert.
+    pub ends_at: Option<Timestamp>,
+    /// When the doors open, if that is before `starts_at`.
+    pub doors_open_at: Option<Timestamp>,
+    /// The concert's venue, or the stop at which a trip begins.
+    pub venue: String,
+    /// Empty if it is not known.
+    pub address: String,
+    /// `None` if all of these are the concert's.
+    pub own: Option<OwnTimes>,
+}
+
+impl TicketSchedule {
+    /// Turns the schedule of a concert into that of a product.
+    #[must_use]
+    pub fn with_own(mut self, own: Option<OwnTimes>) -> Self {
+        let Some(span) = own.as_ref().and_then(OwnTimes::span) else { return self };
+        (self.starts_at, self.ends_at) = (Some(span.from), Some(span.until));
+        match &own {
+            Some(OwnTimes::Trip { stop, is_first_stop: false, .. }) => {
+                (self.venue, self.address) = (stop.clone(), String::new());
+                self.doors_open_at = None;
+            }
+            Some(OwnTimes::Trip { stop, .. }) if self.venue.is_empty() => self.venue = stop.clone(),
+            Some(OwnTimes::Trip { .. }) => {}
+            _ => self.doors_open_at = None,
+        }
+        Self { own, ..self }
+    }
+
+    /// Whether it is that of a trip in a train with a timetable.
+    pub fn is_trip(&self) -> bool {
+        matches!(self.own, Some(OwnTimes::Trip { .. }))
+    }
+
+    /// From when the ticket cannot be returned. `refundable_until` is the seller's deadline, which
+    /// may be after the start of the concert, but never lets a day or a trip begin.
+    pub fn returns_end(&self, refundable_until: Option<Timestamp>) -> Option<Timestamp> {
+        match self.own {
+            Some(_) => refundable_until.into_iter().chain(self.starts_at).min(),
+            None => refundable_until.or(self.doors_open_at).or(self.starts_at),
+        }
+    }
+}
+
+impl Concert {
+    /// The times and the place of the whole concert.
+    #[doc(hidden)]
+    pub fn schedule(&self) -> TicketSchedule {
+        let Self { starts_at, ends_at, doors_open_at, .. } = *self;
+        let (venue, address) = (self.venue.clone(), self.address.clone());
+        TicketSchedule { starts_at, ends_at, doors_open_at, venue, address, own: None }
+    }
+
+    /// Those of the tier, pass or trip with this name.
+    #[doc(hidden)]
+    pub fn ticket_schedule(&self, name: &str) -> TicketSchedule {
+        let windows = self.product(name).map(|it| it.admission_windows()).unwrap_or_default();
+        let timetable = (self.stops.as_slice(), self.stop_times.as_slice());
+        self.schedule().with_own(OwnTimes::new(self.train().trip(name), timetable, windows))
+    }
+
+    /// Whether some tickets have other times than the concert.
+    #[doc(hidden)]
+    pub fn has_own_times(&self) -> bool {
+        let has_windows = self.tiers.iter().any(|it| !it.admission_windows().is_empty());
+        has_windows || !self.stop_times.is_empty()
+    }
+}
+
+impl ConcertDefinition {
+    /// `None` if the product has the concert's times.
+    #[doc(hidden)]
+    pub fn own_times(&self, product: &Product) -> Option<OwnTimes> {
+        OwnTimes::new(product.trip, (&self.stops, &self.stop_times), product.windows.clone())
+    }
+
+    /// The products whose owners get a mail if this definition replaces `before` at the same place.
+    /// Follows the regions' function `product_moved_at`. Adding a timetable, prolonging a window
+    /// and removing either leave every ticket true.
+    #[doc(hidden)]
+    pub fn moved_products(&self, before: &Self) -> Vec<ProductNo> {
+        let differ = |old: Option<Timestamp>, new| old.is_some() && old != Option::or(new, old);
+        let has_new_times = before.starts_at != self.starts_at
+            || differ(before.end_of_all_days(), self.end_of_all_days())
+            || differ(before.doors_open_at, self.doors_open_at);
+        let is_stop_moved = |stop: usize| {
+            differ(before.stop_times.get(stop).copied(), self.stop_times.get(stop).copied())
+        };
+        let is_window_moved = |&pool: &TierNo| {
+            let [old, new] = [before, self].map(|it| it.tiers.get(usize::from(pool)));
+            let Some((old, new)) = old.zip(new.and_then(|it| it.window())) else { return false };
+            old.window().is_none_or(|old| old.from != new.from || new.until < old.until)
+        };
+
+        let is_moved = |product: &&Product| match (self.own_times(product), product.trip) {
+            (None, _) => has_new_times,
+            (Some(OwnTimes::Trip { .. }), _) if before.stop_times.is_empty() => has_new_times,
+            (Some(OwnTimes::Trip { .. }), Some(Trip { from, to, .. })) => {
+                is_stop_moved(from) || is_stop_moved(to)
+            }
+            (Some(_), _) => product.pools.iter().any(is_window_moved),
+        };
+        Products::new(self).iter().filter(is_moved).map(|it| it.number).collect()
+    }
+}
