@@ -24,11 +24,12 @@ WHERE concert_id IN (SELECT concert_id FROM tier WHERE admits_from IS NOT NULL);
 -- `moved_at` is the last move of the concert or of any of its products.
 ALTER TABLE concert
     ADD COLUMN times_moved_at  timestamptz,    -- concerns the products without own times
-    ADD COLUMN place_moved_at  timestamptz,    -- venue, address or zone; concerns all
+    ADD COLUMN place_moved_at  timestamptz,    -- concerns those that are still to be used at the venue
+    ADD COLUMN zone_moved_at   timestamptz,    -- concerns all
     ADD COLUMN mailed_moves_at timestamptz,    -- earlier runs of mails were about the moves until then
     ADD COLUMN mailed_to_user  uuid;           -- position in the waiting list, which follows the buyers
 
-UPDATE concert SET place_moved_at = moved_at WHERE mailed_to_entry IS NOT NULL;
+UPDATE concert SET zone_moved_at = moved_at WHERE mailed_to_entry IS NOT NULL;
 
 -- The rows of `tier` whose `moved_at` concerns a product with own times.
 CREATE FUNCTION moving_tiers(t tier) RETURNS smallint[] LANGUAGE sql IMMUTABLE AS $$
@@ -38,9 +39,14 @@ $$;
 -- When the tickets of a product last got another time or place.
 CREATE FUNCTION product_moved_at(id integer, product smallint) RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    SELECT greatest(c.place_moved_at, CASE WHEN t.own_times IS NULL THEN c.times_moved_at ELSE (
-        SELECT max(p.moved_at) FROM tier p WHERE p.concert_id = id AND p.tier = ANY (moving_tiers(t))
-    ) END)
+    SELECT greatest(c.zone_moved_at,
+        CASE WHEN t.own_times @> '{"trip": {"is_first_stop": false}}' THEN NULL
+             WHEN (t.own_times #>> '{windows,-1,until}')::timestamptz < c.place_moved_at THEN NULL
+             ELSE c.place_moved_at END,
+        CASE WHEN t.own_times IS NULL THEN c.times_moved_at ELSE (
+            SELECT max(p.moved_at) FROM tier p
+            WHERE p.concert_id = id AND p.tier = ANY (moving_tiers(t))
+        ) END)
     FROM concert c, tier t WHERE c.concert_id = id AND t.concert_id = id AND t.tier = product
 $$;
 
@@ -82,8 +88,11 @@ BEGIN
     NEW.former_time_zone := marked.former_time_zone;
     NEW.former_venue := coalesce(marked.former_venue, CASE WHEN has_new_place
         THEN concat_ws(', ', nullif(OLD.venue, ''), nullif(OLD.address, '')) END);
-    IF has_new_place OR has_new_zone THEN
+    IF has_new_place THEN
         NEW.place_moved_at := NEW.moved_at;
+    END IF;
+    IF has_new_zone THEN
+        NEW.zone_moved_at := NEW.moved_at;
     END IF;
     IF has_new_time THEN
         NEW.times_moved_at := NEW.moved_at;
@@ -143,8 +152,8 @@ BEGIN
 END $$;
 CREATE CONSTRAINT TRIGGER revise_concert_of_tier AFTER UPDATE ON tier
     DEFERRABLE INITIALLY DEFERRED FOR EACH ROW
-    WHEN ((OLD.admits_from, OLD.admits_until, OLD.own_times)
-        IS DISTINCT FROM (NEW.admits_from, NEW.admits_until, NEW.own_times))
+    WHEN ((OLD.admits_from, OLD.admits_until, OLD.own_times, OLD.cancelled_at)
+        IS DISTINCT FROM (NEW.admits_from, NEW.admits_until, NEW.own_times, NEW.cancelled_at))
     EXECUTE FUNCTION revise_concert_of_tier();
 
 -- Deferred too: of two moves in one transaction, only the later one mails an owner.

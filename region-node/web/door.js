@@ -153,13 +153,13 @@ function remember(ticket, admission) {
  */
 function findDay(tier) {
   const windows = Object.hasOwn(list.windows ?? {}, tier) ? list.windows[tier] : [], now = Date.now();
-  /** @type {{ from: string, day: number | string }[]} */
-  const days = list.days?.[tier]?.[0] ? list.days[tier] : windows.map(({ from }) => ({ from, day: from }));
+  /** @type {{ from: string, tiers: (number | string)[] }[]} */
+  const days = list.days?.[tier]?.[0] ? list.days[tier] : windows.map(({ from }) => ({ from, tiers: [from] }));
   /** @param {number} at */
-  const dayOf = at => (days.filter(({ from }) => Date.parse(from) <= at).pop() ?? days[0])?.day;
+  const daysOf = at => (days.filter(({ from }) => Date.parse(from) <= at).pop() ?? days[0])?.tiers ?? [];
   return {
     isOpen: !windows.length || windows.some(it => Date.parse(it.from) <= now && now < Date.parse(it.until)),
-    isToday: at => !!at && dayOf(Date.parse(at)) === dayOf(now),
+    isToday: at => !!at && daysOf(now).every(day => daysOf(Date.parse(at)).includes(day)),
   };
 }
 

@@ -45,6 +45,10 @@ pub(crate) async fn get_calendar_entry(
     {
         concert.title = format!("{} ({first} – {last})", concert.title);
     }
+    let product = view.products().named(&tier);
+    if product.is_some_and(|it| it.body.cancelled_at.is_some() && schedule.own.is_some()) {
+        concert.state = ConcertState::Cancelled;
+    }
     let subject = match schedule.own {
         Some(_) => format!("{} {tier}", concert.concert),
         None => concert.concert.to_string(),

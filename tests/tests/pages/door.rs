@@ -204,7 +204,8 @@ return caches.match('/v1/tickets/void?concert=night-ferries').then(list => list.
   atob(text.split('.')[1].replace(/-/g, '+').replace(/_/g, '/')).includes('windows'));";
     // The page keeps its list to itself, so that inherits the field.
     const ADD_DAY: &str = "
-const days = { front: [{ from: '2020-01-01T00:00:00Z', day: 0 }, { from: arguments[0], day: 1 }] };
+const days = { front: [{ from: '2020-01-01T00:00:00Z', tiers: [0] },
+  { from: arguments[0], tiers: [1] }] };
 Object.defineProperty(Object.prototype, 'days', { value: days, configurable: true });";
     const SCAN_AGAIN: &str = "document.getElementById('scanning').hidden = false";
     let (mut later, from) = (with_categories(), json!("2047-06-12T17:00:00Z"));

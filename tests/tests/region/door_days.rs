@@ -156,7 +156,7 @@ async fn an_admission_stays_with_its_day_when_a_storm_moves_the_windows() {
     let since_first_scan = list.days["weekend"]
         .iter()
         .filter(|it| (first_scan..=list.as_of.plus_ms(60_000)).contains(&it.from));
-    assert_eq!(Vec::from_iter(since_first_scan.map(|it| it.day)), [1, 0]);
+    assert_eq!(Vec::from_iter(since_first_scan.map(|it| &it.tiers[..])), [[1], [0]]);
     assert_eq!(list.used.len(), 2, "Friday's guests");
     for (code, is_first) in [(&friday, false), (&early, false), (&late, true), (&late, false)] {
         assert_used(&decided(&east, code).await, is_first);

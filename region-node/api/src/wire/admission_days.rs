@@ -1,12 +1,13 @@
 //! When a ticket with windows admits.
 //!
-//! A *day* is a window together with its former times, and has one admission. It lasts from its
-//! start until another day starts, so where two windows overlap, an admission counts for the later
-//! one. The day of an admission follows from its time and the windows that were in force then.
+//! A *day* is a tier's window together with its former times, and has one admission. An admission
+//! uses up every day that is open then, and a ticket admits while one of the open days is unused.
+//! So the days of an admission follow from its time and the windows that were in force then.
 
 use super::{AdmissionWindow, ConcertDefinition, Product, SoldTicket, TicketStatus};
 use crate::{TierNo, Timestamp};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 /// A window that a tier had until it was changed. Stored in `tier.former_windows`.
@@ -21,13 +22,22 @@ pub struct FormerWindow {
     pub replaced_at: Timestamp,
 }
 
-/// The time from which admissions count for a day.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+/// A door without a connection may admit by a list that is this old.
+const STALE_LIST_MAX_MS: u64 = 24 * 3_600_000;
+
+/// The time from which admissions use up these days.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct DayStart {
-    /// Its first instant. The first day also has all earlier times.
+    /// Its first instant. The first entry also has all earlier times.
     pub from: Timestamp,
-    /// Number of a tier with that day's window.
-    pub day: u8,
+    /// The numbers of the tiers whose windows are open, or were open last.
+    pub tiers: Vec<u16>,
+}
+
+impl DayStart {
+    fn uses_up(&self, later: &Self) -> bool {
+        later.tiers.iter().all(|tier| self.tiers.contains(tier))
+    }
 }
 
 /// The days of a tier or pass. Without a window, it has a single day, and is always open.
@@ -44,23 +54,31 @@ pub struct AdmissionDays {
 #[derive(Clone, Copy)]
 struct WindowVersion(TierNo, AdmissionWindow, Timestamp);
 
-/// The day for which doors admit at a time.
-fn open_day(versions: &[WindowVersion], at: Timestamp) -> Option<TierNo> {
-    let in_force = || {
-        versions.iter().filter(|WindowVersion(tier, _, until)| {
-            let of_tier = versions.iter().filter(|it| it.0 == *tier && at < it.2);
-            of_tier.map(|it| it.2).min() == Some(*until)
-        })
+/// The tiers for which doors admit at a time, ascending.
+fn open_tiers(versions: &[WindowVersion], at: Timestamp) -> Option<Vec<u16>> {
+    let is_in_force = |WindowVersion(tier, _, until): &WindowVersion| {
+        let of_tier = versions.iter().filter(|it| it.0 == *tier && at < it.2);
+        of_tier.map(|it| it.2).min() == Some(*until)
     };
-    let is_open = |it: &&WindowVersion| (it.1.from..it.1.until).contains(&at);
-    let latest = |it: &&WindowVersion| (it.1.from, std::cmp::Reverse(it.0));
-    let found = match in_force().any(|it| is_open(&it)) {
-        true => in_force().filter(|it| it.1.from <= at).max_by_key(latest),
-        // A door without a connection admits by former windows. A region that has heard of a change
-        // before this one admits by later ones.
-        false => versions.iter().filter(is_open).max_by_key(|it| (it.2 <= at, latest(it))),
-    };
-    found.map(|it| it.0)
+    // While none is open, a door without a connection may admit by a former window, and a region
+    // that has heard of a change before this one by a later window.
+    let is_recent = |it: &WindowVersion| it.2 <= at && it.1.from < it.2.plus_ms(STALE_LIST_MAX_MS);
+    let is_later = |it: &WindowVersion| at < it.2;
+
+    let open = || versions.iter().filter(|it| (it.1.from..it.1.until).contains(&at));
+    let kinds: [&dyn Fn(&WindowVersion) -> bool; 3] = [&is_in_force, &is_recent, &is_later];
+    let tiers = kinds.map(|kind| BTreeSet::from_iter(open().filter(|it| kind(it)).map(|it| it.0)));
+    tiers.into_iter().find(|it| !it.is_empty()).map(|it| it.into_iter().map(u16::from).collect())
+}
+
+/// A day that opens again beside another one gives no admission until it is open alone. Otherwise a
+/// guest who has used both days could enter once more.
+fn without_resumed(open: Vec<u16>, starts: &[DayStart]) -> Vec<u16> {
+    let Some((last, earlier)) = starts.split_last() else { return open };
+    let is_resumed =
+        |tier: &u16| !last.tiers.contains(tier) && earlier.iter().any(|it| it.tiers.contains(tier));
+    let others = Vec::from_iter(open.iter().copied().filter(|tier| !is_resumed(tier)));
+    if others.is_empty() { open } else { others }
 }
 
 impl AdmissionDays {
@@ -79,12 +97,16 @@ impl AdmissionDays {
         let versions = Vec::from_iter(present.chain(former));
 
         let changes = versions.iter().map(|it| it.2).filter(|at| *at < Timestamp::MAX);
-        let mut times = Vec::from_iter(versions.iter().map(|it| it.1.from).chain(changes.clone()));
-        times.sort_unstable();
-        times.dedup();
-        let day_start = |from| Some(DayStart { from, day: open_day(&versions, from)? });
-        let mut starts = Vec::from_iter(times.into_iter().filter_map(day_start));
-        starts.dedup_by_key(|it| it.day);
+        let bounds = versions.iter().flat_map(|it| [it.1.from, it.1.until]);
+        let times = BTreeSet::from_iter(bounds.chain(changes.clone()));
+        let mut starts: Vec<DayStart> = Vec::new();
+        for from in times {
+            let tiers = open_tiers(&versions, from).map(|open| without_resumed(open, &starts));
+            let is_new = |tiers: &Vec<u16>| starts.last().is_none_or(|last| last.tiers != *tiers);
+            if let Some(tiers) = tiers.filter(is_new) {
+                starts.push(DayStart { from, tiers });
+            }
+        }
         Self { windows: product.windows.clone(), starts, changed_at: changes.max() }
     }
 
@@ -108,23 +130,30 @@ impl AdmissionDays {
         self.starts.partition_point(|it| it.from <= at).saturating_sub(1)
     }
 
-    /// When the day that contains this time has followed another one. The first day starts at 0.
+    /// The entries before the present one, without the last ones that use up its days.
+    fn before_day(&self, at: Timestamp) -> &[DayStart] {
+        let (position, starts) = (self.position(at), &self.starts);
+        let last = starts[..position].iter().rposition(|it| !it.uses_up(&starts[position]));
+        &starts[..last.map_or(0, |index| index + 1)]
+    }
+
+    /// Since when every admission uses up the days of this time. The first day starts at 0.
     pub fn start_of(&self, at: Timestamp) -> Timestamp {
-        match self.position(at) {
+        match self.before_day(at).len() {
             0 => Timestamp::from_ms(0),
-            position => self.starts[position].from,
+            first => self.starts[first].from,
         }
     }
 
-    /// Whether admissions at these times count for the same day.
+    /// Whether an admission at the earlier time leaves none for the later one.
     pub fn is_same_day(&self, one: Timestamp, other: Timestamp) -> bool {
-        let day = |at| self.starts.get(self.position(at)).map(|it| it.day);
-        day(one) == day(other)
+        let [earlier, later] = [one.min(other), one.max(other)].map(|at| self.position(at));
+        earlier == later || self.starts[earlier].uses_up(&self.starts[later])
     }
 
     /// Whether the day that contains this time was interrupted by another one.
     pub fn is_resumed(&self, at: Timestamp) -> bool {
-        self.starts[..self.position(at)].iter().any(|it| self.is_same_day(it.from, at))
+        self.before_day(at).iter().any(|it| self.is_same_day(it.from, at))
     }
 
     /// Whether a window is open or still to come.
@@ -216,43 +245,50 @@ mod tests {
         festival.admission_days("all", &former)
     }
 
-    fn starts(days: &AdmissionDays) -> Vec<(u64, u8)> {
-        days.starts.iter().map(|it| (it.from.ms(), it.day)).collect()
+    /// The times at which a pass admits, if its guest tries at each of them.
+    fn admissions(days: &AdmissionDays, tries: &[u64]) -> Vec<u64> {
+        let mut admitted: Vec<u64> = Vec::new();
+        for &now in tries {
+            if !admitted.iter().any(|&earlier| days.is_same_day(at(earlier), at(now))) {
+                admitted.push(now);
+            }
+        }
+        admitted
     }
 
     #[test]
-    fn a_day_lasts_until_the_next_window_starts() {
+    fn each_window_that_opens_gives_one_more_admission() {
         let days = pass(&[(10, 20), (30, 45), (40, 50), (10, 50)], &[]);
-        assert_eq!(starts(&days), [(10, 0), (30, 1), (40, 2)]);
-        for (now, is_open, start) in [(9, false, 0), (10, true, 0), (39, true, 30), (99, false, 40)]
+        assert_eq!(admissions(&days, &Vec::from_iter(9..60)), [9, 30, 40]);
+        for (now, is_open, start) in [(9, false, 0), (25, true, 0), (39, true, 30), (99, false, 40)]
         {
             assert_eq!((days.is_open(at(now)), days.start_of(at(now))), (is_open, at(start)));
         }
         let always = AdmissionDays::default();
         assert!(always.is_open(at(5)) && always.is_same_day(at(0), Timestamp::MAX));
+        assert!(!always.is_resumed(at(5)) && always.start_of(at(5)) == at(0));
     }
 
     #[test]
     fn an_admission_stays_with_its_day_when_the_window_moves() {
-        let same = vec![(10, 0), (30, 1)];
-        for (case, windows, former, expected) in [
-            ("a delay", [(15, 25), (30, 40)], vec![(0, 10, 20, 12)], same.clone()),
-            ("two", [(17, 25), (30, 40)], vec![(0, 10, 20, 12), (0, 15, 25, 16)], same.clone()),
-            ("a longer night", [(19, 28), (30, 40)], vec![(0, 10, 20, 19)], same.clone()),
-            ("the second day", [(10, 20), (35, 45)], vec![(1, 30, 40, 32)], same.clone()),
-            ("an uninformed door", [(10, 20), (35, 45)], vec![(1, 30, 40, 25)], same),
-            ("backdated", [(10, 20), (12, 40)], vec![(1, 30, 40, 18)], vec![(10, 0), (18, 1)]),
+        let (friday, saturday) = ((0, 10, 20, 12), (30, 40));
+        for (case, windows, former, second) in [
+            ("a delay", vec![(15, 25), saturday], vec![friday], 30),
+            ("two", vec![(17, 25), saturday], vec![friday, (0, 15, 25, 16)], 30),
+            ("a longer night", vec![(19, 28), saturday], vec![(0, 10, 20, 19)], 30),
+            ("the second day", vec![(10, 20), (35, 45)], vec![(1, 30, 40, 32)], 30),
+            ("an uninformed door", vec![(10, 20), (35, 45)], vec![(1, 30, 40, 25)], 30),
+            ("backdated", vec![(10, 20), (12, 40)], vec![(1, 30, 40, 18)], 18),
+            ("into the next day", vec![(32, 38), saturday], vec![friday], 30),
+            ("behind the next day", vec![(50, 60), saturday], vec![friday], 30),
+            ("one of two equal windows", vec![(15, 25), saturday, (10, 20)], vec![friday], 30),
         ] {
             let days = pass(&windows, &former);
-            assert_eq!(starts(&days), expected, "{case}");
-            assert!(!days.is_resumed(at(99)), "{case}");
+            assert_eq!(admissions(&days, &Vec::from_iter(11..70)), [11, second], "{case}");
+            assert_eq!(days.is_resumed(at(55)), case == "behind the next day", "{case}");
         }
-
-        let repeated_on_sunday = pass(&[(50, 60), (30, 40)], &[(0, 10, 20, 12)]);
-        assert_eq!(starts(&repeated_on_sunday), [(10, 0), (30, 1), (50, 0)]);
-        assert!(repeated_on_sunday.is_same_day(at(11), at(55)));
-        assert!(repeated_on_sunday.is_resumed(at(55)) && !repeated_on_sunday.is_resumed(at(35)));
-        assert!(pass(&[(50, 60)], &[(0, 10, 20, 12)]).is_same_day(at(0), Timestamp::MAX));
+        assert_eq!(admissions(&pass(&[(30, 40), saturday], &[friday]), &[11, 35, 36]), [11, 35]);
+        assert!(pass(&[(50, 60)], &[friday]).is_same_day(at(0), Timestamp::MAX));
     }
 
     #[test]

@@ -182,7 +182,7 @@ pub struct DoorTicketList {
     /// When tickets admit, by tier and pass. Absent if none has a window.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub windows: BTreeMap<String, Vec<AdmissionWindow>>,
-    /// For those whose windows were changed: for which day an admission at a time counts. For the
+    /// For those whose windows were changed: which days an admission at a time uses up. For the
     /// others, each window starts a day.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub days: BTreeMap<String, Vec<super::admission_days::DayStart>>,

@@ -3,8 +3,8 @@
 //! Every page, mail, document and deadline of a ticket takes its times and its place from here. The
 //! concert's own apply only to a ticket without a window or a departure.
 
-use super::{AdmissionWindow, Concert, ConcertDefinition, Product, Products, Trip};
-use crate::{ProductNo, TierNo, Timestamp};
+use super::{AdmissionWindow, Concert, ConcertDefinition, Product, Products, Train, Trip};
+use crate::{ProductNo, TierName, TierNo, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// The times that a product has in place of the concert's. Stored in `tier.own_times`.
@@ -48,6 +48,12 @@ impl OwnTimes {
             }
         }
     }
+}
+
+/// The way of a pass with these tiers, from its first leg to its last. `None` without a leg.
+fn trip_over<'a>(train: Train<'_>, tiers: impl Iterator<Item = &'a str>) -> Option<Trip> {
+    let legs = tiers.filter_map(|name| train.trip(name));
+    legs.reduce(|way, leg| Trip { from: way.from.min(leg.from), to: way.to.max(leg.to), ..way })
 }
 
 /// The times and the place of a ticket.
@@ -112,9 +118,12 @@ impl Concert {
     /// Those of the tier, pass or trip with this name.
     #[doc(hidden)]
     pub fn ticket_schedule(&self, name: &str) -> TicketSchedule {
-        let windows = self.product(name).map(|it| it.admission_windows()).unwrap_or_default();
+        let product = self.product(name);
+        let windows = product.as_ref().map(|it| it.admission_windows()).unwrap_or_default();
+        let takes = product.iter().flat_map(|it| &it.takes).map(TierName::as_str);
+        let trip = self.train().trip(name).or_else(|| trip_over(self.train(), takes));
         let timetable = (self.stops.as_slice(), self.stop_times.as_slice());
-        self.schedule().with_own(OwnTimes::new(self.train().trip(name), timetable, windows))
+        self.schedule().with_own(OwnTimes::new(trip, timetable, windows))
     }
 
     /// Whether some tickets have other times than the concert.
@@ -129,7 +138,16 @@ impl ConcertDefinition {
     /// `None` if the product has the concert's times.
     #[doc(hidden)]
     pub fn own_times(&self, product: &Product) -> Option<OwnTimes> {
-        OwnTimes::new(product.trip, (&self.stops, &self.stop_times), product.windows.clone())
+        OwnTimes::new(
+            self.trip_of(product),
+            (&self.stops, &self.stop_times),
+            product.windows.clone(),
+        )
+    }
+
+    fn trip_of(&self, product: &Product) -> Option<Trip> {
+        let pools = product.pools.iter().filter_map(|&no| self.tiers.get(usize::from(no)));
+        product.trip.or_else(|| trip_over(self.train(), pools.map(|it| it.tier.as_str())))
     }
 
     /// The products whose owners get a mail if this definition replaces `before` at the same place.
@@ -150,7 +168,7 @@ impl ConcertDefinition {
             old.window().is_none_or(|old| old.from != new.from || new.until < old.until)
         };
 
-        let is_moved = |product: &&Product| match (self.own_times(product), product.trip) {
+        let is_moved = |product: &&Product| match (self.own_times(product), self.trip_of(product)) {
             (None, _) => has_new_times,
             (Some(OwnTimes::Trip { .. }), _) if before.stop_times.is_empty() => has_new_times,
             (Some(OwnTimes::Trip { .. }), Some(Trip { from, to, .. })) => {

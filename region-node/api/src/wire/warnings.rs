@@ -33,7 +33,9 @@ impl ConcertDefinition {
         mistakes.extend(renamed.flat_map(|before| self.renamed_stops(before)).map(|[old, new]| {
             InvalidField::new(
                 "stops",
-                format!("will have {new} instead of {old}, also on sold tickets"),
+                format!(
+                    "will have {new} instead of {old}, also on sold tickets and without a mail"
+                ),
             )
         }));
         mistakes.extend(self.doubtful_translations(before));

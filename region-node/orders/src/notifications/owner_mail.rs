@@ -34,7 +34,10 @@ pub(super) fn write_mail(
             let how = language.fill("sold-how", [("quantity", 1_u64.into())]).to_plain_text();
             (say("mail-received"), format!("{how}\n{}", say("mail-attached")))
         }
-        OwnerMoved if is_valid => (say("mail-moved"), say("mail-moved-sold")),
+        // A pass that was used may have further days.
+        OwnerMoved if is_owner && ticket.status != TicketStatus::Void && !owner.is_cancelled => {
+            (say("mail-moved"), say("mail-moved-sold"))
+        }
         OwnerGave => (say("mail-given"), say("transfer-given-why")),
         OwnerVoided if owner.is_cancelled => (say("concert-cancelled"), say("mail-received-void")),
         OwnerVoided if owner.is_day_cancelled => (day_cancelled(), say("mail-received-void")),

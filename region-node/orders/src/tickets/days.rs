@@ -178,8 +178,8 @@ fn uses_up_day(
     admitted_at: OffsetDateTime,
     left_at: Option<OffsetDateTime>,
 ) -> bool {
-    let is_that_day = |time| days.is_same_day(Timestamp::from_datetime(time), at);
-    is_that_day(admitted_at) && !left_at.is_some_and(is_that_day)
+    let is_its_day = |time| days.is_same_day(Timestamp::from_datetime(admitted_at), time);
+    is_its_day(at) && !left_at.map(Timestamp::from_datetime).is_some_and(is_its_day)
 }
 
 /// Whether the ticket is not void, and this is its present code.
