@@ -110,7 +110,11 @@ impl ConcertDefinition {
     /// When the last day of a product with these pools was cancelled. `None` while one is left.
     pub(super) fn last_day_cancelled_at(&self, pools: &[TierNo]) -> Option<Timestamp> {
         self.cancelled_pools(pools).next()?;
-        let times = self.days_of(pools).into_iter().map(|day| day.cancelled_at);
+        // A tier without a window gives a pass with windows no day on which it admits.
+        let mut days = self.days_of(pools);
+        let has_windows = days.iter().any(|day| day.window().is_some());
+        days.retain(|day| !has_windows || day.window().is_some());
+        let times = days.into_iter().map(|day| day.cancelled_at);
         times.collect::<Option<Vec<_>>>()?.into_iter().max()
     }
 
@@ -191,6 +195,14 @@ mod tests {
         let pass = festival.product_named("weekend").unwrap();
         assert_eq!((pass.body.cancelled_at, festival.days_to_refund(&pass)), (Some(at(7)), vec![]));
         assert!(!pass.windows.is_empty(), "without a window, it would admit at any time");
+    }
+
+    #[test]
+    fn a_tier_without_a_window_keeps_no_pass_valid() {
+        let mut festival = festival("EUR", [8_000, 9_000]);
+        (festival.tiers[0].admits_from, festival.tiers[0].admits_until) = (None, None);
+        cancel(&mut festival, "sat", 5).unwrap();
+        assert_eq!(festival.product_named("weekend").unwrap().body.cancelled_at, Some(at(5)));
     }
 
     #[test]

@@ -107,9 +107,9 @@ impl KeptCodes {
         vec![UNKNOWN_CODE.to_owned()]
     }
 
-    /// Whether a shared code is kept by its text.
-    pub fn names_code(&self) -> bool {
-        self.shared.iter().any(|text| text != UNKNOWN_CODE)
+    /// Whether a shared code may have been used whose text is not kept.
+    pub fn has_unknown(&self) -> bool {
+        self.shared.iter().any(|text| text == UNKNOWN_CODE)
     }
 
     /// Those that are valid now. An unknown code opens what any unlimited one does, without prices.
@@ -120,8 +120,10 @@ impl KeptCodes {
     ) -> BuyerCodes<'a> {
         let personal = self.identity.and_then(|identity| table.find_identity(identity));
         let named = self.shared.iter().filter_map(|text| BuyerCode::shared(table, text));
-        let codes = BuyerCodes::default().or(personal.and_then(BuyerCode::personal)).or(named);
-        if !self.shared.iter().any(|text| text == UNKNOWN_CODE) {
+        // Both may have a limit: the check knows which of them a product needs.
+        let mut all = personal.and_then(BuyerCode::personal).into_iter().chain(named);
+        let codes = BuyerCodes([all.next(), all.next()]);
+        if !self.has_unknown() {
             return codes;
         }
 

@@ -39,7 +39,7 @@ impl CallTerms {
 
         let discounts: Vec<String> = codes.iter().flat_map(|it| it.access.discounts()).collect();
         let mut valid_discounts = discounts.clone();
-        if !kept.names_code() {
+        if kept.has_unknown() {
             let unlimited = definition.codes.iter().filter(|code| code.limit.is_none());
             valid_discounts.extend(unlimited.flat_map(|it| &it.prices).map(ToString::to_string));
         }

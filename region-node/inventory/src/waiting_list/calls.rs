@@ -155,6 +155,9 @@ impl ConcertCalls<'_> {
             let call = &ListCall::read(row);
             match (call.state.as_deref(), call.reason.as_deref()) {
                 (Some("held"), _) if !call.is_offered => self.offer(call).await?,
+                (Some("cancelled"), Some("day_cancelled")) if call.is_offered => {
+                    self.end_entry(call, Some(WaitingListReason::SaleClosed)).await?;
+                }
                 _ if call.outlasts_sale || self.outlasts_product(call) => {
                     self.shorten_offer(call).await?
                 }

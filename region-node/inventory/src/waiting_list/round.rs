@@ -17,7 +17,7 @@ use crate::peers::peer_tls::PeerClient;
 use common::reloaded::Reloaded;
 use foldhash::HashMap;
 use metrics::gauge;
-use region_api::wire::Products;
+use region_api::wire::{Products, WaitingListReason};
 use region_api::{KeyRing, RegionName, TierNo};
 use sale::limits::PEER_SKIPPED_AFTER;
 use sale::waiting_list::{ListSurvey, OpenTickets, RegionList};
@@ -203,10 +203,12 @@ impl ListRounds {
                 self.kept_tiers.entry(id).or_default().push(tier);
             }
         }
-        for entry in
-            hindered.iter().filter(|it| calls.is_selling && plan.passed.contains(&it.user.0))
-        {
-            calls.pass(entry).await?;
+        for entry in hindered.iter().filter(|_| calls.is_selling) {
+            // An entry for a day that is over or cancelled need not wait for its turn to hear that.
+            if entry.reason == WaitingListReason::SaleClosed || plan.passed.contains(&entry.user.0)
+            {
+                calls.pass(entry).await?;
+            }
         }
         calls.begin(&plan.calls).await
     }

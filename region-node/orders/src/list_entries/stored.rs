@@ -2,7 +2,7 @@
 
 use inventory::permits::KeptCodes;
 use region_api::wire::{WaitingListReason, WaitingListStatus};
-use region_api::{ConcertName, IdentityHash, ReservationId, TierNo, UserHash};
+use region_api::{ConcertName, IdentityHash, ReservationId, TierNo, UserHash, unpack_products};
 use store::concerts::ConcertRow;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, to_i64};
@@ -161,7 +161,10 @@ pub async fn find_codes(
     if !concert.definition.codes.is_empty() {
         let (entry, user) = (id.entry.to_i64(), id.user.to_uuid());
         let row = db.query_opt(CODES_OF_JOIN.sql, &[&concert.concert_id, &entry, &user]).await?;
-        shared = row.map_or_else(KeptCodes::unknown, |row| row.get(0));
+        // Without a row, only the pass of a limit proves a code.
+        let is_counted = unpack_products(&id.tiers).any(|no| concert.definition.sold_as(no) != no);
+        let unrecorded = || if is_counted { KeptCodes::unknown() } else { Vec::new() };
+        shared = row.map_or_else(unrecorded, |row| row.get(0));
     }
     Ok(KeptCodes { shared, identity: id.identity, tiers: id.tiers.to_vec() })
 }

@@ -7,7 +7,7 @@ use ops::verify::payments::invariant_payments;
 use ops::verify::problems::ProblemList;
 use orders::history::order_state;
 use orders::payments::refunds::sql::amount_refund::AmountRefundError::{
-    OtherRequest, Refunded, TooMuch, UnknownTicket,
+    OtherRequest, Refunded, RefundedOutside, TooMuch, UnknownTicket,
 };
 
 #[tokio::test]
@@ -45,6 +45,15 @@ async fn an_amount_goes_back_once_and_later_refunds_give_only_the_rest() {
     order.expect(2, 3 * PRICE, &[]).await;
     region.cancel_concert().await;
     order.expect(0, 3 * PRICE, &[]).await;
+}
+
+#[tokio::test]
+async fn an_amount_that_a_refund_in_the_dashboard_would_swallow_is_refused() {
+    let region = PaymentRegion::new(1).await;
+    let order = region.buy(1).await;
+    order.then("refund?amount=500").await;
+    region.wait_until_true("SELECT count(*) = 1 FROM reversal").await;
+    assert!(matches!(order.refund_amount(1, 300, None).await, Err(RefundedOutside)));
 }
 
 #[tokio::test]

@@ -14,7 +14,7 @@ use ops::verify::payments::{invariant_payments, invariant_provider};
 use ops::verify::problems::ProblemList;
 use orders::invoices::correction::CorrectionError::{FullyCredited, NoInvoice};
 use orders::payments::refunds::sql::amount_refund::AmountRefundError::{
-    NotSold, Refunded, TooMuch,
+    NotSold, Refunded, RefundedOutside, TooMuch,
 };
 use orders::payments::refunds::sql::open_refunds::FailedRefundDecision::{PaidOtherwise, Retry};
 use rand::rngs::StdRng;
@@ -62,7 +62,10 @@ impl<'a> WatchedOrder<'a> {
         match self.order.refund_amount(request_id, amount, Some(vec![number])).await {
             Ok(_) => self.parts.borrow_mut().push((number, amount)),
             Err(refused) => {
-                assert!(matches!(refused, NotSold | Refunded(_) | TooMuch(_)), "{refused}")
+                assert!(
+                    matches!(refused, NotSold | Refunded(_) | RefundedOutside | TooMuch(_)),
+                    "{refused}"
+                )
             }
         }
     }

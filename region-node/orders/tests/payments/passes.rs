@@ -10,6 +10,9 @@ VALUES (1, 1, 'B', '', 1, 'EUR', NULL), (1, 2, 'C', '', 1, 'EUR', NULL),
 INSERT INTO quota (concert_id, tier, granted, held_in) VALUES (1, 1, 2, 2), (1, 2, 0, 0);
 UPDATE reservation SET tier = 64, pools = '{0,1}'";
 
+const OVER: &str =
+    "UPDATE tier SET admits_from = '2020-01-01', admits_until = now() WHERE tier = 1";
+
 fn add_waiting_buyer(product: i16) -> String {
     format!(
         "INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash,
@@ -23,6 +26,7 @@ async fn a_late_payment_gets_its_pass_only_if_no_pool_is_short_or_could_serve_a_
     for (change, state, held_again) in [
         (add_waiting_buyer(65), "sold", 2),
         (add_waiting_buyer(1), "expired", 0),
+        (OVER.to_owned(), "expired", 0),
         ("UPDATE quota SET returned = 1 WHERE tier = 1".to_owned(), "expired", 0),
     ] {
         let region = PaymentRegion::new(2).await;

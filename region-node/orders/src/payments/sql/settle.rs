@@ -37,7 +37,12 @@ macro_rules! paid_columns {
        (SELECT cancelled_at IS NULL AND (days_voided_to_entry IS NULL OR NOT EXISTS (
             SELECT FROM tier d WHERE d.concert_id = r.concert_id AND d.cancelled_at IS NOT NULL
                 AND d.tier = ANY (coalesce(r.pools, ARRAY[r.tier]))))
-        FROM concert c WHERE c.concert_id = r.concert_id) AS selling"
+        FROM concert c WHERE c.concert_id = r.concert_id)
+       AND (r.state = 'held' OR NOT EXISTS (
+            SELECT FROM tier d WHERE d.concert_id = r.concert_id
+                AND d.tier = ANY (coalesce(r.pools, ARRAY[r.tier]))
+                AND (d.admits_until <= now() OR d.own_times ? 'trip' AND d.starts_at <= now())
+       )) AS selling"
     };
 }
 pub(crate) use paid_columns;

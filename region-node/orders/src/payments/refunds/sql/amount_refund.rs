@@ -15,6 +15,11 @@ use store::db::due_work::WorkKind;
 use store::db::{Db, DbError, query_opt, to_u64, write_error};
 use uuid::Uuid;
 
+/// Money that went back in the provider's dashboard. It would count as a part of this refund.
+const REFUNDED_OUTSIDE: &str = "
+SELECT FROM reversal WHERE refund_id IS NULL AND status IN ('pending', 'succeeded')
+    AND intent = (SELECT intent FROM reservation WHERE concert_id = $1 AND entry = $2) LIMIT 1";
+
 /// Why no amount was refunded.
 #[derive(Debug, thiserror::Error)]
 pub enum AmountRefundError {
@@ -30,6 +35,8 @@ pub enum AmountRefundError {
     TooMuch(Money),
     #[error("a ticket can get at most {PART_REFUNDS_MAX} refunds of an amount")]
     TooOften,
+    #[error("a part of this payment went back in the provider's dashboard; refund more there too")]
+    RefundedOutside,
     #[error("request_id: was used for a refund of {0}; use a new one")]
     OtherRequest(Money),
     #[error("the concert is settled, so its tickets cannot be refunded here any more")]
@@ -88,6 +95,9 @@ pub async fn refund_amount(
         return Err(AmountRefundError::Settled);
     }
     add_parts(&mut order, id, request)?;
+    if query_opt(&tx, REFUNDED_OUTSIDE, &[&concert_id, entry]).await?.is_some() {
+        return Err(AmountRefundError::RefundedOutside);
+    }
 
     let tickets = count(&order);
     part_refunds::store_own(&tx, concert_id, &[order]).await?;
