@@ -30,8 +30,10 @@ pub(super) async fn run(office: &mut Office) {
 
 async fn a_day_is_cancelled_after_a_confirmation(office: &Office) {
     let euros = |amount: i64| json!({"amount": amount * 100, "currency": "EUR"});
-    let day = |(name, title, price)| json!({"tier": name, "title": title, "price": euros(price), "total": 90});
-    let days = [("fri", "Friday", 80), ("sat", "Saturday", 90)].map(day);
+    let days = json!([
+        {"tier": "fri", "title": "Friday", "price": euros(80), "total": 90},
+        {"tier": "sat", "title": "Saturday", "price": euros(90), "total": 90},
+    ]);
     let pass = json!({"tier": "weekend", "price": euros(150), "takes": ["fri", "sat"]});
     let festival = json!({"tiers": days, "passes": [pass]});
     office.open_concert("storm", festival.clone()).await;
