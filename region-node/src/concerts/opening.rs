@@ -57,6 +57,7 @@ fn form_version(concert: &Concert) -> u64 {
         times,
         needs,
         concert.has_tier_codes,
+        concert.takes_price_code,
         largest_quantity(concert),
     );
     FixedState::default().hash_one(format!("{form:?}"))
