@@ -53,6 +53,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("order_history", crate::history::order_history::STATEMENTS),
     ("order_state", crate::history::order_state::STATEMENTS),
     ("owner_contacts", crate::tickets::sql::owner_contacts::STATEMENTS),
+    ("payments::amount_refund", crate::payments::refunds::sql::amount_refund::STATEMENTS),
     ("payments::box_office", crate::payments::sql::box_office::STATEMENTS),
     ("payments::day_cancellation", crate::payments::refunds::sql::day_cancellation::STATEMENTS),
     ("payments::cancellation", crate::payments::refunds::sql::cancellation::STATEMENTS),

@@ -12,13 +12,16 @@ use region_api::{Code, Currency, Money};
 use serde_json::json;
 use store::concerts::concert_lock::{self, FencingSource};
 use store::db::due_work::WorkKind;
+use store::db::statements::statements;
 use store::db::{Db, DbError, query_opt, to_u64, write_error};
 use uuid::Uuid;
 
-/// Money that went back in the provider's dashboard. It would count as a part of this refund.
-const REFUNDED_OUTSIDE: &str = "
+statements! {
+    /// Money that went back in the provider's dashboard. It would count as a part of this refund.
+    REFUNDED_OUTSIDE finds ["reversal_pkey(intent)", "reservation_pkey(concert_id, entry)"] = "
 SELECT FROM reversal WHERE refund_id IS NULL AND status IN ('pending', 'succeeded')
     AND intent = (SELECT intent FROM reservation WHERE concert_id = $1 AND entry = $2) LIMIT 1";
+}
 
 /// Why no amount was refunded.
 #[derive(Debug, thiserror::Error)]
@@ -95,7 +98,7 @@ pub async fn refund_amount(
         return Err(AmountRefundError::Settled);
     }
     add_parts(&mut order, id, request)?;
-    if query_opt(&tx, REFUNDED_OUTSIDE, &[&concert_id, entry]).await?.is_some() {
+    if query_opt(&tx, REFUNDED_OUTSIDE.sql, &[&concert_id, entry]).await?.is_some() {
         return Err(AmountRefundError::RefundedOutside);
     }
 
