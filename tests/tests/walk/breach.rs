@@ -23,12 +23,23 @@ impl Rule {
     pub(crate) const RETURN: Self = Self("fair_refusal", "a return within the terms is accepted");
     pub(crate) const OFFER: Self =
         Self("fair_refusal", "a free ticket is offered to the first entry of the list that fits");
+    pub(crate) const NO_OFFER: Self =
+        Self("manual", "an entry for what a join could not get ends without an offer");
+    pub(crate) const SALE_END: Self =
+        Self("manual", "joins and offers end with the ticket's own day or departure");
+    pub(crate) const RETURNS_END: Self =
+        Self("manual", "returns end when the ticket's first day or its trip begins");
+    pub(crate) const CODE_LIMIT: Self =
+        Self("manual", "a code gives no more than its limit, also if it was removed meanwhile");
     pub(crate) const WINNER: Self = Self("winner_served", "a winner gets a hold");
     pub(crate) const ENTRANT: Self =
         Self("winner_served", "no entrant is rejected while the wished tickets are free");
-    pub(crate) const ADMISSION: Self = Self("owner_admitted", "the owner's code admits once");
+    pub(crate) const ADMISSION: Self =
+        Self("owner_admitted", "the owner's code admits once on each of its days");
     pub(crate) const ALARM: Self = Self("owner_admitted", "a wrong admission is recorded");
     pub(crate) const MAIL: Self = Self("document_kept", "a buyer with an address gets the mails");
+    pub(crate) const MOVE_MAIL: Self =
+        Self("document_kept", "a moved day is mailed to its buyers, and to no others");
     pub(crate) const LINK: Self = Self("document_kept", "the links in mails open");
     pub(crate) const INVOICES: Self = Self("document_kept", "invoices outlast the archiving");
     pub(crate) const CORRECTION: Self =

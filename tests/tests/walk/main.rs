@@ -8,6 +8,7 @@
 
 mod breach;
 mod clients;
+mod days;
 mod model;
 mod plan;
 mod revenue;

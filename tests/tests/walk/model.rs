@@ -2,27 +2,36 @@
 
 use crate::breach::{Checked, Rule};
 use crate::clients::{Caller, REGIONS};
+use crate::days::{Day, Timing};
 use crate::setup::{PASS, TIERS, pools};
 use crate::stock::{Place, TierLayout, TierStock};
+use region_api::Timestamp;
 use std::fmt;
 use std::time::Instant;
 
 /// One concert of a walk.
+#[derive(Default)]
 pub(crate) struct Night {
     pub(crate) name: String,
     pub(crate) tiers: Vec<TierStock>,
     pub(crate) waitlist_factor: Option<usize>,
     pub(crate) is_cancelled: bool,
+    /// The times of `A` and `B`, if they have any.
+    pub(crate) days: Vec<Day>,
+    pub(crate) is_train: bool,
+    pub(crate) has_new_venue: bool,
 }
 
 /// The content of a join.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Wish {
     pub(crate) night: usize,
     pub(crate) region: usize,
     pub(crate) tiers: Vec<usize>,
     pub(crate) quantity: usize,
     pub(crate) any_quantity: bool,
+    /// A code with a limit, for a lower price.
+    pub(crate) discount: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,6 +67,8 @@ pub(crate) struct Order {
     /// The positions of a pass in its second tier.
     pub(crate) second_places: Vec<usize>,
     pub(crate) email: Option<String>,
+    /// Whether its day has moved while it was sold to this address.
+    pub(crate) is_owed_move_mail: bool,
 }
 
 pub(crate) struct Ticket {
@@ -66,14 +77,16 @@ pub(crate) struct Ticket {
     pub(crate) order: usize,
     pub(crate) position: usize,
     pub(crate) price: u64,
+    /// What has gone back of the price while the ticket stayed valid.
+    pub(crate) refunded_part: u64,
     /// The owner, unless that is the buyer.
     pub(crate) given_to: Option<Caller>,
     pub(crate) former_codes: Vec<String>,
     pub(crate) record: DoorRecord,
     /// The backup region's record, while the regions are cut off from each other.
     pub(crate) copy: Option<DoorRecord>,
-    /// Whether the backup region has admitted the code of `copy`.
-    pub(crate) has_unreported_use: bool,
+    /// The days on which the backup region has admitted the code of `copy`.
+    pub(crate) unreported_days: Vec<usize>,
     pub(crate) wrong_admissions: usize,
 }
 
@@ -82,6 +95,8 @@ pub(crate) struct Ticket {
 pub(crate) struct DoorRecord {
     pub(crate) code: String,
     pub(crate) state: TicketState,
+    /// The days on which it has admitted, in that order.
+    pub(crate) used_days: Vec<usize>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -104,8 +119,31 @@ pub(crate) enum RefusalVerdict {
 
 impl Night {
     pub(crate) fn can_serve(&self, wish: &Wish) -> bool {
-        !self.is_cancelled
-            && wish.tiers.iter().any(|tier| self.largest_order(*tier) >= wish.least())
+        let fits = |tier: usize| self.is_on_sale(tier) && self.largest_order(tier) >= wish.least();
+        wish.tiers.iter().copied().any(fits)
+    }
+
+    /// The days or legs of a tier or of the pass; none if it has no times.
+    pub(crate) fn days_of(&self, tier: usize) -> impl Iterator<Item = &Day> {
+        pools(tier).filter_map(|day| self.days.get(day))
+    }
+
+    pub(crate) fn is_on_sale(&self, tier: usize) -> bool {
+        !self.is_cancelled && self.days_of(tier).all(Day::is_on_sale)
+    }
+
+    /// The departure of a trip, or the end of a ticket's first window.
+    pub(crate) fn sale_end(&self, tier: usize) -> Option<Timestamp> {
+        self.days_of(tier).next().map(|day| if self.is_train { day.from } else { day.until })
+    }
+
+    /// The day for which a ticket admits now. One without windows has a single, endless day.
+    pub(crate) fn open_day(&self, tier: usize) -> Option<usize> {
+        if self.is_train || self.days_of(tier).next().is_none() {
+            return Some(0);
+        }
+        let is_open = |day: &Day| day.timing == Timing::Open && !day.is_cancelled;
+        pools(tier).find(|day| is_open(&self.days[*day]))
     }
 
     /// The stock of a tier, or those of the pass.
@@ -155,10 +193,6 @@ impl Wish {
     pub(crate) fn competes_for(&self, tier: usize) -> bool {
         self.tiers.iter().copied().flat_map(pools).any(|pool| pools(tier).contains(&pool))
     }
-
-    pub(crate) fn tier_names(&self) -> Vec<&'static str> {
-        self.tiers.iter().map(|tier| TIERS[*tier]).collect()
-    }
 }
 
 impl Order {
@@ -174,17 +208,35 @@ impl Order {
         matches!(self.state, OrderState::AwaitsDraw | OrderState::Queued | OrderState::Held)
     }
 
+    pub(crate) fn is_queued(&self) -> bool {
+        self.state == OrderState::Queued
+    }
+
     pub(crate) fn has_draw_result(&self, results: &[&str]) -> bool {
         self.draw_result.as_deref().is_some_and(|result| results.contains(&result))
     }
 }
 
+impl Ticket {
+    pub(crate) fn is_void(&self) -> bool {
+        self.record.state == TicketState::Void
+    }
+
+    /// What the seller keeps of its price.
+    pub(crate) fn kept(&self) -> u64 {
+        if self.is_void() { 0 } else { self.price - self.refunded_part }
+    }
+}
+
 impl DoorRecord {
-    /// Returns whether the code admits its holder.
-    pub(crate) fn scan(&mut self, code: &str) -> bool {
-        let admits = self.state == TicketState::Unused && self.code == code;
+    /// Returns whether the code admits its holder. Without a day, all its doors are closed.
+    pub(crate) fn scan(&mut self, code: &str, day: Option<usize>) -> bool {
+        let admits = matches!(self.state, TicketState::Unused | TicketState::Used)
+            && self.code == code
+            && day.is_some_and(|day| !self.used_days.contains(&day));
         if admits {
             self.state = TicketState::Used;
+            self.used_days.extend(day);
         }
         admits
     }
@@ -200,9 +252,11 @@ impl fmt::Display for Night {
 impl fmt::Display for Wish {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { quantity, night, .. } = self;
-        let (tiers, region) = (self.tier_names().join(" or "), REGIONS[self.region]);
+        let tiers = Vec::from_iter(self.tiers.iter().map(|tier| TIERS[*tier])).join(" or ");
+        let region = REGIONS[self.region];
         let up_to = if self.any_quantity { "up to " } else { "" };
-        write!(f, "{up_to}{quantity} of {tiers} on night {night} in {region}")
+        write!(f, "{up_to}{quantity} of {tiers} on night {night} in {region}")?;
+        self.discount.iter().try_for_each(|code| write!(f, " with {code}"))
     }
 }
 
@@ -212,7 +266,7 @@ fn only_the_stock_and_the_waitlist_of_the_wished_tiers_justify_a_refusal() {
     let layouts = [TierLayout::Standing(3), TierLayout::Rows(vec![2, 2])];
     let mut tiers = Vec::from_iter(layouts.iter().map(TierStock::new));
     tiers[0].restock(&[0]);
-    let night = Night { name: String::new(), tiers, waitlist_factor: Some(1), is_cancelled: false };
+    let night = Night { tiers, waitlist_factor: Some(1), ..Night::default() };
     for (tiers, quantity, ahead, expected) in [
         (vec![0], 2, [0, 9], None),
         (vec![0], 2, [3, 0], Some(Fair)),
@@ -222,7 +276,7 @@ fn only_the_stock_and_the_waitlist_of_the_wished_tiers_justify_a_refusal() {
         (vec![PASS], 2, [0, 0], None),
         (vec![PASS], 3, [0, 0], Some(Fair)),
     ] {
-        let wish = Wish { night: 0, region: 0, tiers, quantity, any_quantity: false };
+        let wish = Wish { tiers, quantity, ..Wish::default() };
         assert_eq!(night.judge_refusal(&wish, &ahead).ok(), expected, "{wish}");
     }
 }

@@ -49,8 +49,8 @@ impl WalkPlan {
         let dice = &mut SmallRng::seed_from_u64(seed);
         let setup = ConcertSetup::random(dice);
         // Seeds that prefer a few kinds reach states that an even mix does not, like long queues.
-        let kinds = STEP_KINDS.iter().map(|kind| (kind, *[1, 3, 9].choose(dice).unwrap()));
-        let kinds = Vec::from_iter(kinds);
+        let kinds = STEP_KINDS.iter().filter(|kind| (kind.applies_to)(&setup));
+        let kinds = Vec::from_iter(kinds.map(|kind| (kind, *[1, 3, 9].choose(dice).unwrap())));
 
         let mut steps = Vec::new();
         for (phase, count) in STEPS_PER_PHASE {

@@ -1,14 +1,19 @@
 //! The concert of a seed: a small hall, and the features that are switched on. Pure.
 
+use crate::days::{Day, FESTIVAL_STAGES, TRAIN_STAGES, Timing};
+use crate::model::Wish;
 use crate::stock::TierLayout;
 use rand::RngExt as _;
 use rand::rngs::SmallRng;
+use rand::seq::IndexedRandom as _;
 use region_api::wire::CodeSeries;
 use region_api::{SeatMap, SeatSet, SeriesKey};
 use serde_json::{Value, json};
 
-/// The names of the tiers and of the pass.
+/// The names of the tiers and of the pass. Reports use them for a train too.
 pub(crate) const TIERS: [&str; 4] = ["A", "B", "C", "AB"];
+/// The same for a train with three stops: its legs, and the trip over both.
+const TRIPS: [&str; 4] = ["T-1-2", "T-2-3", "C", "T-1-3"];
 /// Index of the pass, which takes the first two tiers.
 pub(crate) const PASS: usize = 3;
 /// Opens the presale, the hidden tier and the category `member`.
@@ -26,6 +31,8 @@ pub(crate) struct ConcertSetup {
     pub(crate) tiers: Vec<TierLayout>,
     pub(crate) max_per_order: usize,
     pub(crate) waitlist_factor: Option<usize>,
+    /// The timings of `A` and `B` at the opening, if they have times.
+    pub(crate) first_stage: Option<[Timing; 2]>,
     features: Vec<Feature>,
 }
 
@@ -34,6 +41,10 @@ pub(crate) enum Feature {
     Draw,
     /// Never with a draw.
     Pass,
+    /// Applies with a pass: it is a trip, and its tiers are the only legs.
+    Train,
+    /// Applies with a pass: its tiers have windows, or the train has a timetable.
+    Times,
     Presale,
     /// Each person joins with a code of their own, if the presale or a tier needs one.
     PersonalCodes,
@@ -50,7 +61,7 @@ pub(crate) enum Feature {
 }
 
 /// Each feature with its share of the seeds.
-const FEATURES: [(Feature, f64); 11] = [
+const FEATURES: [(Feature, f64); 13] = [
     (Feature::Draw, 0.4),
     (Feature::Presale, 0.2),
     (Feature::PersonalCodes, 0.7),
@@ -61,7 +72,9 @@ const FEATURES: [(Feature, f64); 11] = [
     (Feature::Transfers, 0.7),
     (Feature::Returns, 0.7),
     (Feature::ReturnsIfWanted, 0.3),
-    (Feature::Pass, 0.5),
+    (Feature::Pass, 0.75),
+    (Feature::Train, 0.35),
+    (Feature::Times, 0.8),
 ];
 
 impl ConcertSetup {
@@ -71,8 +84,14 @@ impl ConcertSetup {
         if features.contains(&Feature::Draw) {
             features.retain(|feature| *feature != Feature::Pass);
         }
+        if !features.contains(&Feature::Pass) {
+            features.retain(|feature| ![Feature::Train, Feature::Times].contains(feature));
+        }
+        let is_train = features.contains(&Feature::Train);
+        features.retain(|feature| !is_train || *feature != Feature::GuestList);
         let standing = if features.contains(&Feature::Pass) { pools(PASS).len() } else { 0 };
         let (has_seats, tiers) = (dice.random_bool(0.5), dice.random_range(1..=PASS));
+        let tiers = if is_train { standing } else { tiers };
         let tiers = Vec::from_iter((0..standing.max(tiers)).map(|tier| {
             if has_seats && tier >= standing && dice.random_bool(0.75) {
                 let rows = 0..dice.random_range(1..=3);
@@ -81,7 +100,10 @@ impl ConcertSetup {
                 TierLayout::Standing(dice.random_range(1..=6))
             }
         }));
+        let first_stages = if is_train { &TRAIN_STAGES[..1] } else { &FESTIVAL_STAGES[..2] };
+        let first_stage = first_stages.choose(dice).copied();
         Self {
+            first_stage: first_stage.filter(|_| features.contains(&Feature::Times)),
             nights: if features.contains(&Feature::Draw) { dice.random_range(1..=2) } else { 1 },
             tiers,
             max_per_order: dice.random_range(2..=5),
@@ -100,6 +122,52 @@ impl ConcertSetup {
         self.features.extend((!was_on).then_some(feature));
     }
 
+    pub(crate) fn is_train(&self) -> bool {
+        self.has(Feature::Train)
+    }
+
+    pub(crate) fn has_times(&self) -> bool {
+        self.has(Feature::Times)
+    }
+
+    pub(crate) fn is_festival(&self) -> bool {
+        self.has_times() && !self.is_train()
+    }
+
+    pub(crate) fn stages(&self) -> &'static [[Timing; 2]] {
+        if self.is_train() { &TRAIN_STAGES } else { &FESTIVAL_STAGES }
+    }
+
+    /// The name of a tier or of the pass in requests.
+    pub(crate) fn name(&self, tier: usize) -> &'static str {
+        if self.is_train() { TRIPS[tier] } else { TIERS[tier] }
+    }
+
+    pub(crate) fn needs_code(&self, tier: usize) -> bool {
+        self.has(Feature::Presale) || self.is_guest_list(tier)
+    }
+
+    pub(crate) fn allows_limits(&self) -> bool {
+        !self.has(Feature::Draw) && !self.is_train()
+    }
+
+    /// Whether a code with a limit may lower the price of a tier.
+    pub(crate) fn allows_discount(&self, tier: usize) -> bool {
+        self.tiers[pools(tier).start].rows().is_empty() && !self.is_guest_list(tier)
+    }
+
+    /// The fields of a join or of an entry in the waiting list.
+    pub(crate) fn request(&self, wish: &Wish, code: &str) -> Value {
+        let tiers = Vec::from_iter(wish.tiers.iter().map(|tier| self.name(*tier)));
+        let mut body = json!({"quantity": wish.quantity, "any_quantity": wish.any_quantity,
+            "tiers": tiers, "code": code});
+        if let Some(discount) = &wish.discount {
+            let field = if self.needs_code(wish.tiers[0]) { "price_code" } else { "code" };
+            body[field] = json!(discount);
+        }
+        body
+    }
+
     pub(crate) fn is_guest_list(&self, tier: usize) -> bool {
         self.has(Feature::GuestList) && tier > 0 && tier + 1 == self.tiers.len()
     }
@@ -111,6 +179,10 @@ impl ConcertSetup {
         series.tiers = hidden.map(|tier| TIERS[tier].parse().unwrap()).collect();
         let has_use = series.presale || !series.tiers.is_empty();
         (self.has(Feature::PersonalCodes) && has_use).then_some(series)
+    }
+
+    pub(crate) fn has_personal_codes(&self) -> bool {
+        self.code_series().is_some()
     }
 
     pub(crate) fn personal_code(&self, person: usize) -> Option<String> {
@@ -149,6 +221,7 @@ impl ConcertSetup {
         let presale = self.has(Feature::Presale);
         let code = json!({"code": CODE, "presale": presale, "tiers": hidden, "prices": prices});
         let has_code = presale || !hidden.is_empty() || !prices.is_empty();
+        let has_pass = self.has(Feature::Pass) && !self.is_train();
         json!({
             "title": "Walk",
             // No hold ends by itself.
@@ -168,8 +241,28 @@ impl ConcertSetup {
             "seat_map": self.seat_map().map(|map| map.id()),
             "seat_choice": self.has_seat_choice().then_some("always"),
             "tiers": Vec::from_iter(tiers.map(|tier| self.tier_definition(tier))),
-            "passes": Vec::from_iter(self.has(Feature::Pass).then(|| self.pass_definition())),
+            "passes": Vec::from_iter(has_pass.then(|| self.pass_definition())),
+            "stops": if self.is_train() { &["Ash", "Birch", "Cedar"][..] } else { &[] },
+            "classes": Vec::from_iter(self.is_train().then(|| json!({"class": "T"}))),
         })
+    }
+
+    /// Writes the windows or the timetable into a definition.
+    pub(crate) fn set_times(&self, definition: &mut Value, days: &[Day]) {
+        match days {
+            [first, second] if self.is_train() => {
+                definition["time_zone"] = json!("Europe/Berlin");
+                definition["starts_at"] = json!(first.from);
+                definition["stop_times"] = json!([first.from, second.from, second.until]);
+            }
+            _ => {
+                for (index, day) in days.iter().enumerate() {
+                    let tier = &mut definition["tiers"][index];
+                    (tier["admits_from"], tier["admits_until"]) =
+                        (json!(day.from), json!(day.until));
+                }
+            }
+        }
     }
 
     /// Has the prices of the first tier.
@@ -181,10 +274,10 @@ impl ConcertSetup {
     }
 
     fn tier_definition(&self, tier: usize) -> Value {
-        let (layout, hidden) = (&self.tiers[tier], self.is_guest_list(tier));
+        let (name, layout, hidden) = (self.name(tier), &self.tiers[tier], self.is_guest_list(tier));
         let price = json!({"amount": if hidden { 0 } else { 3000 }, "currency": "EUR"});
         let mut definition =
-            json!({"tier": TIERS[tier], "price": price, "total": layout.total(), "hidden": hidden});
+            json!({"tier": name, "price": price, "total": layout.total(), "hidden": hidden});
         if self.has(Feature::Prices) && !hidden {
             definition["fee"] = json!(250);
             definition["prices"] = json!([

@@ -5,6 +5,7 @@
 
 use crate::breach::{Breach, Checked, POLL_PAUSE, Rule, WAIT_MAX};
 use crate::clients::{Caller, ClusterClients, region_index, text};
+use crate::days::{Day, Timing, now};
 use crate::model::{Night, Order, OrderState, RefusalVerdict, Ticket, Wish};
 use crate::plan::{Phase, PlannedStep, WalkPlan};
 use crate::setup::{CODE, ConcertSetup, TIERS, pools};
@@ -48,11 +49,14 @@ pub(crate) struct WalkReport {
 
 impl Walk {
     pub(crate) fn new(clients: Rc<ClusterClients>, name: String, mut plan: WalkPlan) -> Self {
+        let new_day = |(index, timing): (usize, &Timing)| Day::new(index, *timing, now());
         let nights = (0..plan.setup.nights).map(|night| Night {
             name: format!("{name}-{night}"),
             tiers: plan.setup.tiers.iter().map(TierStock::new).collect(),
             waitlist_factor: plan.setup.waitlist_factor,
-            is_cancelled: false,
+            days: plan.setup.first_stage.iter().flatten().enumerate().map(new_day).collect(),
+            is_train: plan.setup.is_train(),
+            ..Night::default()
         });
         Self {
             clients,
@@ -124,9 +128,9 @@ impl Walk {
         let guests = persons.iter().map(|wishes| self.clients.new_guest(wishes[0].region));
         let (guests, first) = (try_join_all(guests).await?, self.orders.len());
         for (buyer, wishes) in guests.iter().zip(persons) {
-            self.persons += 1;
+            let person = self.new_person();
             for wish in wishes {
-                self.add_order(buyer.clone(), wish);
+                self.add_order(person, buyer.clone(), wish);
             }
         }
         let new = first..self.orders.len();
@@ -143,8 +147,13 @@ impl Walk {
         Ok(new.collect())
     }
 
-    fn add_order(&mut self, buyer: Caller, wish: Wish) {
-        let person = self.persons;
+    /// The number of a new person, and of that person's code.
+    pub(crate) fn new_person(&mut self) -> usize {
+        self.persons += 1;
+        self.persons
+    }
+
+    fn add_order(&mut self, person: usize, buyer: Caller, wish: Wish) {
         self.note(format_args!("p{person} asks for {wish}"));
         self.orders.push(Order {
             person,
@@ -163,6 +172,7 @@ impl Walk {
             places: Vec::new(),
             second_places: Vec::new(),
             email: None,
+            is_owed_move_mail: false,
         });
     }
 
@@ -209,7 +219,7 @@ impl Walk {
 
     fn enter_hold(&mut self, at: usize, shown: &Value) -> Checked {
         let Order { person, wish, .. } = &self.orders[at];
-        let tier = TIERS.iter().position(|name| shown["tier"] == *name).unwrap();
+        let tier = (0..TIERS.len()).find(|tier| shown["tier"] == self.setup.name(*tier)).unwrap();
         let quantity = shown["quantity"].as_u64().unwrap() as usize;
         Rule::ANSWER.require(
             wish.tiers.contains(&tier) && (wish.least()..=wish.quantity).contains(&quantity),
@@ -257,8 +267,8 @@ impl Walk {
 async fn send_join(order: &mut Order, nights: &[Night], setup: &ConcertSetup) -> Checked {
     let code = setup.personal_code(order.person).unwrap_or_else(|| CODE.to_owned());
     let (wish, night) = (&order.wish, &nights[order.wish.night]);
-    let body = json!({"request_id": Uuid::new_v4(), "quantity": wish.quantity,
-        "tiers": wish.tier_names(), "any_quantity": wish.any_quantity, "code": code});
+    let mut body = setup.request(wish, &code);
+    body["request_id"] = json!(Uuid::new_v4());
     let path = format!("/v1/concerts/{}/reservations", night.name);
     let answer = order.buyer.send("POST", &path, body).await?;
 

@@ -5,7 +5,7 @@ use crate::breach::{Checked, WAIT_MAX};
 use crate::clients::{ClusterClients, REGIONS};
 use crate::plan::{Phase, WalkPlan};
 use crate::setup::Feature;
-use crate::steps::{documents, doors, draws, seller};
+use crate::steps::{days, documents, doors, draws, seller};
 use crate::walk::{Walk, WalkReport};
 use futures::future::join_all;
 use harness::local::testing::temporary_folder;
@@ -111,6 +111,7 @@ impl WalkCluster {
         self.run_partition(walks).await;
         let evening = advance(walks, async |walk| {
             walk.take_steps(Phase::Evening).await?;
+            days::visit_both_days(walk).await?;
             seller::end_sales(walk).await?;
             doors::check_owners(walk).await
         });

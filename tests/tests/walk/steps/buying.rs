@@ -3,7 +3,7 @@
 use crate::breach::{Checked, Rule, eventually};
 use crate::clients::{Answer, REGIONS, text};
 use crate::model::{DoorRecord, Order, OrderState, RefusalVerdict, Ticket, TicketState, Wish};
-use crate::setup::{CODE, Feature, PASS, TIERS, pools};
+use crate::setup::{CODE, Feature, PASS, pools};
 use crate::stock::Place;
 use crate::walk::Walk;
 use rand::RngExt as _;
@@ -11,17 +11,26 @@ use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// `None` if all nights are cancelled.
+/// `None` if nothing is on sale.
 pub(super) fn random_wish(walk: &mut Walk) -> Option<Wish> {
     let night = *walk.live_nights().choose(&mut walk.dice)?;
     let (dice, mut tiers) = (&mut walk.dice, Vec::from_iter(0..walk.setup.tiers.len()));
     tiers.extend(walk.setup.has(Feature::Pass).then_some(PASS));
+    tiers.retain(|tier| walk.nights[night].is_on_sale(*tier));
+    tiers.first()?;
     tiers.shuffle(dice);
     tiers.truncate(if dice.random_bool(0.25) { 2 } else { 1 });
     // Half of all buyers come to one region, so that they meet in its queue.
     let region = dice.random_range(0..=REGIONS.len()) % REGIONS.len();
     let quantity = dice.random_range(1..=walk.setup.max_per_order);
-    Some(Wish { night, region, tiers, quantity, any_quantity: dice.random_bool(0.2) })
+    Some(Wish {
+        night,
+        region,
+        tiers,
+        quantity,
+        any_quantity: dice.random_bool(0.2),
+        discount: None,
+    })
 }
 
 pub(super) async fn join(walk: &mut Walk) -> Checked {
@@ -105,7 +114,7 @@ pub(super) async fn pay(walk: &mut Walk) -> Checked {
     pay_order(walk, order).await
 }
 
-async fn pay_order(walk: &mut Walk, at: usize) -> Checked {
+pub(super) async fn pay_order(walk: &mut Walk, at: usize) -> Checked {
     let (person, wants_mails) = (walk.orders[at].person, walk.dice.random_bool(0.4));
     walk.note(format_args!("p{person} pays{}", if wants_mails { ", and wants mails" } else { "" }));
     walk.orders[at].email = wants_mails.then(|| format!("order{at}@{}.example", walk.name));
@@ -131,11 +140,12 @@ async fn pay_order(walk: &mut Walk, at: usize) -> Checked {
             order: at,
             position,
             price: sold["lines"][position]["amount"].as_u64().unwrap_or(mean_price),
+            refunded_part: 0,
             given_to: None,
             former_codes: Vec::new(),
-            record: DoorRecord { code, state: TicketState::Unused },
+            record: DoorRecord { code, state: TicketState::Unused, used_days: Vec::new() },
             copy: None,
-            has_unreported_use: false,
+            unreported_days: Vec::new(),
             wrong_admissions: 0,
         });
     }
@@ -167,6 +177,10 @@ pub(super) async fn leave(walk: &mut Walk) -> Checked {
     let open = walk.orders_where(Order::is_open);
     let weight = |at: &usize| if walk.orders[*at].state == OrderState::Held { 5 } else { 1 };
     let Ok(&at) = open.choose_weighted(&mut walk.dice, weight) else { return Ok(()) };
+    leave_order(walk, at).await
+}
+
+pub(super) async fn leave_order(walk: &mut Walk, at: usize) -> Checked {
     let (person, night) = (walk.orders[at].person, walk.orders[at].wish.night);
     walk.note(format_args!("p{person} leaves night {night}"));
 
@@ -212,9 +226,10 @@ async fn ask_box_office(walk: &mut Walk, wish: &Wish) -> Checked<Option<Answer>>
     let paid_by = ["guest", "cash", "terminal"].choose(&mut walk.dice);
     let (night, staff) = (&walk.nights[wish.night], walk.clients.operator(wish.region));
     let path = format!("/v1/concerts/{}/issue", night.name);
+    let tier = walk.setup.name(wish.tiers[0]);
     let verdict = night.judge_refusal(wish, &walk.count_waiting(wish));
     let answer = eventually(async || {
-        let body = json!({"request_id": Uuid::new_v4(), "tier": TIERS[wish.tiers[0]],
+        let body = json!({"request_id": Uuid::new_v4(), "tier": tier,
             "quantity": wish.quantity, "paid_by": paid_by, "reason": "walk",
             "anytime": paid_by != Some(&"terminal")});
         let answer = staff.send("POST", &path, body).await?;

@@ -3,7 +3,7 @@
 use super::tickets::{choose_ticket, staff_path};
 use crate::breach::{Checked, Rule, eventually};
 use crate::model::{Order, Ticket, TicketState};
-use crate::setup::Feature;
+use crate::setup::{Feature, pools};
 use crate::walk::Walk;
 use rand::RngExt as _;
 use serde_json::{Value, json};
@@ -12,14 +12,16 @@ fn is_invoiced(walk: &Walk, ticket: &Ticket) -> bool {
     walk.setup.has(Feature::Invoices) && ticket.price > 0
 }
 
-fn is_void(ticket: &Ticket) -> bool {
-    ticket.record.state == TicketState::Void
+/// Whether the mails of its order have the ticket.
+fn is_attached(ticket: &Ticket) -> bool {
+    matches!(ticket.record.state, TicketState::Unused | TicketState::Used)
+        && ticket.former_codes.is_empty()
 }
 
 /// An operator gives an invoice a new recipient, and perhaps another rate.
 pub(super) async fn correct(walk: &mut Walk) -> Checked {
     let has_invoices = walk.setup.has(Feature::Invoices);
-    let is_billed = |it: &Ticket| has_invoices && it.price > 0 && !is_void(it);
+    let is_billed = |it: &Ticket| has_invoices && it.kept() > 0;
     let Some(at) = choose_ticket(walk, "gets a new invoice", is_billed) else { return Ok(()) };
     let name = format!("Firm {}", walk.dice.random::<u64>());
     let rate = if walk.dice.random_bool(0.5) { 7 } else { 19 };
@@ -32,7 +34,7 @@ pub(super) async fn correct(walk: &mut Walk) -> Checked {
     walk.clients.operator(order.wish.region).ask("POST", &path, body).await?;
 
     let billed = walk.tickets.iter().filter(|it| it.order == of && is_billed(it));
-    let kept: u64 = billed.map(|it| it.price).sum();
+    let kept: u64 = billed.map(Ticket::kept).sum();
     let listed = order.buyer.get(&order.path("/invoices")).await?;
     let is_pair = |[note, invoice]: &[Value; 2]| {
         note["kind"] == "credit_note"
@@ -64,14 +66,13 @@ fn sum_amounts(documents: &[Value], kind: &str) -> u64 {
 /// The texts that the mails about these tickets of one order must contain. A refund may overtake
 /// the mail of the sale.
 fn owed_texts(walk: &Walk, tickets: &[Ticket]) -> Vec<&'static str> {
-    let is_attached = |it: &Ticket| {
-        matches!(it.record.state, TicketState::Unused | TicketState::Used)
-            && it.former_codes.is_empty()
-    };
     let texts = [
         ("tickets.pdf", tickets.iter().any(is_attached)),
-        ("Your invoice:", tickets.iter().any(|it| is_invoiced(walk, it) && !is_void(it))),
-        ("Your credit note:", tickets.iter().any(|it| is_invoiced(walk, it) && is_void(it))),
+        ("Your invoice:", tickets.iter().any(|it| is_invoiced(walk, it) && !it.is_void())),
+        (
+            "Your credit note:",
+            tickets.iter().any(|it| is_invoiced(walk, it) && it.kept() < it.price),
+        ),
     ];
     texts.into_iter().filter_map(|(text, is_owed)| is_owed.then_some(text)).collect()
 }
@@ -89,9 +90,31 @@ pub(crate) async fn check_mails(walk: &Walk) -> Checked {
             })
             .await?;
         }
+        check_move_mail(walk, order, tickets, email).await?;
         open_links(walk, order).await?;
     }
     Ok(())
+}
+
+pub(super) fn has_move_mail(walk: &Walk, email: &str) -> bool {
+    walk.clients.mail.mails_to(email).iter().any(|it| it.header("Subject").contains("New date"))
+}
+
+/// A refund or a transfer may overtake the mail about a moved day.
+async fn check_move_mail(walk: &Walk, order: &Order, tickets: &[Ticket], email: &str) -> Checked {
+    let (night, person) = (&walk.nights[order.wish.night], order.person);
+    if order.is_owed_move_mail && tickets.iter().any(is_attached) {
+        let detail = format!("p{person} has none");
+        return eventually(async || Rule::MOVE_MAIL.require(has_move_mail(walk, email), &detail))
+            .await;
+    }
+    // A trip also changes with its arrival.
+    let may_have_one = night.has_new_venue
+        || night.days_of(order.tier).any(|day| day.has_moved)
+        || (night.is_train
+            && night.days.iter().skip(pools(order.tier).end).any(|day| day.has_moved));
+    let is_right = may_have_one || !has_move_mail(walk, email);
+    Rule::MOVE_MAIL.require(is_right, format_args!("p{person} has one"))
 }
 
 /// The archiving deletes the orders with their pages. Invoices and credit notes must stay.
@@ -105,7 +128,7 @@ pub(crate) async fn check_after_archiving(walk: &Walk) -> Checked {
         let listed = buyer.send("GET", &order.path("/invoices"), Value::Null).await?;
         let documents = listed.body["invoices"].as_array().map_or(&[][..], Vec::as_slice);
         let paid: u64 = tickets.iter().map(|it| it.price).sum();
-        let refunded: u64 = tickets.iter().filter(|it| is_void(it)).map(|it| it.price).sum();
+        let refunded: u64 = tickets.iter().map(|it| it.price - it.kept()).sum();
         Rule::INVOICES.require(
             ["invoice", "credit_note"].map(|kind| sum_amounts(documents, kind)) == [paid, refunded],
             format_args!("p{} paid {paid}, and got back {refunded}: {listed}", order.person),

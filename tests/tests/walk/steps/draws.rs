@@ -24,7 +24,7 @@ pub(super) async fn enter(walk: &mut Walk) -> Checked {
     for entries in walk.join(persons).await?.chunks(nights.len()) {
         let mut ranked = Vec::new();
         for order in entries.iter().map(|at| &walk.orders[*at]).filter(|it| it.is_open()) {
-            let tiers = order.wish.tier_names().into_iter();
+            let tiers = order.wish.tiers.iter().map(|tier| TIERS[*tier]);
             ranked.extend(tiers.map(|tier| json!({"reservation": order.id, "tier": tier})));
         }
         ranked.shuffle(&mut walk.dice);

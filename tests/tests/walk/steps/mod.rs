@@ -3,9 +3,11 @@
 
 mod buying;
 mod codes;
+pub(crate) mod days;
 pub(crate) mod documents;
 pub(crate) mod doors;
 pub(crate) mod draws;
+mod list_changes;
 mod seats;
 pub(crate) mod seller;
 mod tickets;
@@ -13,12 +15,14 @@ mod waiting_list;
 
 use crate::breach::Checked;
 use crate::plan::Phase::{self, Entry, Evening, Partition, Sale, Sealed};
+use crate::setup::ConcertSetup;
 use crate::walk::Walk;
 use futures::future::LocalBoxFuture;
 
 pub(crate) struct StepKind {
     pub(crate) name: &'static str,
     pub(crate) take: fn(&mut Walk) -> LocalBoxFuture<'_, Checked>,
+    pub(crate) applies_to: fn(&ConcertSetup) -> bool,
     weights: &'static [(Phase, u32)],
 }
 
@@ -30,15 +34,19 @@ impl StepKind {
 
 macro_rules! step {
     ($module:ident::$name:ident, $($phase:ident: $weight:literal),+) => {
+        step!($module::$name, $($phase: $weight),+; |_| true)
+    };
+    ($module:ident::$name:ident, $($phase:ident: $weight:literal),+; $applies_to:expr) => {
         StepKind {
             name: stringify!($name),
             take: |walk| Box::pin($module::$name(walk)),
+            applies_to: $applies_to,
             weights: &[$(($phase, $weight)),+],
         }
     };
 }
 
-/// Each kind, with its weight in the phases in which it may happen.
+/// Each kind, with its weight in the phases in which it may happen, and the setups that it needs.
 pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(draws::enter, Entry: 20),
     step!(buying::join, Sealed: 1, Sale: 8, Evening: 1),
@@ -48,13 +56,21 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(buying::leave, Entry: 2, Sale: 4),
     step!(buying::issue, Sale: 2, Evening: 1),
     step!(codes::share_code, Sale: 4),
+    step!(codes::use_limited_code, Sale: 2; ConcertSetup::allows_limits),
     step!(seats::choose_seats, Sale: 8),
     step!(tickets::transfer, Sale: 3, Partition: 8, Evening: 1),
     step!(tickets::give_back, Sale: 4, Partition: 1, Evening: 1),
     step!(tickets::refund, Sale: 1, Partition: 1),
+    step!(tickets::refund_amount, Sale: 1, Partition: 1, Evening: 1),
     step!(tickets::void, Sale: 1, Partition: 1, Evening: 1),
     step!(tickets::change_address, Sale: 2, Partition: 2, Evening: 1),
     step!(waiting_list::offer_to_list, Evening: 3),
+    step!(list_changes::hide_listed_tier, Evening: 2),
+    step!(list_changes::revoke_listed_code, Evening: 6; ConcertSetup::has_personal_codes),
+    step!(list_changes::list_with_limited_code, Evening: 3; ConcertSetup::allows_limits),
+    step!(list_changes::move_listed_day, Evening: 4; ConcertSetup::has_times),
+    step!(days::move_times, Sale: 5, Partition: 3, Evening: 2; ConcertSetup::has_times),
+    step!(days::cancel_day, Sale: 1, Evening: 4; ConcertSetup::is_festival),
     step!(documents::correct, Sale: 3, Partition: 1, Evening: 1),
     step!(doors::scan, Sale: 2, Partition: 2, Evening: 2),
     step!(doors::scan_at_backup, Partition: 8),

@@ -1,6 +1,7 @@
 //! Steps of the seller, from the creation of the concerts to their archiving.
 
 use crate::breach::{Checked, Rule, eventually};
+use crate::days::now;
 use crate::model::{OrderState, TicketState};
 use crate::plan::Phase;
 use crate::setup::{Feature, TIERS};
@@ -9,8 +10,8 @@ use crate::walk::Walk;
 use futures::future::try_join_all;
 use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
-use region_api::Timestamp;
 use serde_json::{Value, json};
+use uuid::Uuid;
 
 /// No draw goes on without a region, or without serving a winner, because a walk is slow.
 const DRAW_WAIT_MS: u64 = 600_000;
@@ -22,10 +23,11 @@ pub(crate) async fn create_concerts(walk: &Walk, entry_ms: u64) -> Checked {
     }
     // The arbiters refuse features until all nodes have reported, and an entry that is over.
     eventually(async || {
-        let now = Timestamp::from_datetime(time::OffsetDateTime::now_utc());
+        let now = now();
         let concerts = walk.nights.iter().map(|night| {
             let mut concert = walk.setup.definition();
             (concert["concert"], concert["sale_opens_at"]) = (json!(night.name), json!(now));
+            walk.setup.set_times(&mut concert, &night.days);
             if walk.setup.has(Feature::Draw) {
                 concert["draw"] = json!({"name": walk.name, "entry_opens_at": now,
                     "entry_closes_at": now.plus_ms(entry_ms), "draw_at": now.plus_ms(entry_ms + 1),
@@ -48,9 +50,24 @@ pub(crate) async fn create_concerts(walk: &Walk, entry_ms: u64) -> Checked {
 
 /// Waits until the arbiters accept a change. They learn a moment later than the walk that a draw is
 /// done, or that tickets are free.
-pub(super) async fn write(walk: &Walk, path: &str, body: Value) -> Checked<Value> {
+async fn write(walk: &Walk, path: &str, body: Value) -> Checked<Value> {
     let arbiters = &walk.clients.arbiters;
     eventually(async || arbiters.put(path, &body).await.map_err(|it| Rule::ANSWER.broken(it))).await
+}
+
+/// Changes the definition of a night, and waits until all regions have it.
+pub(super) async fn change_definition(
+    walk: &Walk,
+    night: usize,
+    change: impl FnOnce(&mut Value),
+) -> Checked {
+    let (concert, mark) = (&walk.nights[night].name, json!(Uuid::new_v4()));
+    let path = format!("/v1/concerts/{concert}");
+    let mut definition = walk.clients.read(&path).await?["definition"].take();
+    change(&mut definition);
+    definition["description"] = mark.clone();
+    write(walk, &path, definition).await?;
+    walk.clients.wait_until_shown(concert, "description", mark).await
 }
 
 /// Switches transfers or returns, or changes the venue or a price.
@@ -62,18 +79,17 @@ pub(super) async fn change(walk: &mut Walk) -> Checked {
     walk.note(format_args!("{feature:?} is switched, the venue is {venue:?}, A costs {price}"));
     walk.setup.switch(feature);
 
-    let (terms, mark) = (walk.setup.definition(), json!(walk.dice.random::<u64>().to_string()));
-    for night in walk.live_nights() {
-        let concert = &walk.nights[night].name;
-        let path = format!("/v1/concerts/{concert}");
-        let mut definition = walk.clients.read(&path).await?["definition"].take();
+    let terms = walk.setup.definition();
+    let change = |definition: &mut Value| {
         for field in ["transferable", "refundable", "refundable_if_wanted"] {
             definition[field] = terms[field].clone();
         }
-        (definition["venue"], definition["description"]) = (json!(venue), mark.clone());
+        definition["venue"] = json!(venue);
         definition["tiers"][0]["price"]["amount"] = json!(price);
-        write(walk, &path, definition).await?;
-        walk.clients.wait_until_shown(concert, "description", mark.clone()).await?;
+    };
+    for night in walk.live_nights() {
+        walk.nights[night].has_new_venue |= !venue.is_empty();
+        change_definition(walk, night, change).await?;
     }
     Ok(())
 }
@@ -87,8 +103,9 @@ struct StandingTier {
 fn choose_standing_tier(walk: &mut Walk) -> Option<StandingTier> {
     let night = *walk.live_nights().choose(&mut walk.dice)?;
     let tier = walk.dice.random_range(0..walk.setup.tiers.len());
-    let quota_path = format!("/v1/quota/{}/{}", walk.nights[night].name, TIERS[tier]);
-    (!walk.nights[night].tiers[tier].has_seats).then_some(StandingTier { night, tier, quota_path })
+    let quota_path = format!("/v1/quota/{}/{}", walk.nights[night].name, walk.setup.name(tier));
+    let fits = !walk.nights[night].tiers[tier].has_seats && walk.nights[night].is_on_sale(tier);
+    fits.then_some(StandingTier { night, tier, quota_path })
 }
 
 pub(super) async fn enlarge(walk: &mut Walk) -> Checked {

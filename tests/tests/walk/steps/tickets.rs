@@ -2,13 +2,15 @@
 
 use crate::breach::{Checked, Rule, eventually};
 use crate::clients::text;
-use crate::model::{Ticket, TicketState};
+use crate::days::Timing;
+use crate::model::{Order, Ticket, TicketState};
 use crate::setup::Feature;
 use crate::walk::Walk;
 use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
 use region_api::{OrderNumber, ReservationId};
 use serde_json::{Value, json};
+use uuid::Uuid;
 
 /// Chooses a ticket that fulfils a condition, and notes what happens to it. Prefers the oldest
 /// ones, so that several steps meet at one ticket.
@@ -55,24 +57,30 @@ pub(super) async fn give_back(walk: &mut Walk) -> Checked {
     let may_return = |it: &Ticket| is_allowed && is_unused(it) && it.given_to.is_none();
     let Some(at) = choose_ticket(walk, "is returned", may_return) else { return Ok(()) };
     let (ticket, order) = (&walk.tickets[at], &walk.orders[walk.tickets[at].order]);
+    let night = &walk.nights[order.wish.night];
     let is_sold_out =
-        walk.nights[order.wish.night].stocks(order.tier).any(|it| it.unsold().is_empty());
+        night.is_on_sale(order.tier) && night.stocks(order.tier).any(|it| it.unsold().is_empty());
+    let begun = Vec::from_iter(night.days_of(order.tier).filter(|it| it.timing != Timing::Ahead));
+    // The manual does not say whether the start of a cancelled day ends the returns of a pass.
+    let (may_be_late, is_late) = (!begun.is_empty(), begun.iter().any(|day| !day.is_cancelled));
 
     let ask = async |is_owed: bool| {
         let body = json!({"tickets": [ticket.id]});
         let answer = order.buyer.send("POST", &order.path("/refund"), body).await?;
+        Rule::RETURNS_END.require(!is_late || answer.status == 409, &answer)?;
+        let is_owed = is_owed && !may_be_late;
         Rule::RETURN.require(answer.status == 202 || answer.status == 409 && !is_owed, &answer)?;
         Ok(answer.status == 202)
     };
     let is_accepted = match (walk.setup.has(Feature::ReturnsIfWanted), is_sold_out) {
         // The region learns of the last sales elsewhere a moment later.
-        (true, true) => eventually(async || ask(true).await).await?,
+        (true, true) if !may_be_late => eventually(async || ask(true).await).await?,
         (needs_demand, _) => ask(!needs_demand).await?,
     };
     if is_accepted {
         put_on_sale(walk, at)
     } else {
-        walk.note("  nobody wants it")
+        walk.note("  it is too late, or nobody wants it")
     }
     Ok(())
 }
@@ -92,6 +100,34 @@ pub(super) async fn refund_ticket(walk: &mut Walk, at: usize) -> Checked {
     walk.clients.operator(order.wish.region).ask("POST", &path, body).await?;
     put_on_sale(walk, at);
     Ok(())
+}
+
+/// An operator refunds a part of a ticket's price, or all that is left. The ticket stays valid.
+pub(super) async fn refund_amount(walk: &mut Walk) -> Checked {
+    let Some(at) = choose_ticket(walk, "gets money back", |it| it.kept() > 0) else {
+        return Ok(());
+    };
+    let amount = walk.dice.random_range(1..=1500).min(walk.tickets[at].kept());
+    walk.tickets[at].refunded_part += amount;
+
+    let (ticket, order) = (&walk.tickets[at], &walk.orders[walk.tickets[at].order]);
+    let entry = ReservationId::parse_unverified(&order.id).unwrap().entry.to_i64();
+    let path = format!("/v1/concerts/{}/refund-amount", walk.nights[order.wish.night].name);
+    let body = json!({"entry": entry, "ticket_numbers": [ticket.position + 1], "reason": "walk",
+        "amount": {"amount": amount, "currency": "EUR"}, "request_id": Uuid::new_v4()});
+    walk.clients.operator(order.wish.region).ask("POST", &path, body).await?;
+    wait_for_refunded_part(order, ticket).await
+}
+
+pub(super) async fn wait_for_refunded_part(order: &Order, ticket: &Ticket) -> Checked {
+    eventually(async || {
+        let shown = order.buyer.get(&order.path("")).await?;
+        let refunds = shown["lines"][ticket.position]["refunds"].as_array().into_iter().flatten();
+        let sum: u64 = refunds.filter_map(|refund| refund["amount"].as_u64()).sum();
+        let owed = ticket.refunded_part;
+        Rule::ANSWER.require(sum == owed, format_args!("{owed} must have gone back: {shown}"))
+    })
+    .await
 }
 
 /// A route of an order at the operators' port.
@@ -114,7 +150,7 @@ pub(super) async fn void(walk: &mut Walk) -> Checked {
 /// An operator sends an order to a new address, which is then owed all its mails. So the order must
 /// have had no refund.
 pub(super) async fn change_address(walk: &mut Walk) -> Checked {
-    let refunded = walk.tickets.iter().filter(|it| it.record.state == TicketState::Void);
+    let refunded = walk.tickets.iter().filter(|it| it.is_void() || it.refunded_part > 0);
     let refunded = Vec::from_iter(refunded.map(|it| it.order));
     let is_kept = |it: &Ticket| is_unused(it) && it.given_to.is_none();
     let may_change = |it: &Ticket| is_kept(it) && !refunded.contains(&it.order);
@@ -125,6 +161,7 @@ pub(super) async fn change_address(walk: &mut Walk) -> Checked {
     walk.clients.operator(walk.orders[of].wish.region).ask("PUT", &path, body).await?;
 
     let order = &mut walk.orders[of];
+    order.is_owed_move_mail = false;
     if order.email.replace(email).is_none() {
         return Ok(());
     }

@@ -1,15 +1,30 @@
 //! A waiting list for the length of one step: a refunded ticket goes down the list until somebody
 //! pays for it.
 
+use super::seller::change_definition;
 use super::tickets::{choose_ticket, refund_ticket};
 use crate::breach::{Checked, Rule, eventually};
 use crate::clients::{Caller, REGIONS, text};
 use crate::model::{OrderState, Ticket, TicketState, Wish};
-use crate::setup::{CODE, TIERS, pools};
+use crate::setup::{CODE, ConcertSetup, pools};
 use crate::stock::Place;
 use crate::walk::Walk;
 use rand::RngExt as _;
+use region_api::Timestamp;
 use serde_json::{Value, json};
+
+/// A part of the link in the mail of an offer.
+const OFFER_LINK: &str = "key=hold";
+
+/// The list for a tier without free tickets, of which one is about to be refunded.
+pub(super) struct OpenList {
+    /// One ticket of that tier.
+    pub(super) wish: Wish,
+    ticket: usize,
+    path: String,
+    /// Those who still wait, in their order.
+    entrants: Vec<ListEntrant>,
+}
 
 struct ListEntrant {
     buyer: Caller,
@@ -18,39 +33,158 @@ struct ListEntrant {
 }
 
 pub(super) async fn offer_to_list(walk: &mut Walk) -> Checked {
-    // Buyers in a queue come before the list.
-    let has_no_queue = walk.orders_where(|sold| {
-        let mut queued = walk.orders.iter().filter(|it| it.state == OrderState::Queued);
-        !queued.any(|it| it.wish.night == sold.wish.night && it.wish.competes_for(sold.tier))
-    });
-    let fits =
-        |it: &Ticket| it.record.state == TicketState::Unused && has_no_queue.contains(&it.order);
-    let Some(ticket) = choose_ticket(walk, "is refunded for a list", fits) else { return Ok(()) };
-    let order = &walk.orders[walk.tickets[ticket].order];
-    let (night, tier) = (order.wish.night, order.tier);
-    let wish = Wish { tiers: vec![tier], ..order.wish.clone() };
-    if !hold_free_tickets(walk, &wish).await? {
-        return Ok(());
-    }
-
-    set_list(walk, night, json!(86_400_000)).await?;
-    let path = format!("/v1/concerts/{}/waiting-list", walk.nights[night].name);
-    let mut entrants = Vec::new();
+    let Some(mut list) = OpenList::open(walk, |_, _| true).await? else { return Ok(()) };
     for _ in 0..3 {
-        entrants.push(enter(walk, &path, &wish).await?);
+        let (quantity, any_quantity) = (walk.dice.random_range(1..=2), walk.dice.random_bool(0.4));
+        list.enter(walk, Wish { quantity, any_quantity, ..list.wish.clone() }, CODE).await?;
     }
+    list.refund(walk).await?;
+    list.serve(walk).await?;
+    list.close(walk).await
+}
 
-    refund_ticket(walk, ticket).await?;
-    for entrant in entrants.iter().filter(|it| it.wish.least() == 1) {
-        if walk.nights[night].largest_order(tier) > 0 {
-            answer_offer(walk, &path, entrant).await?;
+impl OpenList {
+    /// Chooses a ticket whose tier fulfils a condition. `None` if there is none.
+    pub(super) async fn open(
+        walk: &mut Walk,
+        allows: fn(&ConcertSetup, usize) -> bool,
+    ) -> Checked<Option<Self>> {
+        // Buyers in a queue come before the list.
+        let orders = walk.orders_where(|sold| {
+            let (night, mut queued) =
+                (sold.wish.night, walk.orders.iter().filter(|it| it.is_queued()));
+            !queued.any(|it| it.wish.night == night && it.wish.competes_for(sold.tier))
+                && walk.nights[night].is_on_sale(sold.tier)
+                && allows(&walk.setup, sold.tier)
+        });
+        let fits =
+            |it: &Ticket| it.record.state == TicketState::Unused && orders.contains(&it.order);
+        let Some(ticket) = choose_ticket(walk, "is refunded for a list", fits) else {
+            return Ok(None);
+        };
+        let order = &walk.orders[walk.tickets[ticket].order];
+        let Wish { night, region, .. } = order.wish;
+        let wish = Wish { night, region, tiers: vec![order.tier], quantity: 1, ..Wish::default() };
+        if !hold_free_tickets(walk, &wish).await? {
+            return Ok(None);
         }
+
+        change_definition(walk, night, |it| it["waiting_list_hold_ms"] = json!(86_400_000)).await?;
+        let path = format!("/v1/concerts/{}/waiting-list", walk.nights[night].name);
+        Ok(Some(Self { wish, ticket, path, entrants: Vec::new() }))
     }
 
-    for entrant in &entrants {
-        entrant.buyer.ask("DELETE", &path, Value::Null).await?;
+    /// Returns the new entrant's address.
+    pub(super) async fn enter_for_one(
+        &mut self,
+        walk: &mut Walk,
+        code: &str,
+        discount: Option<String>,
+    ) -> Checked<String> {
+        self.enter(walk, Wish { discount, ..self.wish.clone() }, code).await
     }
-    set_list(walk, night, Value::Null).await
+
+    /// A new person enters in any region, and confirms the entry.
+    async fn enter(&mut self, walk: &mut Walk, wish: Wish, code: &str) -> Checked<String> {
+        let wish = Wish { region: walk.dice.random_range(0..REGIONS.len()), ..wish };
+        let email = format!("list{}@{}.example", walk.dice.random::<u32>(), walk.name);
+        walk.note(format_args!("  {email} waits for {wish}"));
+
+        let buyer = walk.clients.new_guest(wish.region).await?;
+        let mut body = walk.setup.request(&wish, code);
+        body["email"] = json!(email);
+        buyer.ask("PUT", &self.path, body).await?;
+        let link = eventually(async || {
+            let link = walk.clients.mail.linked_paths(&email, "/confirm?").pop();
+            link.ok_or_else(|| Rule::MAIL.broken(format_args!("{email} has no link to confirm")))
+        });
+        walk.clients.visitor(wish.region).ask("POST", &link.await?, Value::Null).await?;
+        self.entrants.push(ListEntrant { buyer, email: email.clone(), wish });
+        Ok(email)
+    }
+
+    pub(super) async fn refund(&self, walk: &mut Walk) -> Checked {
+        refund_ticket(walk, self.ticket).await
+    }
+
+    pub(super) async fn wait_until_first_has_ended(&mut self) -> Checked {
+        let first = self.entrants.remove(0);
+        let entry = first.buyer.wait_for(&self.path, |shown| shown["status"] != "waiting").await?;
+        Rule::NO_OFFER.require(entry["status"] == "ended", &entry)
+    }
+
+    /// Lets the entrants answer their offers, until one has paid or none fits.
+    pub(super) async fn serve(&mut self, walk: &mut Walk) -> Checked {
+        while walk.nights[self.wish.night].can_serve(&self.wish) && self.next_served().is_some() {
+            self.answer_offer(walk, |_| true).await?;
+        }
+        Ok(())
+    }
+
+    fn next_served(&self) -> Option<usize> {
+        self.entrants.iter().position(|it| it.wish.least() == 1)
+    }
+
+    /// Waits for the offer of the only free ticket. Pays or cancels it with the key from the mail.
+    pub(super) async fn answer_offer(
+        &mut self,
+        walk: &mut Walk,
+        has_price: impl Fn(&Value) -> bool,
+    ) -> Checked {
+        let ListEntrant { buyer, email, wish } = self.entrants.remove(self.next_served().unwrap());
+        let link = self.wait_for_offer(walk, &email).await?;
+        let key = link.split_once('?').unwrap().1;
+        let entry = buyer.wait_for(&self.path, |shown| shown["status"] == "offered").await?;
+        let hold = format!("/v1/reservations/{}", text(&entry["reservation"]));
+        let (night, tier) = (wish.night, wish.tiers[0]);
+        // Polls are answered from the node's cache, which may be older than the offer.
+        eventually(async || {
+            let shown = buyer.get(&hold).await?;
+            let is_wished = shown["quantity"] == 1 && shown["tier"] == walk.setup.name(tier);
+            Rule::OFFER.require(is_wished && has_price(&shown), &shown)?;
+            let end = serde_json::from_value::<Timestamp>(shown["hold_expires_at"].clone()).ok();
+            let Some(sale_end) = walk.nights[night].sale_end(tier) else { return Ok(()) };
+            let detail = format_args!("the sale ends at {}: {shown}", json!(sale_end));
+            Rule::SALE_END.require(end.is_some_and(|end| end <= sale_end), detail)
+        })
+        .await?;
+
+        let (visitor, pays) = (walk.clients.visitor(wish.region), walk.dice.random_bool(0.5));
+        walk.note(format_args!("  {email} {} the offer", if pays { "pays" } else { "cancels" }));
+        if !pays {
+            return visitor.ask("DELETE", &format!("{hold}?{key}"), Value::Null).await.map(drop);
+        }
+        let payment = visitor.ask("POST", &format!("{hold}/payment?{key}"), Value::Null).await?;
+        if payment["intent"] != "free" {
+            tests::buyer::pay(&walk.clients.http, &walk.clients.sandbox().url, &payment).await;
+        }
+        buyer.wait_for(&hold, |shown| shown["status"] == "sold").await?;
+        for stock in &mut walk.nights[night].tiers[pools(tier)] {
+            let free = stock.free();
+            stock.set(&free[..1], Place::Sold);
+        }
+        Ok(())
+    }
+
+    /// The link in the mail of an offer, which none of the other entrants may get.
+    async fn wait_for_offer(&self, walk: &Walk, email: &str) -> Checked<String> {
+        let link_of = |email: &str| walk.clients.mail.linked_paths(email, OFFER_LINK).pop();
+        eventually(async || {
+            if let Some(other) = self.entrants.iter().find(|it| link_of(&it.email).is_some()) {
+                return Ok(Err(Rule::OFFER.broken(format_args!("{} passed {email}", other.email))));
+            }
+            link_of(email).map(Ok).ok_or_else(|| Rule::OFFER.broken(format!("{email} has none")))
+        })
+        .await?
+    }
+
+    pub(super) async fn close(self, walk: &Walk) -> Checked {
+        for entrant in &self.entrants {
+            entrant.buyer.ask("DELETE", &self.path, Value::Null).await?;
+        }
+        change_definition(walk, self.wish.night, |it| it["waiting_list_hold_ms"] = Value::Null)
+            .await
+    }
 }
 
 /// Lets new persons hold all free tickets of the tier. Returns `false` if one is refused.
@@ -68,67 +202,4 @@ async fn hold_free_tickets(walk: &mut Walk, wish: &Wish) -> Checked<bool> {
             return Ok(false);
         }
     }
-}
-
-async fn set_list(walk: &Walk, night: usize, hold_ms: Value) -> Checked {
-    let (concert, field) = (&walk.nights[night].name, "waiting_list_hold_ms");
-    let path = format!("/v1/concerts/{concert}");
-    let mut definition = walk.clients.read(&path).await?["definition"].take();
-    definition[field] = hold_ms.clone();
-    super::seller::write(walk, &path, definition).await?;
-    walk.clients.wait_until_shown(concert, field, hold_ms).await
-}
-
-/// A new person enters in any region for one ticket or two, and confirms the entry.
-async fn enter(walk: &mut Walk, path: &str, wish: &Wish) -> Checked<ListEntrant> {
-    let region = walk.dice.random_range(0..REGIONS.len());
-    let (quantity, any_quantity) = (walk.dice.random_range(1..=2), walk.dice.random_bool(0.4));
-    let wish = Wish { region, quantity, any_quantity, ..wish.clone() };
-    let email = format!("list{}@{}.example", walk.dice.random::<u32>(), walk.name);
-    walk.note(format_args!("  {email} waits for {wish}"));
-
-    let buyer = walk.clients.new_guest(region).await?;
-    let body = json!({"quantity": quantity, "any_quantity": any_quantity, "code": CODE,
-        "tiers": wish.tier_names(), "email": email});
-    buyer.ask("PUT", path, body).await?;
-    let link = wait_for_link(walk, &email, "/confirm?", Rule::MAIL).await?;
-    walk.clients.visitor(region).ask("POST", &link, Value::Null).await?;
-    Ok(ListEntrant { buyer, email, wish })
-}
-
-async fn wait_for_link(walk: &Walk, email: &str, part: &str, rule: Rule) -> Checked<String> {
-    eventually(async || {
-        let link = walk.clients.mail.linked_paths(email, part).pop();
-        link.ok_or_else(|| rule.broken(format_args!("{email} has no link with {part:?}")))
-    })
-    .await
-}
-
-/// Waits for the offer of the only free ticket. Pays or cancels it with the key from the mail.
-async fn answer_offer(walk: &mut Walk, path: &str, entrant: &ListEntrant) -> Checked {
-    let ListEntrant { buyer, email, wish } = entrant;
-    let link = wait_for_link(walk, email, "key=hold", Rule::OFFER).await?;
-    let key = link.split_once('?').unwrap().1;
-    let entry = buyer.wait_for(path, |shown| shown["status"] == "offered").await?;
-    let hold = format!("/v1/reservations/{}", text(&entry["reservation"]));
-    // Polls are answered from the node's cached cursors, which may be older than the offer.
-    let shown = buyer.wait_for(&hold, |shown| shown["status"] != "queued").await?;
-    let tier = wish.tiers[0];
-    Rule::OFFER.require(shown["quantity"] == 1 && shown["tier"] == TIERS[tier], &shown)?;
-
-    let (visitor, pays) = (walk.clients.visitor(wish.region), walk.dice.random_bool(0.5));
-    walk.note(format_args!("  {email} {} the offer", if pays { "pays" } else { "cancels" }));
-    if !pays {
-        return visitor.ask("DELETE", &format!("{hold}?{key}"), Value::Null).await.map(drop);
-    }
-    let payment = visitor.ask("POST", &format!("{hold}/payment?{key}"), Value::Null).await?;
-    if payment["intent"] != "free" {
-        tests::buyer::pay(&walk.clients.http, &walk.clients.sandbox().url, &payment).await;
-    }
-    buyer.wait_for(&hold, |shown| shown["status"] == "sold").await?;
-    for stock in &mut walk.nights[wish.night].tiers[pools(tier)] {
-        let free = stock.free();
-        stock.set(&free[..1], Place::Sold);
-    }
-    Ok(())
 }
