@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use utoipa::PartialSchema as _;
 
 /// The fields that have code of their own instead of a row.
-const OTHER_FIELDS: [&str; 14] = [
+const OTHER_FIELDS: [&str; 16] = [
     "concert",
     "waitlist_factor",
     "shards",
@@ -21,6 +21,8 @@ const OTHER_FIELDS: [&str; 14] = [
     "tiers",
     "passes",
     "stops",
+    "stop_times",
+    "stops_corrected",
     "classes",
     "trip_prices",
     "weights",
