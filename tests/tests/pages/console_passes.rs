@@ -29,6 +29,7 @@ async fn draft_train(browser: &mut WebPhone) {
     begin_form(browser, "Express").await;
     browser.tap("summary", "Train").await;
     browser.fill("#stops", "Berlin\nHalle\nErfurt").await;
+    browser.fill("#stop_times", "14:00, 15:10, 15:45").await;
     browser.tap("button", "Add a class").await;
     let class = [("class-0-title", "Second"), ("class-0-price", "12"), ("class-0-total", "300")];
     fill_all(browser, &class).await;

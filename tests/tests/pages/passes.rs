@@ -11,8 +11,12 @@ fn euros(cents: u32) -> Value {
 }
 
 async fn open_train(shop: &TestShop, phone: &WebPhone) {
+    let times = ["18:00", "19:15", "19:50", "22:10"].map(|at| format!("2047-06-12T{at}:00Z"));
     let train = json!({
         "venue": "",
+        "time_zone": "Europe/Berlin",
+        "starts_at": times[0],
+        "stop_times": times,
         "tiers": [],
         "stops": ["Berlin", "Halle", "Erfurt", "München"],
         "classes": [
@@ -44,7 +48,8 @@ from.dispatchEvent(new Event('change', { bubbles: true }))";
     come_back(phone, &reservation).await;
     phone.find("[role=status]", "to ben@example.org").await;
     phone.find("article b", "Halle – München, 2nd class").await;
-    assert!(!phone.text().await.to_lowercase().contains("concert"));
+    let text = phone.text().await;
+    assert!(text.contains("21:15 – 00:10") && !text.to_lowercase().contains("concert"), "{text}");
     phone.photograph("train-sold").await;
 }
 
