@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 pub(super) async fn hide_listed_tier(walk: &mut Walk) -> Checked {
     let opened = OpenList::open(walk, |setup, tier| !setup.is_guest_list(tier)).await?;
     let Some(mut list) = opened else { return Ok(()) };
-    list.enter_for_one(walk, CODE, None).await?;
+    let email = list.enter_for_one(walk, CODE, None).await?;
     let (night, tier) = (list.wish.night, list.wish.tiers[0]);
     walk.note(format_args!("  {} is hidden", TIERS[tier]));
 
@@ -26,6 +26,13 @@ pub(super) async fn hide_listed_tier(walk: &mut Walk) -> Checked {
     change_definition(walk, night, hide(true)).await?;
     list.refund(walk).await?;
     list.wait_until_first_has_ended().await?;
+    // The status tells what the entry would get. Only the mail shows that its turn has passed.
+    eventually(async || {
+        let mails = walk.clients.mail.mails_to(&email);
+        let is_told = mails.iter().any(|it| it.text.contains("We could not offer you tickets"));
+        Rule::NO_OFFER.require(is_told, format_args!("{email} has no mail about it"))
+    })
+    .await?;
     change_definition(walk, night, hide(false)).await?;
     list.close(walk).await
 }

@@ -179,7 +179,9 @@ pub(super) async fn cancel(walk: &mut Walk) -> Checked {
 
 /// The wave archives all such concerts at its end, with one command.
 pub(super) async fn archive(walk: &mut Walk) -> Checked {
-    if !std::mem::replace(&mut walk.wants_archive, true) {
+    // A train's last stop may be hours ahead, and its doors need the tickets until then.
+    let is_on_its_way = walk.setup.is_train() && walk.setup.has_times();
+    if !is_on_its_way && !std::mem::replace(&mut walk.wants_archive, true) {
         walk.note("the concerts will be archived");
     }
     Ok(())
