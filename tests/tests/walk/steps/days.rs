@@ -40,6 +40,10 @@ pub(super) async fn set_stage(
     for at in walk.orders_where(|it| it.is_queued() && it.wish.tiers.iter().any(ends)) {
         leave_order(walk, at).await?;
     }
+    // A hold ends with its day, and the model has no holds that expire.
+    for at in walk.orders_where(|it| it.state == OrderState::Held && ends(&it.tier)) {
+        leave_order(walk, at).await?;
+    }
 
     // All earlier admissions and times must lie before the new ones.
     tokio::time::sleep(Duration::from_millis(2)).await;
