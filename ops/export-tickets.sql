@@ -3,6 +3,7 @@
 SELECT (to_jsonb(t) || jsonb_build_object(
            'region', (SELECT region FROM region), 'currency', price_currency, 'code', '',
            'reservation', coalesce(signed_id, ''), 'refunded', refund_id IS NOT NULL,
+           'former_seats', (SELECT to_jsonb(v) -> 'former_seats' FROM ticket v WHERE v.ticket_id = t.ticket_id),
            'voided_at', (SELECT to_jsonb(v) -> 'voided_at' FROM ticket v WHERE v.ticket_id = t.ticket_id)))::text AS ticket
 FROM ticket_with_seat t
 UNION ALL

@@ -20,6 +20,8 @@ pub mod limits;
 pub mod logging;
 mod metric_names;
 pub mod metrics;
+#[doc(hidden)]
+pub mod named_client;
 pub mod open_files;
 pub mod program_name;
 #[doc(hidden)]

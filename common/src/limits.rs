@@ -39,3 +39,6 @@ pub(crate) const DISK_CHECK_INTERVAL: Duration = Duration::from_secs(15);
 /// A larger disk counts as this size, so that 90 GB free of 2 TB is no finding: a sale writes no
 /// more to a large disk than to a small one.
 pub(crate) const DISK_COUNTED_BYTES: f64 = (100_u64 << 30) as f64;
+
+/// Longest header of the PROXY protocol, bytes. Balancers of clouds send about a hundred.
+pub(crate) const PROXY_HEADER_MAX_BYTES: usize = 4_096;

@@ -59,6 +59,12 @@ impl<T: Send + Sync + 'static> Reloaded<T> {
         Self(Arc::new(ArcSwap::from_pointee(value)))
     }
 
+    /// Replaces a value without files, for all its handles.
+    #[doc(hidden)]
+    pub fn replace(&self, value: T) {
+        self.0.store(Arc::new(value));
+    }
+
     /// The present value, for a short use. Writes no memory that processors share.
     pub fn load(&self) -> Guard<Arc<T>> {
         self.0.load()

@@ -117,7 +117,9 @@ impl AdminTls {
     }
 }
 
-fn read_certified_key(
+/// Reads a certificate and its key, which must match.
+#[doc(hidden)]
+pub fn read_certified_key(
     key: &str,
     certificate_file: &Path,
     key_file: &Path,

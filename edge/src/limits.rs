@@ -47,6 +47,8 @@ pub const HAPROXY_HEADERS_MAX_BYTES: usize = 14 * 1024;
 pub const HAPROXY_BODY_WAIT_MS: u64 = 4_000;
 /// Time for a TLS handshake, and for a client that does not read its answer, in seconds.
 pub(crate) const HAPROXY_SLOW_CLIENT_S: u64 = 10;
+/// Idle timeout of the frontend before shop and console, in seconds: longer than any of theirs.
+pub(crate) const HAPROXY_ENTRANCE_IDLE_S: u64 = 600;
 /// Share of `connections_max` from which HAProxy is crowded. The rest is for the buyers who arrive
 /// until its reload.
 pub(crate) const HAPROXY_CROWDED_PERCENT: u64 = 90;

@@ -1,13 +1,15 @@
 //! The command `proxy`, and renewals of the public certificate.
 
+use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
+use common::named_client::read_proxy_header;
 use local::servers::own_address;
 use nix::sys::signal::Signal;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
+use tokio::net::{TcpListener, TcpStream};
 
 use crate::common::haproxy::{FakeNode, ServerProcess};
 use crate::common::running_edge::EdgeSetup;
@@ -110,6 +112,58 @@ async fn the_proxy_serves_each_new_certificate_and_outlasts_a_half_written_pair(
 
     write("tls.key", &second.key);
     second.until_served(&proxy, port).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_console_shares_the_port_of_the_shop_and_both_see_the_client() {
+    let (node, temporary, port) =
+        (FakeNode::start().await, tempfile::tempdir().unwrap(), free_port());
+    let arbiter = TcpListener::bind((own_address(), 0)).await.unwrap();
+    let (folder, plain_port) = (temporary.path(), free_port());
+    let head = format!(
+        "[haproxy]\nport = {port}\nredirect_port = {plain_port}\nacme_client = '{}'\n\
+         certificate = 'tls.pem'\nclient_connections_max = 2\nclient_requests_per_10s = 20\n\
+         console = {{ name = 'office.test', address = '{}' }}",
+        node.address,
+        arbiter.local_addr().unwrap()
+    );
+    let proxy = start_proxy(folder, &head, &format!("nodes = ['{}']", node.address));
+    let challenge = format!("http://{}:{plain_port}/.well-known/acme-challenge/a", own_address());
+    until_status(&proxy, &client(Vec::new()), &challenge, 200).await;
+    let for_console = client(Vec::new()).get(&challenge).header("host", "office.test");
+    assert_eq!(for_console.send().await.unwrap().status(), 200);
+
+    // Each reload must keep the socket between both frontends.
+    let [first, shop] = [(); 2].map(|()| ShopCertificate::generate());
+    for certificate in [&first, &shop] {
+        std::fs::write(folder.join("tls.pem"), certificate.chain.clone() + &certificate.key)
+            .unwrap();
+        certificate.until_served(&proxy, port).await;
+    }
+    let address = SocketAddr::from((own_address(), port));
+    let client_at = |source: IpAddr| {
+        let trusted = [reqwest::Certificate::from_pem(shop.chain.as_bytes()).unwrap()];
+        let client = common::http_client::builder().no_proxy().tls_certs_only(trusted);
+        client.local_address(source).resolve("office.test", address).build().unwrap()
+    };
+    let url = format!("https://{address}/client");
+
+    // Two connections are within the limit, although each passes two frontends.
+    let source = IpAddr::from([127, 66, 0, 2]);
+    let buyers = [client_at(source), client_at(source)];
+    for buyer in &buyers {
+        assert_eq!(buyer.get(&url).send().await.unwrap().text().await.unwrap(), "127.66.0.2");
+    }
+    assert!(client_at(source).get(&url).send().await.is_err());
+    let misdirected = buyers[0].get(&url).header("host", "office.test").send().await.unwrap();
+    assert_eq!(misdirected.status(), 421);
+    until_status(&proxy, &buyers[1], &url, 429).await;
+
+    let source = IpAddr::from([127, 66, 0, 3]);
+    tokio::spawn(client_at(source).get(format!("https://office.test:{port}/")).send());
+    let (mut stream, _) = tokio::time::timeout(PATIENCE, arbiter.accept()).await.unwrap().unwrap();
+    assert_eq!(read_proxy_header(&mut stream).await.unwrap(), Some(source));
+    assert_eq!(stream.read_u8().await.unwrap(), 22, "the browser's own handshake");
 }
 
 #[tokio::test(flavor = "multi_thread")]

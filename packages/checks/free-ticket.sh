@@ -9,7 +9,7 @@ call() {
     path=$1
     shift
     curl -fsS --noproxy '*' --retry 40 --retry-delay 1 --retry-all-errors \
-        --cacert "$folder/fullchain.pem" --resolve "$name:443:127.0.0.1" \
+        --cacert "$folder/trusted.pem" --resolve "$name:443:127.0.0.1" \
         -H "Authorization:${session:+ Bearer $session}" "$@" "https://$name/v1/$path"
 }
 

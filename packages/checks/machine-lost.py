@@ -23,7 +23,7 @@ PATIENCE_S = 90
 HALT_WATCH_S = 10
 
 Json = dict[str, Any]
-TLS = ssl.create_default_context(cafile="fullchain.pem")
+TLS = ssl.create_default_context(cafile="trusted.pem")
 STATE_FILE = Path("state.json")
 state: Json = json.loads(STATE_FILE.read_text()) if STATE_FILE.exists() else {}
 

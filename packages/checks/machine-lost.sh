@@ -13,6 +13,7 @@ cd "$(dirname "$0")/../.."
 . packages/checks/machines.sh
 
 world=$(docker run --detach --init --network none --add-host tickets.example.org:127.0.0.1 \
+    --add-host office.example.org:127.0.0.1 \
     --volume /vault --workdir /srv "${image:?}" sleep 3600)
 finish() {
     if [ -n "$machine" ]; then
@@ -33,7 +34,7 @@ destroy() {
     docker rm --force "$machine" >/dev/null
 }
 give_world() { docker cp "$machine:$1" - | docker cp - "$world:/srv"; }
-buyers() { give_world /srv/fullchain.pem; docker exec "$world" python3 machine-lost.py "$1"; }
+buyers() { give_world /srv/trusted.pem; docker exec "$world" python3 machine-lost.py "$1"; }
 
 echo "== installing"
 : >"$report/servers.log"

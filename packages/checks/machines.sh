@@ -19,7 +19,7 @@ start_machine() {
     docker cp packages/checks/. "$machine:/srv"
 }
 
-inside() { docker exec -w /srv -e SSL_CERT_FILE=/srv/fullchain.pem "$machine" sh -euxc "$1"; }
+inside() { docker exec -w /srv -e SSL_CERT_FILE=/srv/trusted.pem "$machine" sh -euxc "$1"; }
 
 wait_for_boot() {
     inside 'timeout 60 sh -c "until [ -S /run/dbus/system_bus_socket ]; do sleep 1; done"
@@ -30,6 +30,8 @@ wait_for_boot() {
 manual() {
     awk -v heading="## $2" '$0 == heading { found = 1 } on && /^```/ { exit } on
         found && /^```sh/ { on = 1 }' "docs/operations/$1" |
-        sed -E '/^(apt update|editor| |boxoffice doctor)/d; s/^apt install/& --yes/
-            s/^certbot.*/sh self-signed.sh tickets.example.org/'
+        sed -E '/^(apt update|certbot|    --key-type|boxoffice doctor)/d; s/^apt install/& --yes/
+            s/^editor.*/sed -Ei "s,^# (.console.|url =),\\1," boxoffice.toml/
+            s/.* -d (tickets.*)/sh self-signed.sh \1/
+            s/.* -d (office.*)/sh self-signed.sh \1 --console/'
 }

@@ -18,9 +18,11 @@ processes() {
 }
 install='boxoffice init boxoffice.toml; sh ~/.local/share/boxoffice/sites/east-1/install.sh'
 
-start_machine "$package" --network none --add-host tickets.example.org:127.0.0.1
+start_machine "$package" --network none \
+    --add-host tickets.example.org:127.0.0.1 --add-host office.example.org:127.0.0.1
 inside "$(manual install.md 'One machine')"
-inside 'sh free-ticket.sh tickets.example.org'
+inside 'boxoffice concert create opening --tier A=100@0EUR
+    sh free-ticket.sh tickets.example.org'
 open=$(inside 'ss -Hltn' | awk '$4 !~ /^(127\.|\[::1\])/ { print $4 }' | sort -u | xargs)
 [ "$open" = "0.0.0.0:443 0.0.0.0:80" ]
 

@@ -1,6 +1,7 @@
 //! Command line of an arbiter: runs it, writes or restores a backup, or converts an old log.
 
 use std::ffi::OsString;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use crate::{
@@ -9,7 +10,9 @@ use crate::{
     failpoints,
     legacy::LogUpgradeArgs,
     limits::PEER_SNAPSHOT_TIMEOUT,
+    raft::StateMachine as _,
     server as arbiter,
+    state::ReplicatedState,
     store::{DiskStore, LogStore as _},
     tls::TlsIdentity,
 };
@@ -198,5 +201,23 @@ fn restore(
     }
     store.persist(&stored.as_batch())?;
     tracing::info!(next = "start this arbiter; it waits for all regions", "backup.restored");
-    Ok(())
+    print_team(&stored.snapshot.data)
+}
+
+/// A backup may have members who were removed later, so the operator must read their names.
+fn print_team(snapshot: &[u8]) -> anyhow::Result<()> {
+    let (mut state, mut out) = (ReplicatedState::default(), std::io::stdout());
+    state.restore(snapshot)?;
+    if state.team().accounts().next().is_none() {
+        return Ok(());
+    }
+    writeln!(out, "All sessions and invitations have ended. The team in this backup is:")?;
+    for account in state.team().accounts() {
+        writeln!(out, "  {}: {}", account.member.name, account.member.roles)?;
+    }
+    Ok(writeln!(
+        out,
+        "Repeat what has changed since: `boxoffice team remove`, `team change`, and `team invite` \
+         for a lost passkey."
+    )?)
 }

@@ -15,6 +15,7 @@ use common::{
     logging::LogConfig,
 };
 use common_api::{Checked, InvalidField};
+use ipnet::IpNet;
 use quota_protocol::{ChannelId, RegionId, Tickets, policy::RebalancingPolicy};
 use region_api::payment_provider::default_endpoint_calls_per_s;
 use serde::Deserialize;
@@ -55,6 +56,9 @@ pub struct Config {
     pub tls: TlsFiles,
     /// Tokens of operators.
     pub operators: OperatorsConfig,
+    /// The console's own address, for the team.
+    #[doc(hidden)]
+    pub console: Option<ConsoleConfig>,
     /// Tokens of channels.
     #[serde(default)]
     pub channels: ChannelsConfig,
@@ -109,6 +113,58 @@ pub struct OperatorTokenConfig {
     /// A change needs a restart, which also ends the console's sessions.
     #[serde(default)]
     pub role: OperatorRole,
+}
+
+/// `[console]`: a public port with only the console. It takes passkeys, and no tokens.
+#[doc(hidden)]
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ConsoleConfig {
+    /// The address in the browser, the same at all arbiters. Passkeys belong to its host name.
+    /// `http://localhost:PORT` marks a local cluster: plain HTTP, and links without a passkey.
+    pub url: Url,
+    /// Address of the port.
+    pub listen: SocketAddr,
+    /// Public certificate for `url`, followed by its intermediates. Read again when it changes. It
+    /// may arrive after the start.
+    pub certificate_file: Option<PathBuf>,
+    /// Private key of the certificate. Must not be readable by other users.
+    pub key_file: Option<PathBuf>,
+    /// Networks of proxies, whose connections must begin with the PROXY protocol.
+    #[serde(default)]
+    pub trusted_proxies: Vec<IpNet>,
+}
+
+impl ConsoleConfig {
+    /// `url` as browsers name it in `Origin`.
+    pub(crate) fn origin(&self) -> String {
+        self.url.origin().ascii_serialization()
+    }
+
+    pub(crate) fn is_local(&self) -> bool {
+        self.url.scheme() == "http"
+    }
+
+    fn check(&self) -> Result<(), InvalidField> {
+        let is_origin = matches!(self.url.scheme(), "http" | "https")
+            && self.url.domain().is_some()
+            && self.url.as_str() == format!("{}/", self.origin());
+        let is_loopback = self.url.domain() == Some("localhost") && self.listen.ip().is_loopback();
+        let files = [&self.certificate_file, &self.key_file];
+        check_rules([
+            (is_origin, "console.url", "must be like https://office.example.org, without a path"),
+            (
+                is_loopback || !self.is_local(),
+                "console.url",
+                "needs https, unless it is at localhost and console.listen is on loopback",
+            ),
+            (
+                files.iter().all(|file| file.is_none() == self.is_local()),
+                "console.certificate_file",
+                "and console.key_file must be set with https, and only then",
+            ),
+        ])
+    }
 }
 
 /// `[channels]`: read again when the file changes. Must be the same at all arbiters.
@@ -220,6 +276,9 @@ impl ServerConfig for Config {
         let mut paths = vec![&mut self.data_dir, ca_file, certificate_file, key_file];
         paths.extend(&mut self.operators.token_file);
         paths.extend(&mut self.operators.reader_token_file);
+        if let Some(ConsoleConfig { certificate_file, key_file, .. }) = &mut self.console {
+            paths.extend(certificate_file.iter_mut().chain(key_file));
+        }
         paths
     }
 
@@ -228,7 +287,9 @@ impl ServerConfig for Config {
     }
 
     fn certificate_files(&self) -> Vec<PathBuf> {
-        vec![self.tls.certificate_file.clone(), self.tls.ca_file.clone()]
+        let mut files = vec![self.tls.certificate_file.clone(), self.tls.ca_file.clone()];
+        files.extend(self.console.as_ref().and_then(|console| console.certificate_file.clone()));
+        files
     }
 }
 
@@ -278,6 +339,7 @@ impl Checked for Config {
                 "must be at least 1, and needs payments.calls_per_s",
             ),
         ])?;
+        self.console.iter().try_for_each(ConsoleConfig::check)?;
         self.log.check()
     }
 }
@@ -406,5 +468,15 @@ mod tests {
                 .contains("`policy.heartbeat_ms`")
         );
         assert!(refused("[cluster]", "[policies]\n[cluster]").contains("policies"));
+        for (url, listen, key) in [
+            ("http://localhost:9181", "0.0.0.0:9181", "`console.url`"),
+            ("http://office.example.org", "127.0.0.1:80", "`console.url`"),
+            ("https://192.0.2.1", "0.0.0.0:443", "`console.url`"),
+            ("https://example.org/office", "0.0.0.0:443", "`console.url`"),
+            ("https://office.example.org", "0.0.0.0:443", "`console.certificate_file`"),
+        ] {
+            let table = format!("[console]\nurl = '{url}'\nlisten = '{listen}'\n[cluster]");
+            assert!(refused("[cluster]", &table).contains(key), "{url}");
+        }
     }
 }

@@ -15,6 +15,7 @@ pub mod backup_signature;
 pub mod channel_tokens;
 pub mod cli;
 pub mod config;
+mod console_port;
 pub mod failpoints;
 pub mod http;
 pub mod https_port;

@@ -29,7 +29,13 @@ pub const SUPPORT_WAIT: Duration = Duration::from_secs(4);
 
 /// Wait for the tickets that the lower limit of a code takes back. Commands wait for 10 s.
 pub(crate) const LOWER_LIMIT_WAIT: Duration = Duration::from_secs(5);
-/// Pause between two checks of their pool: about one round trip to a far region.
+/// Wait for the seats that a move takes from regions. Commands wait for 10 s.
+pub(crate) const SEAT_RECALL_WAIT: Duration = Duration::from_secs(5);
+/// Pause between two checks of these seats. Each renews their claim.
+pub(crate) const SEAT_RECALL_PAUSE: Duration = Duration::from_millis(100);
+/// Wait for regions to say which of them are sold or held: shorter than a claim lasts.
+pub(crate) const TAKEN_SEATS_WAIT: Duration = Duration::from_secs(1);
+/// Pause between two checks of the pool of a limit: about one round trip to a far region.
 pub(crate) const LOWER_LIMIT_PAUSE: Duration = Duration::from_millis(200);
 
 /// Wait for the regions' held seats. A node waits 2 s for the free seats that depend on them.
@@ -134,3 +140,34 @@ pub const FINISH_RECOVERY_RETRY_MS: u64 = 5_000;
 
 /// Personal tokens. Each request is compared with all of them.
 pub const OPERATORS_MAX: usize = 1_000;
+
+/// Open connections at the console's public port. Those without a session are evicted above it.
+pub(crate) const CONSOLE_CONNECTIONS_MAX: usize = 2_048;
+
+/// Members' requests in progress there. Each may take one of a follower's connections at the
+/// leader, most of which must stay free for raft.
+pub(crate) const CONSOLE_MEMBER_REQUESTS_MAX: usize = 64;
+
+/// An upload counts as one more request for each of these, so that all together hold 256 MiB.
+pub(crate) const CONSOLE_BYTES_PER_REQUEST: u64 = 4 * 1024 * 1024;
+
+/// Requests without a session in progress there. Only sign-ins need them.
+pub(crate) const CONSOLE_STRANGER_REQUESTS_MAX: usize = 4;
+
+/// Least time of such a request: at most 100 a second reach the leader, and 25 of one network.
+pub(crate) const CONSOLE_STRANGER_TURN: Duration = Duration::from_millis(40);
+
+/// Lines in which they wait, by network. With all of them full, a turn comes after 2.6 s.
+pub(crate) const CONSOLE_STRANGER_LINES: usize = 256;
+
+/// Their bodies: a new passkey has a few kilobytes. All connections together hold 128 MiB.
+pub(crate) const CONSOLE_STRANGER_BODY_MAX_BYTES: usize = 64 * 1024;
+
+/// How long a browser's request waits for a leader: several elections.
+pub(crate) const CONSOLE_LEADER_WAIT: Duration = Duration::from_secs(15);
+
+/// Interval between two attempts during that wait.
+pub(crate) const CONSOLE_LEADER_POLL: Duration = Duration::from_millis(200);
+
+/// Longest silence of a leader that has such a request: more than any export takes.
+pub(crate) const CONSOLE_RELAY_TIMEOUT: Duration = Duration::from_secs(900);

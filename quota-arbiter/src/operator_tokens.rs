@@ -67,8 +67,7 @@ impl OperatorTokens {
         // The same form as in a certificate, so that an operator has one name at both ports.
         format!("boxoffice://operator/{}", token.name).parse::<CertificateRole>()?;
         let sha256 = parse_token_digest(&token.token_sha256)?;
-        let is_known = self.operators.iter().any(|(known, _)| known.name == token.name);
-        ensure!(!is_known, "the name occurs twice");
+        ensure!(!self.has_name(&token.name), "the name occurs twice");
         ensure!(
             !self.operators.iter().any(|(_, known)| *known == sha256),
             "another name has the same token"
@@ -85,6 +84,11 @@ impl OperatorTokens {
     /// The operator to whom a token belongs. Takes the same time for every token.
     pub fn operator(&self, token: &[u8]) -> Option<&TokenOwner> {
         owner_of(&self.operators, token)
+    }
+
+    /// Whether a token has this name.
+    pub(crate) fn has_name(&self, name: &str) -> bool {
+        self.operators.iter().any(|(known, _)| known.name == name)
     }
 
     /// Whether an operator or the metrics have the token with this digest.

@@ -1,4 +1,4 @@
-//! Starts an arbiter (store, node, transport, both ports) and stops it again in order.
+//! Starts an arbiter (store, node, transport, ports) and stops it again in order.
 
 use std::{
     net::SocketAddr,
@@ -13,7 +13,8 @@ use tokio_util::sync::CancellationToken;
 
 use crate::{
     channel_tokens::ChannelTokens,
-    config::Config,
+    config::{Config, ConsoleConfig},
+    console_port::ConsolePort,
     http::{ApiContext, ConsoleInbox, ConsoleSessions},
     https_port::{ApiPort, serve},
     limits::{LEADERSHIP_TRANSFER_TIMEOUT, OPEN_FILES_MIN},
@@ -37,6 +38,10 @@ pub async fn run(config: Config, file: PathBuf, shutdown: CancellationToken) -> 
     let certificates = TlsIdentity::watch(config.tls.clone(), config.id)?;
     let peers = listen("peer_listen", config.peer_listen).await?;
     let operators = listen("operator_listen", config.operator_listen).await?;
+    let console_listener = match &config.console {
+        Some(console) => Some(listen("console.listen", console.listen).await?),
+        None => None,
+    };
     let (store, stored) = open_store(&config)?;
     let history = store.history();
     let (transport, transport_node) =
@@ -55,6 +60,8 @@ pub async fn run(config: Config, file: PathBuf, shutdown: CancellationToken) -> 
         provider_calls_per_s: config.node().provider_calls_per_s,
         heartbeat_ms: config.node().policy.heartbeat_ms,
         certificates,
+        console_origin: config.console.as_ref().map(ConsoleConfig::origin),
+        console_certificate: config.console.as_ref().and_then(|it| it.certificate_file.clone()),
         data_dir: config.data_dir.clone(),
     });
     tokio::spawn(common::disks::watch(config.data_dir.clone()));
@@ -62,6 +69,10 @@ pub async fn run(config: Config, file: PathBuf, shutdown: CancellationToken) -> 
     let mut ports = JoinSet::new();
     for (listener, port) in [(peers, ApiPort::Peers), (operators, ApiPort::Operators)] {
         ports.spawn(serve(listener, port, context.clone(), shutdown.clone()));
+    }
+    if let Some((console, listener)) = config.console.clone().zip(console_listener) {
+        let port = ConsolePort::new(console, context.clone())?;
+        ports.spawn_blocking(port.prepare(listener, shutdown.clone())?);
     }
     let (peer_listen, operator_listen) = (config.peer_listen, config.operator_listen);
     tracing::info!(node = config.id, %peer_listen, %operator_listen, "arbiter.started");

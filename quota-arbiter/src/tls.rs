@@ -21,7 +21,7 @@ use rustls::{
 };
 use thiserror::Error;
 
-use crate::config::TlsFiles;
+use crate::{config::TlsFiles, limits::CONSOLE_RELAY_TIMEOUT};
 
 /// Why certificates cannot be used.
 #[derive(Debug, Error)]
@@ -48,6 +48,8 @@ pub struct TlsIdentity {
     pub operator_server: Arc<ServerConfig>,
     /// For requests to other arbiters.
     pub client: reqwest::Client,
+    /// Passes the console's requests on. Shares no connection with raft, and keeps none.
+    pub(crate) console_client: reqwest::Client,
     /// The arbiter's certificate and key, to sign backups.
     pub key: Arc<CertifiedKey>,
 }
@@ -92,10 +94,13 @@ impl TlsIdentity {
         let peers =
             server()?.with_client_cert_verifier(verifier).with_cert_resolver(resolver.clone());
         let operators = server()?.with_no_client_auth().with_cert_resolver(resolver);
-        let client = client(provider, roots, chain, key)?;
+        let config = client_config(provider, roots, chain, key)?;
+        let console_client = client(config.clone()).pool_max_idle_per_host(0);
+        let console_client = console_client.read_timeout(CONSOLE_RELAY_TIMEOUT).build()?;
+        let client = client(config).build()?;
         let (peer_server, operator_server) =
             (Arc::new(without_resumption(peers)), Arc::new(without_resumption(operators)));
-        Ok(Self { peer_server, operator_server, client, key: certified })
+        Ok(Self { peer_server, operator_server, client, console_client, key: certified })
     }
 }
 
@@ -107,22 +112,24 @@ fn without_resumption(mut config: ServerConfig) -> ServerConfig {
     config
 }
 
-fn client(
+fn client_config(
     provider: Arc<CryptoProvider>,
     roots: Arc<RootCertStore>,
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
-) -> Result<reqwest::Client, TlsError> {
-    let config = ClientConfig::builder_with_provider(provider)
+) -> Result<ClientConfig, rustls::Error> {
+    ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&rustls::version::TLS13, &rustls::version::TLS12])?
         .with_root_certificates(roots)
-        .with_client_auth_cert(chain, key)?;
-    let client = common::http_client::builder()
+        .with_client_auth_cert(chain, key)
+}
+
+fn client(config: ClientConfig) -> reqwest::ClientBuilder {
+    common::http_client::builder()
         .tls_backend_preconfigured(config)
         .no_proxy()
         .connect_timeout(crate::limits::PEER_CONNECT_TIMEOUT)
-        .tcp_nodelay(true);
-    Ok(client.build()?)
+        .tcp_nodelay(true)
 }
 
 /// The role in a certificate: the only URI among its subject alternative names.

@@ -9,6 +9,7 @@ mod find_limits;
 pub(crate) mod findings;
 mod guess_limits;
 mod guest_stock;
+pub(crate) mod known_team;
 pub(crate) mod large_documents;
 pub(crate) mod open_streams;
 pub(crate) mod page_asset;
@@ -18,6 +19,7 @@ pub(crate) mod poll_counter;
 mod recent_reads;
 pub(crate) mod seat_reader;
 pub(crate) mod shop_brand;
+pub(crate) mod shop_service;
 pub(crate) mod wallet_service;
 
 use common::reloaded::Reloaded;
@@ -113,8 +115,12 @@ pub struct AppState {
     pub(crate) pictures: PictureCache,
     /// Makes passes for wallets.
     pub(crate) wallets: WalletService,
-    /// The seller, as documents name it.
+    /// The seller in the node's file. The shop's settings may replace it.
     pub seller: Seller,
+    /// The shop's settings.
+    pub(crate) shop: shop_service::ShopService,
+    /// The members who may call through the console.
+    pub(crate) team: known_team::KnownTeam,
     /// Payment provider and open payments.
     pub payments: PaymentService,
     /// Sends mails to buyers, if a mail server is configured.
@@ -256,7 +262,7 @@ impl AppState {
 
     /// The zone in which this node dates invoices.
     pub(crate) fn invoice_zone(&self) -> VenueZone {
-        self.config.seller.time_zone.clone().unwrap_or_else(|| {
+        self.pages.brand().config.time_zone.clone().unwrap_or_else(|| {
             let name = self.config.public.time_zone.iana_name().unwrap_or_default();
             let of_shop = Some(VenueZone::from_stored(name.to_owned()));
             let known = of_shop.filter(|zone| zone.rules().is_ok());
@@ -266,7 +272,7 @@ impl AppState {
 
     /// The seller as invoices name it. `None` if this node issues none.
     pub(crate) fn invoice_seller(&self) -> Option<InvoiceSeller> {
-        let seller = orders::invoices::numbering::invoice_seller(&self.seller)?;
+        let seller = orders::invoices::numbering::invoice_seller(&self.seller())?;
         Some(InvoiceSeller { time_zone: Some(self.invoice_zone()), ..seller })
     }
 

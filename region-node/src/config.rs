@@ -1,6 +1,8 @@
 //! Configuration of a region node: a TOML file, overridden by `BOXOFFICE_NODE_…` variables (see
 //! [`common::config`]).
 
+#[cfg(test)]
+mod colour_tests;
 mod gate;
 mod identity_provider;
 mod payments;
@@ -11,8 +13,8 @@ pub(crate) mod public_clients;
 pub(crate) mod public_tls;
 mod redis;
 mod seller;
-mod seller_colour;
 mod seller_logo;
+mod seller_settings;
 mod seller_texts;
 mod telemetry;
 #[cfg(test)]
@@ -36,9 +38,10 @@ pub use public::{PublicConfig, PublicLimits};
 pub use public_tls::PublicTlsConfig;
 pub use queue::storage_checks::accepted_risks::AcceptedRisks;
 pub use redis::RedisConfig;
+pub use region_api::shop::SellerColour;
 pub use seller::SellerConfig;
-pub use seller_colour::SellerColour;
 pub use seller_logo::SellerLogo;
+pub(crate) use seller_settings::SellerValues;
 #[doc(hidden)]
 pub use seller_texts::SellerTextsConfig;
 pub use telemetry::TelemetryConfig;
@@ -172,6 +175,10 @@ pub struct AdminConfig {
     /// Operators with their own tokens. Their actions are recorded by name.
     #[serde(default)]
     pub operators: Vec<NamedOperator>,
+    /// Whether members of the team may act here through the console, without a token. That trusts
+    /// the leading arbiter with their roles; see SECURITY.md. Default: `false`.
+    #[serde(default)]
+    pub accept_members: bool,
     /// File with a bearer token that permits only reading, for an edge or a monitor.
     pub reader_token_file: Option<PathBuf>,
     /// File with the door staff's bearer token.

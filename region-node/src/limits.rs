@@ -165,8 +165,6 @@ pub(crate) const CLIENT_SHARDS: usize = 256;
 pub(crate) const CLIENTS_PER_SHARD_MAX: usize = 800;
 /// Time for the header of the PROXY protocol. Some balancers send it with the first data.
 pub(crate) const PROXY_HEADER_TIMEOUT: Duration = Duration::from_secs(5);
-/// Longest header of the PROXY protocol, bytes. Balancers of clouds send about a hundred.
-pub(crate) const PROXY_HEADER_MAX_BYTES: usize = 4_096;
 /// Life of a connection to the port that redirects: one small request, and an ACME client's answer.
 pub(crate) const REDIRECT_CONNECTION_LIFE: Duration = Duration::from_secs(10);
 /// Requests to the ACME client at once. An authority checks a name from a few places.
@@ -322,6 +320,9 @@ pub const BEACON_CHECK_AGE_MS: u64 = 10_000;
 pub(crate) const RELAYED_CALLS_MAX: usize = 16;
 /// Time limit of such a call: twice the console's longest wait.
 pub(crate) const RELAYED_CALL_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a member's call waits for the copy of the team that the leader already has. It usually
+/// arrives within milliseconds, and after an election within [`VITALS_RETRY_PAUSE`].
+pub(crate) const TEAM_COPY_WAIT: Duration = Duration::from_secs(2);
 /// Pause after vitals that no arbiter took: about an election.
 pub const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// Time limit of a query for the console. Vitals must arrive also while the database hangs.
@@ -384,18 +385,13 @@ pub(crate) const DELETION_CLOSE_POLL: Duration = Duration::from_millis(100);
 pub const DOWNLOAD_CHUNK_BYTES: usize = 256 * 1024;
 /// Public downloads at once that may take longer than the idle timeout of a connection.
 pub const LONG_DOWNLOADS_MAX: usize = 100;
-/// Characters of the seller's name, VAT id or contact. They must fit on a printed ticket.
-pub const SELLER_TEXT_MAX_CHARS: usize = 100;
-/// Characters of the seller's address: as many as that of a venue.
-pub const SELLER_ADDRESS_MAX_CHARS: usize = 200;
+pub use region_api::limits::{
+    COLOUR_CONTRAST_MIN, LOGO_MAX_BYTES, SELLER_ADDRESS_MAX_CHARS, SELLER_TEXT_MAX_CHARS,
+};
 /// Languages with texts of the seller. Every page links to each.
 pub(crate) const SELLER_LANGUAGES_MAX: usize = 40;
 /// Size of a seller's Fluent file: several times a whole translation in UTF-16.
 pub(crate) const TEXT_FILE_MAX_BYTES: usize = 500_000;
-/// Size of the seller's logo. Every new visitor loads it, also in a rush.
-pub const LOGO_MAX_BYTES: usize = 100_000;
-/// Contrast of the seller's colour on the page, as for the parts of a control (WCAG 2.2, 1.4.11).
-pub const COLOUR_CONTRAST_MIN: f64 = 3.0;
 /// Characters of a description in the preview of a link. Messengers show only a few lines.
 pub const PREVIEW_TEXT_MAX_CHARS: usize = 200;
 /// Hosts of pictures. A header of every page names them all.

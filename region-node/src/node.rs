@@ -4,6 +4,7 @@
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
 mod draw_vitals;
+mod office_changes;
 mod outside_clocks;
 mod public_ports;
 mod relayed_calls;
@@ -61,8 +62,9 @@ use crate::app::AppState;
 use crate::app::open_streams::EventStreams;
 use crate::app::page_service::PageService;
 use crate::app::poll_counter::PollCounter;
+use crate::app::shop_service::ShopService;
 use crate::app::wallet_service::WalletService;
-use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind};
+use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind, SellerValues};
 use crate::http::{admin_router, peer_port};
 use crate::limits;
 use crate::requests::client_address::with_client;
@@ -144,6 +146,7 @@ async fn build_and_serve(
     secrets.keys.load().record_use(&config.state_dir);
     let mut tasks = JoinSet::new();
     let app = build_app(config, &secrets, &mut tasks, shutdown.clone()).await?;
+    app.load_shop().await.context("postgres")?;
     let findings = app.services.database_findings.clone();
     let checker = DatabaseChecker::start(app.db.reserved(), app.config.accepted_risks, findings);
     tasks.spawn(checker.await.context("postgres")?.run(shutdown.clone()));
@@ -345,7 +348,7 @@ async fn build_app(
         peer_tls: secrets.peer_tls.clone(),
         peer_watch,
         outage_watch: Arc::new(OutageWatch::at_start()),
-        wallets: WalletService::new(&secrets.wallets, secrets.mail_logo.as_ref(), client.clone()),
+        wallets: WalletService::new(&secrets.wallets, client.clone()),
         code_flow: config.jwt.as_ref().and_then(|jwt| {
             CodeFlowClient::new(jwt, secrets.client_secret.clone(), client.clone())
         }),
@@ -355,6 +358,12 @@ async fn build_app(
         public_url: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
         pages: PageService::new(&config, secrets.logo.clone()),
         seller: config.seller.seller(),
+        shop: ShopService::new(SellerValues {
+            config: config.seller.clone(),
+            logo: secrets.logo.clone(),
+            mail_logo: secrets.mail_logo.clone(),
+        }),
+        team: crate::app::known_team::KnownTeam::load(&db).await.context("postgres")?,
         status_reader: StatusReader::start(db.clone()),
         guest_stock: Default::default(),
         list_writer: crate::list_entries::action::start_writer(&db, public.requests_max),
@@ -425,8 +434,7 @@ fn build_mailer(
     let (base_url, zone) = (&config.public.base_url, config.public.time_zone.clone());
     let mailer =
         BuyerMailer::new(mail, password, base_url, zone, db.clone(), tickets.clone(), catalog);
-    let mailer = mailer.context("mail.smtp_url")?.with_order_links(keys);
-    Ok(Some(mailer.with_brand(config.seller.mail_brand(secrets.mail_logo.as_ref()))))
+    Ok(Some(mailer.context("mail.smtp_url")?.with_order_links(keys)))
 }
 
 fn build_seller_webhook(
@@ -493,6 +501,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         };
         spawn(Box::pin(quota::run(parts, stop())));
         spawn(Box::pin(relayed_calls::answer_calls(app.clone(), arbiter.clone())));
+        spawn(Box::pin(office_changes::follow_office(app.clone(), arbiter.clone())));
         spawn(Box::pin(vitals::report_vitals(app.clone(), arbiter.clone())));
     }
     if app.config.has_role(NodeRole::Allocator) {
@@ -506,9 +515,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         spawn(Box::pin(inventory::holds::outbox::run(app.services.clone(), stop())));
         let (db, keys) = (app.db.clone(), app.keys.clone());
         spawn(Box::pin(orders::settlement::invoice_recipients::run(db, keys, stop())));
-        if let Some(seller) = app.invoice_seller() {
-            spawn(Box::pin(orders::invoices::numbering::run(app.services.clone(), seller, stop())));
-        }
+        spawn(Box::pin(app.clone().issue_invoices()));
         spawn(Box::pin(notifications::remove_old_contacts(app.db.clone(), stop())));
         if let Some(mailer) = &app.mailer {
             spawn(Box::pin(notifications::run(app.db.clone(), mailer.clone(), stop())));

@@ -20,7 +20,9 @@ async function loadTrip() {
   const values = new FormData(form);
   const code = values.has('code_seen')
     ? `&code=${encodeURIComponent(`${values.get('code')}`)}` : '';
-  const query = `?lang=${document.documentElement.lang}${chosenTrip()}${code}`;
+  const preview = location.search.match(/preview=\w+/)?.[0];
+  const query = `?lang=${document.documentElement.lang}${chosenTrip()}${code}`
+    + (preview ? `&${preview}` : '');
   try {
     const { page } = await fetchPage(form.action.replace(/\/join[^/]*$/, query));
     if (form.isConnected && shownTrip(page) === chosenTrip()) showPage(page);

@@ -1,7 +1,9 @@
-//! Reads CSV files, workbooks and seating plans, for the commands and for the console. Pure.
+//! Reads CSV files, workbooks, seating plans and guest lists, for commands and console. Pure.
 
 #[doc(hidden)]
 pub mod cells;
+#[doc(hidden)]
+pub mod guests;
 #[doc(hidden)]
 pub mod heading;
 #[doc(hidden)]

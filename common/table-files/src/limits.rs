@@ -12,6 +12,14 @@ pub(crate) const HEADING_WITHIN_ROWS: usize = 100;
 pub(crate) const HEADING_WITHIN_COLUMNS: usize = 200;
 /// Characters of a cell that a message quotes: enough to recognise it.
 pub(crate) const QUOTED_MAX_CHARS: usize = 60;
+/// Rows of a guest list. Each is an order of its own, so they take a minute or two.
+pub(crate) const GUESTS_MAX: usize = 1_000;
+/// Its file: room for a workbook with a logo. The console's preview carries it in a form.
+pub(crate) const GUEST_FILE_MAX_BYTES: usize = 2 << 20;
+/// The unpacked content of such a workbook, which is read in a fraction of a second.
+pub(crate) const GUEST_UNPACKED_MAX_BYTES: u64 = 8 << 20;
+/// Its columns that are looked at: more than the export of an address book has.
+pub(crate) const GUEST_COLUMNS_MAX: usize = 100;
 /// A file that a server reads: a pretix plan of 40,000 seats, or any hall as a table.
 pub(crate) const UPLOAD_MAX_BYTES: usize = 16 << 20;
 /// The unpacked content of such a workbook: 150,000 seats with seven columns.

@@ -4,6 +4,7 @@ use crate::FileMistake;
 use crate::cells::CellTable;
 use crate::limits::HEADING_WITHIN_ROWS;
 use crate::table_kind::TableKind;
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, UTF_8};
 use std::io::Read as _;
 
@@ -27,6 +28,22 @@ pub fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
         )),
         None => Ok(text),
     }
+}
+
+/// Like [`decode`], but guesses an older encoding, and then returns its name. Only for texts that a
+/// person checks in a preview.
+pub(crate) fn decode_any(bytes: &[u8]) -> Result<(String, Option<&'static str>), FileMistake> {
+    let refusal = match decode(bytes) {
+        Ok(text) => return Ok((text, None)),
+        Err(refusal) => refusal,
+    };
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    let (text, encoding, is_damaged) = detector.guess(None, Utf8Detection::Deny).decode(bytes);
+    if is_damaged {
+        return Err(refusal);
+    }
+    Ok((decode(text.as_bytes())?, Some(encoding.name())))
 }
 
 /// Invalid characters become NUL.

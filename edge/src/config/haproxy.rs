@@ -34,6 +34,17 @@ pub enum HaproxyError {
     Refused(String),
 }
 
+/// `[haproxy.console]`: the console shares `port`. Its connections pass without their TLS ending.
+#[doc(hidden)]
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct ConsoleRoute {
+    /// The console's host name.
+    pub name: String,
+    /// `console.listen` of an arbiter, whose `console.trusted_proxies` must contain this machine.
+    pub address: SocketAddr,
+}
+
 /// HAProxy settings.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
@@ -76,6 +87,10 @@ pub struct HaproxyConfig {
     pub client_address_header: Option<String>,
     /// Connections from `trusted_proxies` begin with the PROXY protocol, version 1 or 2.
     pub proxy_protocol: bool,
+    /// A second name at `port`, for the console.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub console: Option<ConsoleRoute>,
     /// Port for other regions on each of the region's addresses. Without it, they call a node
     /// directly.
     pub peer_port: Option<u16>,
@@ -119,6 +134,7 @@ impl Default for HaproxyConfig {
             trusted_proxies: Vec::new(),
             client_address_header: None,
             proxy_protocol: false,
+            console: None,
             peer_port: None,
             node_peer_port: 7400,
             peer_networks: Vec::new(),
@@ -149,6 +165,11 @@ impl HaproxyConfig {
         self.certificate.as_ref().and(self.redirect_port.or((self.port == 443).then_some(80)))
     }
 
+    /// How many of HAProxy's own connections a buyer's takes.
+    pub(crate) fn hops(&self) -> u32 {
+        if self.console.is_some() { 2 } else { 1 }
+    }
+
     /// Header in which trusted proxies name the client.
     pub(crate) fn client_address_header(&self) -> Option<&str> {
         let needs_header = !self.trusted_proxies.is_empty() && !self.proxy_protocol;
@@ -167,6 +188,10 @@ impl HaproxyConfig {
         }
         if self.certificate_key.is_some() && self.certificate.is_none() {
             return Err("certificate_key needs a certificate".to_owned());
+        }
+        if self.console.as_ref().is_some_and(|it| !is_name(&it.name) || self.certificate.is_none())
+        {
+            return Err("console needs a certificate for the shop, and a host as `name`".to_owned());
         }
         if let Some(client) = &self.acme_client {
             let is_named = host_and_port(client).is_some_and(|(host, _)| is_name(host));

@@ -17,6 +17,7 @@ use region_api::limits::BODY_MAX_BYTES;
 use super::idle_timeout::IdleTimeout;
 use super::{HaproxyConfig, HaproxyError};
 use crate::config::RegionConfig;
+use crate::config::haproxy::ConsoleRoute;
 use crate::limits::{
     HAPROXY_ALIVE_CHECK_S, HAPROXY_BODY_WAIT_MS, HAPROXY_BUFFER_BYTES, HAPROXY_HEADERS_MAX_BYTES,
     HAPROXY_LAST_RESORT_CHECK_S, HAPROXY_READY_CHECK_S, HAPROXY_SITE_FACTOR, HAPROXY_SLOW_CLIENT_S,
@@ -110,7 +111,7 @@ const TLS_OPTIONS: &str = "alpn h2,http/1.1 ssl-min-ver TLSv1.2 ciphersuites \
     TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
 
 /// Counters per client.
-const CLIENT_TABLES: &str = "
+pub(super) const CLIENT_TABLES: &str = "
 backend clients
     stick-table type ipv6 size 1m expire 10m store conn_cur,http_req_rate(10s),gpc0_rate(10m)
 
@@ -160,12 +161,19 @@ impl HaproxyConfig {
         let mut text = head + &self.global() + &self.defaults(idle);
         text += "\nfrontend public\n";
         text += &self.binds(region, pem);
-        text += &self.connection_rules(region, regions);
+        text += &self.connection_rules(region, regions, "");
         text.extend(self.client_address_header().map(|header| self.forwarded_rules(header)));
         if self.acme_client.is_some() {
             text += "    acl acme_challenge path_beg /.well-known/acme-challenge/\n";
         }
         text += &self.request_rules();
+        if let Some(ConsoleRoute { name, .. }) = &self.console {
+            text += &format!(
+                "    # If the shop's certificate has this name too, browsers reuse its connection.
+    http-request deny deny_status 421 if {{ ssl_fc }} {{ req.hdr(host),host_only -i {name} }}
+"
+            );
+        }
         text += &self.page_rules();
         text += &body_rules();
         text += PRIORITIES;
@@ -178,6 +186,7 @@ impl HaproxyConfig {
         text += CLIENT_TABLES;
         BACKENDS.iter().for_each(|backend| text += &self.backend(backend, region));
         text.extend(self.peer_port.map(|port| self.peer_section(port, region, regions)));
+        text.extend(self.console.as_ref().map(|it| self.entrance_section(it, region, regions)));
         text
     }
 
@@ -231,7 +240,7 @@ listen other_regions
     # Taking over another thread's connection to a node costs more than keeping one's own.
     tune.idle-pool.shared off
 ",
-            self.connections_max
+            self.connections_max.saturating_mul(self.hops())
         );
         if !self.user.is_empty() {
             let (user, chroot) = (&self.user, self.chroot.display());
@@ -309,6 +318,8 @@ defaults
         let addresses = region.addresses.iter().copied();
         let buyers: String = if self.certificate.is_some() && pem.is_none() {
             String::new()
+        } else if self.console.is_some() {
+            format!("    bind {} accept-proxy{options}\n", self.shop_socket(region))
         } else {
             addresses.clone().map(bind(self.port, options.as_str())).collect()
         };
@@ -317,32 +328,37 @@ defaults
         buyers + &redirected.unwrap_or_default()
     }
 
-    /// Limits that apply before a client has sent anything.
-    fn connection_rules(&self, region: &RegionConfig, regions: &[RegionConfig]) -> String {
+    /// Limits that apply before a client has sent anything. `tables` begins their tables' names.
+    pub(super) fn connection_rules(
+        &self,
+        region: &RegionConfig,
+        regions: &[RegionConfig],
+        tables: &str,
+    ) -> String {
         let mut text = "    # Other regions, and networks that have no limits.\n".to_owned();
         text += &source_acl("unlimited", self.peers(region, regions));
         text += &source_acl("trusted_proxy", self.trusted_proxies.iter().copied());
         if self.proxy_protocol {
             text += "    tcp-request connection expect-proxy layer4 if trusted_proxy\n";
         }
-        text += &self.connection_limits("connection");
-        if self.proxy_protocol {
+        text += &self.connection_limits("connection", tables);
+        if self.proxy_protocol || self.console.is_some() {
             text += "    # From here on, the source is the one that the PROXY protocol names.\n";
-            text += &self.connection_limits("session");
+            text += &self.connection_limits("session", tables);
         }
         text
     }
 
     /// Counts a connection for its source, unless an earlier stage has counted it.
-    fn connection_limits(&self, stage: &str) -> String {
+    fn connection_limits(&self, stage: &str, tables: &str) -> String {
         let client_max = self.client_connections_max;
         let site_max = client_max.saturating_mul(HAPROXY_SITE_FACTOR);
         format!(
             "    tcp-request {stage} accept if unlimited || trusted_proxy
     # A client is one IPv4 address or one IPv6 /56.
     # All clients of a /48 together get {HAPROXY_SITE_FACTOR} times as much.
-    tcp-request {stage} track-sc0 src,ipmask(32,56) table clients
-    tcp-request {stage} track-sc1 src,ipmask(32,48) table sites
+    tcp-request {stage} track-sc0 src,ipmask(32,56) table {tables}clients
+    tcp-request {stage} track-sc1 src,ipmask(32,48) table {tables}sites
     tcp-request {stage} reject if {{ sc_conn_cur(0) gt {client_max} }}
     tcp-request {stage} reject if {{ sc_conn_cur(1) gt {site_max} }}
 "

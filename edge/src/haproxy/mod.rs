@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 mod certificate;
+mod console_entrance;
 mod file;
 mod idle_timeout;
 pub(crate) mod proxy;

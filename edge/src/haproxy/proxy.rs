@@ -71,7 +71,8 @@ pub(crate) fn load(file: &Path, name: &str) -> Result<ProxySettings> {
 /// Lowers the number of connections so that each has a file for its node, too.
 fn fit_open_files(haproxy: &mut HaproxyConfig) -> Result<()> {
     let open_files = raise_open_files_limit().context("raise the limit on open files")?;
-    let connections_max = open_files.saturating_sub(PROXY_RESERVED_FILES) / 2;
+    let connections_max =
+        open_files.saturating_sub(PROXY_RESERVED_FILES) / u64::from(2 * haproxy.hops());
     ensure!(connections_max > 0, "{open_files} open files are too few: allow 1024 or more");
     if connections_max < u64::from(haproxy.connections_max) {
         tracing::warn!(open_files, connections_max, "proxy.connections_limited");

@@ -4,11 +4,11 @@ use clap::{Arg, Command};
 
 /// Headings with their commands. A test checks that no command is missing.
 const COMMAND_GROUPS: [(&str, &str); 4] = [
-    ("Install", "plan init serve doctor edge keys certificate token upgrade completions"),
+    ("Install", "plan init serve doctor edge keys certificate team token upgrade completions"),
     (
         "Sell",
         "concert seats codes draw order ticket invoice refund status dashboard quota channel mail \
-         webhook trace people door",
+         webhook trace people door shop",
     ),
     ("Recover", "alerts backup region arbiter verify"),
     ("Try", "up down load sandbox mail-viewer"),

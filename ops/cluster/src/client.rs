@@ -197,7 +197,9 @@ pub struct ErrorAnswer {
     pub(crate) request_line: String,
     /// Its HTTP status.
     pub status: reqwest::StatusCode,
-    pub(crate) detail: String,
+    /// The server's reason.
+    #[doc(hidden)]
+    pub detail: String,
 }
 
 /// Sends a request and decodes the JSON answer. Returns [`ClusterError::Unreachable`] if the

@@ -51,6 +51,10 @@ pub struct ClusterFile {
     /// Authority of the arbiters' certificates, for a profile without `operator_certificate`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub arbiter_ca_file: Option<PathBuf>,
+    /// The console's own address, for the team.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub console_url: Option<String>,
     /// Sandbox payment provider.
     pub sandbox: Option<SandboxAccess>,
     /// The real payment provider. Audits ask it instead of the sandbox.

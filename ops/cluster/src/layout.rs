@@ -62,6 +62,12 @@ impl ArbiterLayout {
         (self.address, 7400).into()
     }
 
+    /// Port of the console. Browsers allow passkeys without TLS only at `localhost`.
+    #[doc(hidden)]
+    pub fn console_address(&self) -> SocketAddr {
+        (Ipv4Addr::LOCALHOST, 9180 + self.id as u16).into()
+    }
+
     /// Port for operators with a token.
     pub fn operator_address(&self) -> SocketAddr {
         (self.address, 9080).into()

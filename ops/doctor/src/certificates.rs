@@ -37,6 +37,11 @@ pub(crate) const PUBLIC: RenewalRule = RenewalRule {
     },
 };
 
+pub(crate) const CONSOLE: RenewalRule = RenewalRule {
+    fix: || "renew it, and pass it to `boxoffice-deploy-certificate --console`".to_owned(),
+    ..PUBLIC
+};
+
 impl RenewalRule {
     pub(crate) fn judge(&self, subject: &str, name: &str, end: Timestamp) -> CheckLine {
         let (check, fix) = (NamedCheck("certificate", subject), (self.fix)());

@@ -31,7 +31,7 @@ pub struct DoctorArgs {
     /// How long to wait for the webhook of the test purchase.
     #[arg(long, default_value = "30s", value_parser = humantime::parse_duration)]
     webhook_timeout: Duration,
-    /// Authority of the shop's certificate, if that is not a public one.
+    /// Authority of the shop's and the console's certificates, if that is not a public one.
     #[arg(long, value_name = "FILE")]
     shop_ca_file: Option<PathBuf>,
     /// Send a mail with a free test ticket to this address.
@@ -88,6 +88,7 @@ pub async fn run(context: &CommandContext, args: DoctorArgs) -> Result<()> {
     let whole_profile = profile.clone();
     let written_off = remove_written_off(&mut profile).await;
     let (nodes, mut lines) = examine(&profile, &written_off, &http).await;
+    lines.extend(crate::console::check(&http, &profile).await);
     print(&lines);
 
     let (regions, webhook_timeout) = (one_per_region(&nodes), args.webhook_timeout);
@@ -324,6 +325,7 @@ fn purchase_obstacle(
         line.result == CheckVerdict::Failed
             && !["mail", sign_in::CHECK, cache::CHECK, node_trials::WALLET_CHECK]
                 .contains(&line.check)
+            && line.check != crate::console::CHECK
             && !arbiter_api::server_findings::spares_purchases(&line.finding)
     };
     lines.iter().any(blocks).then_some("mend the failures first")

@@ -11,6 +11,7 @@ mod certificates;
 mod check;
 mod clocks;
 mod command;
+mod console;
 mod limits;
 mod mail;
 mod money_path;

@@ -4,6 +4,7 @@ use crate::certificates::INTERNAL;
 use crate::check::{CheckLine, NamedCheck};
 use arbiter_api::{advice, findings};
 use region_api::RegionName;
+use region_api::shop::{NodeShop, ShopKey};
 use region_api::wire::NodeStatus;
 use region_api::wire::diagnosis::{NodeDiagnosis, ProbeResult};
 
@@ -21,6 +22,7 @@ pub(crate) fn judge(name: &str, node: &NodeDiagnosis, regions: &[&RegionName]) -
     for warning in &node.warnings {
         lines.push(NamedCheck("settings", name).warning(warning, warning_fix(warning)));
     }
+    lines.extend(node.shop.iter().flat_map(|shop| judge_shop(name, shop)));
     lines.extend(judge_links(name, node, regions));
     lines.extend(judge_certificates(name, node));
     let sender = node.sender.as_ref().filter(|_| node.mail == Some(Ok(())));
@@ -29,9 +31,22 @@ pub(crate) fn judge(name: &str, node: &NodeDiagnosis, regions: &[&RegionName]) -
     lines
 }
 
+/// One line for each key that has different values in the node's file and the shop's settings.
+fn judge_shop(name: &str, shop: &NodeShop) -> Vec<CheckLine> {
+    let line = |key: &ShopKey| {
+        let (own, applied) = (shop.overridden(*key)?, shop.value(*key));
+        let (key, applied) = (key.name, if applied.is_empty() { "none" } else { applied });
+        let finding = format!("{key} is {applied} by the shop's settings, not the file's {own}");
+        Some(NamedCheck("seller", name).ok(finding))
+    };
+    ShopKey::ALL.iter().filter_map(line).collect()
+}
+
 fn warning_fix(warning: &str) -> &'static str {
     if warning.starts_with("its backup region") || warning.starts_with("its copies") {
         "start the nodes of that region, and let both regions reach each other's peer ports"
+    } else if ["seller.name ", "seller.vat_id "].iter().any(|key| warning.starts_with(key)) {
+        "enter it on the console's page Shop, or in [seller]"
     } else if warning.starts_with("no backup region") {
         "start another region, or rely on backups of this one"
     } else if warning.contains("there is no standby") {
@@ -199,6 +214,18 @@ mod tests {
             assert_eq!(line.result, result, "{line}");
             assert!(line.fix.unwrap_or_default().contains(fix), "{problem}");
         }
+    }
+
+    #[test]
+    fn a_key_in_file_and_settings_is_named_with_the_value_that_applies() {
+        let mut shop = NodeShop::default();
+        for key in [ShopKey::NAME, ShopKey::CONTACT, ShopKey::VAT_ID] {
+            shop.file.set(key, "Old");
+        }
+        shop.document.set(ShopKey::NAME, "New");
+        shop.document.set(ShopKey::CONTACT, "Old");
+        let findings = Vec::from_iter(judge_shop("east", &shop).into_iter().map(|it| it.finding));
+        assert_eq!(findings, ["name is New by the shop's settings, not the file's Old"]);
     }
 
     #[test]

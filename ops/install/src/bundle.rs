@@ -8,6 +8,7 @@ use crate::servers::{FolderTexts, ServerFolders};
 use anyhow::{Context as _, Result};
 use cluster::secrets::write_if_changed;
 use serde_json::{Value, json};
+use std::net::SocketAddr;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
@@ -69,12 +70,18 @@ fn command_line(server: &str, region: &str, flags: &str) -> String {
     }
 }
 
-/// Whether buyers connect to the server, which then needs ports below 1024.
+/// Whether browsers connect to the server, which then needs ports below 1024.
 fn is_public(server: &str, servers: &ServerFolders) -> bool {
     match server {
         "node" => !servers.contains_key("proxy"),
+        "arbiter" => console_port(&servers[server]).is_some_and(|port| port < 1024),
         _ => matches!(server, "proxy" | "edge"),
     }
+}
+
+fn console_port(arbiter: &FolderTexts) -> Option<u16> {
+    let config: Value = toml::from_str(arbiter.get("config.toml")?).ok()?;
+    Some(config["console"]["listen"].as_str()?.parse::<SocketAddr>().ok()?.port())
 }
 
 fn unit(server: &str, region: &str, servers: &ServerFolders) -> String {

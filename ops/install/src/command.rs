@@ -37,6 +37,9 @@ pub(crate) struct InstallationReport {
     pub(crate) copy_commands: Vec<String>,
     pub(crate) consoles: Vec<String>,
     console_token_file: PathBuf,
+    /// The address for the team, which needs no token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    console_url: Option<String>,
     pub(crate) webhook_urls: Vec<String>,
     /// The day on which the first certificate ends.
     certificates_end: String,
@@ -64,8 +67,13 @@ pub async fn run(
         false => ("key of the daily backups", "backup.key"),
     };
     output::line(format_args!("{what}: {home}/secrets/{name} (keep a copy on another machine)"));
-    output::line(format_args!("console: {}", report.consoles.join(", ")));
-    output::line(format_args!("console's token: in {}", report.console_token_file.display()));
+    if let Some(url) = &report.console_url {
+        output::line(format_args!("console: {url}"));
+    } else {
+        let (urls, token) = (report.consoles.join(", "), report.console_token_file.display());
+        output::line(format_args!("console: {urls} (set [console] for an ordinary address)"));
+        output::line(format_args!("console's token: in {token}"));
+    }
     output::line(format_args!("webhooks for Stripe: {}", report.webhook_urls.join(", ")));
     output::line(format_args!(
         "certificates: valid until {}. Run this command in the 60 days before, to renew them\n",
@@ -181,6 +189,7 @@ fn report(all: &Installation<'_>, steps: Vec<InstallationStep>) -> Result<Instal
         steps,
         consoles: arbiters.map(|site| file.url(site, PortPurpose::Console) + "/console").collect(),
         console_token_file: all.owner()?.file(all.home),
+        console_url: file.console.as_ref().map(|console| console.base_url().to_owned()),
         webhook_urls: shops.map(|shop| format!("{shop}/v1/webhooks/stripe")).collect(),
         certificates_end: end.context("the authority has no certificate")?.date().to_string(),
     })

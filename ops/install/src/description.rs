@@ -35,6 +35,7 @@ pub(crate) struct InstallationFile {
     pub(crate) regions: Vec<RegionDescription>,
     /// `[seller]` of all nodes.
     pub(crate) seller: Option<Table>,
+    pub(crate) console: Option<ConsoleDescription>,
     pub(crate) mail: Option<MailDescription>,
     pub(crate) dns: Option<ZoneDescription>,
     #[serde(default)]
@@ -61,6 +62,7 @@ pub(crate) struct SiteDescription {
     pub(crate) host: Spanned<NetworkHost>,
     pub(crate) listen: Option<IpAddr>,
     pub(crate) shop_listen: Option<IpAddr>,
+    pub(crate) console_listen: Option<IpAddr>,
     pub(crate) region: Option<Spanned<RegionName>>,
     #[serde(default)]
     pub(crate) arbiter: bool,
@@ -80,7 +82,10 @@ pub(crate) enum PortPurpose {
     NodeAdmin,
     NodePeer,
     Arbiter,
+    /// The arbiter's port for operators with a token.
     Console,
+    /// Its port for `[console]`.
+    ConsolePublic,
     Dns,
     EdgeAdmin,
     Postgres,
@@ -112,6 +117,12 @@ pub(crate) struct RegionDescription {
 pub(crate) enum ShopServer {
     Haproxy,
     Node,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ConsoleDescription {
+    pub(crate) url: Spanned<Url>,
 }
 
 /// The seller's PostgreSQL or Redis.
@@ -203,8 +214,27 @@ impl SiteDescription {
         self.shop_listen.or(loopback).unwrap_or(ALL_ADDRESSES)
     }
 
+    /// The address at which browsers reach the console.
+    pub(crate) fn console_address(&self) -> IpAddr {
+        self.console_listen.unwrap_or(self.shop_address())
+    }
+
     pub(crate) fn serves(&self, region: &RegionDescription) -> bool {
         self.region.as_ref().is_some_and(|name| name.get_ref() == region.name())
+    }
+}
+
+impl ConsoleDescription {
+    pub(crate) fn base_url(&self) -> &str {
+        self.url.get_ref().as_str().trim_end_matches('/')
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        self.url.get_ref().host_str().unwrap_or_default()
+    }
+
+    pub(crate) fn port(&self) -> u16 {
+        self.url.get_ref().port().unwrap_or(443)
     }
 }
 
@@ -256,6 +286,22 @@ impl InstallationFile {
         self.sites.iter().filter(|site| site.serves(region)).collect()
     }
 
+    /// `[console]`, if this site serves it.
+    pub(crate) fn console_of(&self, site: &SiteDescription) -> Option<&ConsoleDescription> {
+        self.console.as_ref().filter(|_| site.arbiter)
+    }
+
+    /// Whether the URLs of shop and console lead to one port of this site, at any address.
+    pub(crate) fn has_one_public_port(&self, site: &SiteDescription) -> bool {
+        let shop = self.region_of(site).and_then(|it| it.url.get_ref().port_or_known_default());
+        self.console_of(site).is_some_and(|console| shop == Some(console.port()))
+    }
+
+    /// Whether HAProxy passes the console's connections on, because they arrive with the buyers'.
+    pub(crate) fn is_console_behind_proxy(&self, site: &SiteDescription) -> bool {
+        self.has_one_public_port(site) && site.console_address() == site.shop_address()
+    }
+
     /// Whether there is one machine, whose servers reach each other on loopback. Its arbiter still
     /// records the machine's name, which later machines need.
     pub(crate) fn is_loopback_only(&self) -> bool {
@@ -296,6 +342,8 @@ impl InstallationFile {
             PortPurpose::NodePeer => (7400, 7400),
             PortPurpose::Arbiter => (7401, 7400),
             PortPurpose::Console => (9081, 9080),
+            PortPurpose::ConsolePublic if self.is_console_behind_proxy(site) => (8403, 8403),
+            PortPurpose::ConsolePublic => (self.console.as_ref().map_or(443, |it| it.port()), 8443),
             PortPurpose::Dns => (53, 5353),
             PortPurpose::EdgeAdmin => (9082, 9080),
             // Debian's packages start servers of their own on the usual ports.

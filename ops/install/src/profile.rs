@@ -56,6 +56,10 @@ pub(crate) fn text(installation: &Installation<'_>) -> Result<String> {
         "records_folder": "records",
     });
 
+    if let Some(console) = &file.console {
+        profile["console_url"] = json!(console.base_url());
+    }
+
     for (_, path) in file_keys(&mut profile) {
         if let Ok(relative) = Path::new(path.as_str()).strip_prefix(home.path()) {
             *path = relative.display().to_string();

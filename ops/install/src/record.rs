@@ -23,6 +23,9 @@ pub(crate) struct InstallationRecord {
     pub(crate) shops: BTreeMap<String, String>,
     /// The name that the edges answer.
     pub(crate) zone: Option<String>,
+    /// The console's host name, to which passkeys belong.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) console: Option<String>,
     /// The present arbiters by site.
     pub(crate) arbiters: BTreeMap<String, ArbiterAccess>,
     /// The members and regions with which the arbiters' log begins.
@@ -72,6 +75,7 @@ impl InstallationRecord {
             regions: file.regions.iter().map(|region| region.name().clone()).collect(),
             shops: file.sites.iter().filter_map(shop).collect(),
             zone: file.dns.as_ref().map(|dns| dns.zone.get_ref().to_string()),
+            console: file.console.as_ref().map(|console| console.name().to_owned()),
             arbiters: BTreeMap::new(),
             ..self.clone()
         };

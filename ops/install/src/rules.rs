@@ -44,6 +44,7 @@ pub(crate) fn check(
         let rule = "set `arbiter = true` at one, three or five sites, because a majority must run";
         return Err(source.mistake(offset, format!("{} arbiters: {rule}", arbiters.len())));
     }
+    check_console(source, file)?;
     check_ports(source, file)?;
     check_shared_settings(source, file)?;
     check_backup(source, file)?;
@@ -192,15 +193,49 @@ fn check_payments(
     Ok(())
 }
 
+fn check_console(source: &SourceText, file: &InstallationFile) -> Result<()> {
+    let Some(console) = &file.console else { return Ok(()) };
+    let (url, require) = (console.url.get_ref(), |is, rule| source.require(is, &console.url, rule));
+    let rule = "the chart has no public port for the console: with Helm, remove [console]";
+    require(!file.is_helm(), rule)?;
+    let rule = "must be like https://office.example.org: passkeys need https and a DNS name";
+    require(is_origin(url) && url.scheme() == "https" && url.domain().is_some(), rule)?;
+
+    let name = format!(".{}", console.name());
+    let is_in_zone = file.dns.iter().any(|dns| name.ends_with(&format!(".{}", dns.zone.get_ref())));
+    require(!is_in_zone, "the edges answer this zone with the shop: choose a name outside it")?;
+    let is_shop = file.regions.iter().any(|region| region.url.get_ref().host() == url.host());
+    let rule = "the shop has this host name: choose another, because browsers would send the \
+                team's sessions to the shop, whatever the port";
+    require(!is_shop, rule)?;
+
+    for site in file.sites.iter().filter(|site| file.has_one_public_port(site)) {
+        if file.is_console_behind_proxy(site) {
+            let has_proxy = |it: &RegionDescription| it.uses_https() && !it.has_tls_in_node();
+            let rule = "the shop has this port, and only HAProxy with TLS can share it: add \
+                        another port such as :8443, or give the site `shop_listen` and \
+                        `console_listen` with two addresses";
+            require(file.region_of(site).is_some_and(has_proxy), rule)?;
+        } else {
+            let addresses = [site.shop_address(), site.console_address()];
+            let rule = "set `shop_listen` and `console_listen` to two addresses of this machine";
+            source.require(addresses.iter().all(|it| !it.is_unspecified()), &site.name, rule)?;
+        }
+    }
+    Ok(())
+}
+
 fn used_ports(file: &InstallationFile, site: &SiteDescription) -> Vec<PortPurpose> {
     use PortPurpose as Port;
     let region = file.region_of(site);
-    let groups: [(bool, &[Port]); 6] = [
+    let has_own_address = file.has_one_public_port(site) && !file.is_console_behind_proxy(site);
+    let groups: [(bool, &[Port]); 7] = [
         (region.is_some(), &[Port::Shop, Port::Node, Port::NodeAdmin, Port::NodePeer]),
         (region.is_some_and(RegionDescription::uses_https), &[Port::Redirect, Port::Acme]),
         (region.is_some_and(|region| region.postgres.is_none()), &[Port::Postgres]),
         (region.is_some_and(|region| region.redis.is_none()), &[Port::Redis]),
         (site.arbiter, &[Port::Arbiter, Port::Console]),
+        (file.console_of(site).is_some() && !has_own_address, &[Port::ConsolePublic]),
         (site.edge.is_some(), &[Port::Dns, Port::EdgeAdmin]),
     ];
     groups.into_iter().filter(|(is_used, _)| *is_used).flat_map(|(_, it)| it).copied().collect()

@@ -18,6 +18,7 @@ use cluster::certificates::CertificateFiles;
 use cluster::edge_config::EdgeConfig;
 use cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
 use cluster::read_secret;
+use ipnet::IpNet;
 use operator::sandbox::SandboxBeacon;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +30,8 @@ const SHOP_PEM: &str = "public.pem";
 /// The same in a pod, from the chart's `proxy.certificateSecret`.
 const POD_CERTIFICATE: &str = "/etc/boxoffice-public/tls.crt";
 const POD_KEY: &str = "/etc/boxoffice-public/tls.key";
+/// The console's certificate and key, from the same script.
+const CONSOLE_PEM: &str = "console-public.pem";
 
 /// Texts by file name.
 pub(crate) type FolderTexts = BTreeMap<String, String>;
@@ -94,7 +97,8 @@ impl SiteConfigurator<'_> {
         let mut folder = FolderTexts::new();
         for (key, path) in file_keys(&mut config) {
             let arrives_later = key.starts_with("public-tls-")
-                && matches!(path.as_str(), SHOP_PEM | POD_CERTIFICATE | POD_KEY);
+                && matches!(path.as_str(), SHOP_PEM | POD_CERTIFICATE | POD_KEY)
+                || key.starts_with("console-") && path == CONSOLE_PEM;
             if arrives_later || path.as_str() == SYSTEM_AUTHORITY_FILE {
                 continue;
             }
@@ -182,7 +186,10 @@ impl SiteConfigurator<'_> {
         let changes = json!({
             "disks": disks,
             "public": { "base_url": region.base_url(), "tls": public_tls },
-            "admin": { "tls": server_tls(&tls) },
+            "admin": {
+                "tls": server_tls(&tls),
+                "accept_members": file.console.as_ref().map(|_| true),
+            },
             "payments": payments,
             "seller": file.seller,
             "mail": mail,
@@ -253,7 +260,23 @@ impl SiteConfigurator<'_> {
             heartbeat_ms: None,
         }
         .text()?;
-        Ok(toml::from_str(&text)?)
+        let console = self.file.console_of(self.site).map(|console| {
+            let is_behind_proxy = self.file.is_console_behind_proxy(self.site);
+            json!({
+                "url": console.base_url(),
+                "listen": self.console_listen(),
+                "certificate_file": CONSOLE_PEM,
+                "key_file": CONSOLE_PEM,
+                "trusted_proxies": is_behind_proxy.then_some([IpNet::from(LOOPBACK)]),
+            })
+        });
+        changed(&text, json!({ "console": console }))
+    }
+
+    fn console_listen(&self) -> SocketAddr {
+        let is_behind_proxy = self.file.is_console_behind_proxy(self.site);
+        let address = if is_behind_proxy { LOOPBACK } else { self.site.console_address() };
+        SocketAddr::new(address, self.port(PortPurpose::ConsolePublic))
     }
 
     /// A `[[region]]` of an edge or a proxy, with the ports of all nodes.
@@ -286,6 +309,12 @@ impl SiteConfigurator<'_> {
         }
         if region.uses_https() {
             haproxy["redirect_port"] = json!(self.port(PortPurpose::Redirect));
+        }
+        if let Some(console) = &self.file.console
+            && self.file.is_console_behind_proxy(self.site)
+        {
+            let address = self.console_listen();
+            haproxy["console"] = json!({ "name": console.name(), "address": address });
         }
         json!({ "state_folder": self.data_folder("proxy"), "haproxy": haproxy, "region": [served] })
     }

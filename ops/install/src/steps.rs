@@ -2,11 +2,14 @@
 
 use crate::credentials::Installation;
 use crate::description::{PortPurpose, SiteDescription};
+use crate::host::LOOPBACK;
 use crate::record::InstallationRecord;
 use serde::Serialize;
 use std::fmt;
 use std::net::IpAddr;
 use std::path::Path;
+
+const HOOK: &str = "/usr/local/sbin/boxoffice-deploy-certificate";
 
 #[derive(Debug, Serialize)]
 pub(crate) struct InstallationStep {
@@ -69,11 +72,20 @@ pub(crate) fn plan(
         if new_zone.is_some() || before.shops.get(site.name()) != record.shops.get(site.name()) {
             steps.extend(certbot(installation, site));
         }
+        // The first arbiter's renewals by HTTP fail once the name leads to others too.
+        let has_grown = before.arbiters.len() == 1 && record.arbiters.len() > 1;
+        let is_new = !before.arbiters.contains_key(site.name());
+        if is_new || has_grown || before.console != record.console {
+            steps.extend(console_certbot(installation, site));
+        }
     }
     steps.extend(before.sites.difference(&record.sites).map(|site| InstallationStep {
         site: Some(site.clone()),
         command: "# stop its servers, and delete /etc/boxoffice-*".to_owned(),
     }));
+    if record.console.is_some() && before.console != record.console {
+        steps.push(here("team invite your-name --role admin".to_owned()));
+    }
     steps
 }
 
@@ -126,14 +138,10 @@ fn delegation(installation: &Installation<'_>, zone: &str) -> InstallationStep {
 fn certbot(installation: &Installation<'_>, site: &SiteDescription) -> Option<InstallationStep> {
     let file = installation.file;
     let region = file.region_of(site).filter(|region| region.uses_https() && !file.is_helm())?;
-    let (name, port) = (region.url.get_ref().domain()?, file.port(site, PortPurpose::Acme));
+    let name = region.url.get_ref().domain()?;
     // A challenge over HTTP may arrive at any machine that has the name.
     let command = match file.dns.is_none() && file.sites_of(region).len() == 1 {
-        true => format!(
-            "certbot certonly --standalone --http-01-address 127.0.0.1 --http-01-port {port} \
-             --key-type ecdsa --elliptic-curve secp256r1 \
-             --deploy-hook /usr/local/sbin/boxoffice-deploy-certificate -d {name}"
-        ),
+        true => certbot_command((LOOPBACK, file.port(site, PortPurpose::Acme)), HOOK, name),
         false => {
             let zone = installation.record.zone.as_deref().filter(|zone| *zone != name);
             let names = zone.map_or(name.to_owned(), |zone| format!("{name} and {zone}"));
@@ -141,6 +149,35 @@ fn certbot(installation: &Installation<'_>, site: &SiteDescription) -> Option<In
         }
     };
     Some(InstallationStep { site: Some(site.name().to_owned()), command })
+}
+
+fn console_certbot(
+    installation: &Installation<'_>,
+    site: &SiteDescription,
+) -> Option<InstallationStep> {
+    let file = installation.file;
+    let (name, hook) = (file.console_of(site)?.name(), format!("{HOOK} --console"));
+    // A shop with TLS has port 80 of its address, and passes challenges for any name on.
+    let shop = file.region_of(site).filter(|_| site.console_address() == site.shop_address());
+    let challenges = match shop {
+        Some(shop) => shop.uses_https().then(|| (LOOPBACK, file.port(site, PortPurpose::Acme))),
+        None => Some((site.console_address(), 80)),
+    };
+    let command = match challenges.filter(|_| installation.record.arbiters.len() == 1) {
+        Some(listen) => certbot_command(listen, &hook, name),
+        None => {
+            format!("# get a certificate for {name} by a DNS challenge, with the hook `{hook}`")
+        }
+    };
+    Some(InstallationStep { site: Some(site.name().to_owned()), command })
+}
+
+fn certbot_command((address, port): (IpAddr, u16), hook: &str, name: &str) -> String {
+    format!(
+        "certbot certonly --standalone --http-01-address {address} --http-01-port {port} \
+         --key-type ecdsa --elliptic-curve secp256r1 --deploy-hook {} -d {name}",
+        quote(hook)
+    )
 }
 
 fn quote_path(path: &Path) -> String {

@@ -2,6 +2,7 @@
 
 mod alerts;
 mod backups;
+mod console;
 mod wallets;
 
 use crate::command::{EXAMPLE, InstallationReport, initialize};
@@ -105,7 +106,7 @@ fn full_example() -> String {
 fn one_machine_opens_only_the_shop_and_has_its_own_databases() {
     let seller = SellerFolder::new();
     let report = seller.init(EXAMPLE);
-    assert!(EXAMPLE.lines().count() <= 30);
+    assert!(EXAMPLE.lines().count() <= 33);
     assert_eq!(report.consoles, ["https://127.0.0.1:9081/console"]);
     assert_eq!(report.webhook_urls, ["https://tickets.example.org/v1/webhooks/stripe"]);
 
@@ -154,11 +155,11 @@ fn a_mistake_is_named_with_its_line_and_nothing_is_written() {
         ("https://tickets", "https://$(id)", "16: must be like"),
         ("# stripe = { key_file = \"", "stripe = { key_file = \"no-", "20: cannot read"),
         ("# node.", "node.seller_webhook.secret_file = 'none' #", "22: cannot read"),
-        ("# [dns]", "[dns]\nzone = 'west.internal' #", "34: the edges answer"),
-        ("'west-1'", "'east-1'", "32: another site has this name"),
-        ("'west.internal'", "'localhost'", "33: other machines cannot reach"),
-        ("arbiter = true", "", "42: 2 arbiters"),
-        ("['a.south']", "['a.west']", "47: west has the same database or Redis"),
+        ("# [dns]", "[dns]\nzone = 'west.internal' #", "37: the edges answer"),
+        ("'west-1'", "'east-1'", "35: another site has this name"),
+        ("'west.internal'", "'localhost'", "36: other machines cannot reach"),
+        ("arbiter = true", "", "45: 2 arbiters"),
+        ("['a.south']", "['a.west']", "50: west has the same database or Redis"),
     ] {
         let refusal = seller.refusal(three_regions().replacen(right, wrong, 1));
         assert!(refusal.contains(&format!("shop.toml:{expected}")), "{wrong}: {refusal}");
@@ -279,7 +280,7 @@ fn changes_that_lose_data_and_the_home_of_a_trial_are_refused() {
     let (seller, text) = (SellerFolder::new(), three_regions());
     seller.init(&text);
     assert!(seller.refusal(EXAMPLE).contains(":15: region west is missing"));
-    assert!(seller.refusal(text.replace("west.internal", "w")).contains(":33: this arbiter must"));
+    assert!(seller.refusal(text.replace("west.internal", "w")).contains(":36: this arbiter must"));
     assert!(seller.refusal(text.replace("-1'", "-2'")).contains("keep most of the arbiters"));
     assert!(seller.refusal(text.replace("systemd", "compose")).contains("target is \"systemd\""));
 
@@ -350,6 +351,8 @@ fn the_seller_s_text_stays_text() {
         seller.home = ClusterHome::new(Some(seller.folder.path().join("it's $x"))).unwrap();
         let file = full_example()
             .replace("systemd", target)
+            .replace("[console]", "")
+            .replace("url = \"https://office", "#")
             .replace("\"east-1\"", "'east'\narbiter_host = 'arbiter.example.org'")
             .replace("\"Tickets <tickets@example.org>\"", &json!(text).to_string());
         assert!(seller.init(file).steps[0].command.contains(r"it'\''s $x/sites/east'/"));
@@ -365,14 +368,15 @@ fn the_seller_s_text_stays_text() {
 }
 
 #[test]
-fn the_guide_sells_a_ticket_after_ten_commands_and_one_edited_file() {
-    let (first, _) = GUIDE.split_once("## The console").unwrap();
+fn the_guide_invites_the_owner_after_ten_commands_and_one_edited_file() {
+    let (first, _) = GUIDE.split_once("## After the first ticket").unwrap();
     let blocks = first.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0);
     let commands = blocks.collect::<String>().replace("\\\n    ", "");
     assert!(commands.lines().count() <= 10 && !commands.contains([';', '&', '|']), "{commands}");
     assert_eq!(commands.matches("editor ").count(), 1);
-    assert!(commands.contains("boxoffice concert create") && commands.ends_with(" status\n"));
-    for step in SellerFolder::new().steps(EXAMPLE) {
+    assert!(commands.ends_with(" --role admin\n"));
+    for step in SellerFolder::new().steps(&console::with_console(EXAMPLE)) {
+        let step = step.replace("here: boxoffice --home H", "boxoffice");
         let command = step.replace("at east-1: ", "").replace("H/", "~/.local/share/boxoffice/");
         assert!(commands.contains(&command), "{command}");
     }

@@ -67,7 +67,10 @@ copy_files() {
         fi
     done
     for file in "$config"/*; do
-        [ -e "$server/${file##*/}" ] || [ "${file##*/}" = public.pem ] || rm "$file"
+        case ${file##*/} in
+            public.pem | console-public.pem) ;;
+            *) [ -e "$server/${file##*/}" ] || rm "$file" ;;
+        esac
     done
 }
 

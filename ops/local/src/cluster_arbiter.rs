@@ -14,6 +14,9 @@ const READY_WITHIN: Duration = Duration::from_secs(30);
 pub struct ClusterArbiter {
     /// Its raft id and URLs, as in `cluster.json`.
     pub member: ArbiterAccess,
+    /// Its console for members, `http://localhost:PORT`. Programs of another build have none.
+    #[doc(hidden)]
+    pub console_url: Option<String>,
     process: ManagedProcess,
 }
 
@@ -34,7 +37,8 @@ impl DerefMut for ClusterArbiter {
 impl ClusterArbiter {
     /// Creates the arbiter without starting it.
     pub(crate) fn new(member: ArbiterAccess, config: PathBuf) -> Self {
-        Self { member, process: ManagedProcess::new("quota-arbiter", "arbiter", config) }
+        let process = ManagedProcess::new("quota-arbiter", "arbiter", config);
+        Self { member, console_url: None, process }
     }
 
     /// Starts an arbiter. `env` is added to the inherited environment.

@@ -62,6 +62,9 @@ pub struct SharedServerSettings {
     pub capacity: Option<RegionCapacity>,
     /// Leave out `[beacon]` and `[gate]`, for programs of a build that may not know them.
     pub omits_new_sections: bool,
+    /// Nodes accept the members of the team.
+    #[doc(hidden)]
+    pub accepts_members: bool,
     /// Further lines for the nodes' section `[payments]`, each with its line break.
     pub payment_keys: String,
     /// Further TOML sections for the nodes. A `[beacon]` or `[gate]` replaces the usual one.
@@ -131,6 +134,17 @@ pub struct ArbiterPlan {
     pub hosts: Vec<IpAddr>,
     /// Start empty and wait until an operator adds this arbiter.
     pub join: bool,
+    /// Port of the console with plain HTTP, on 127.0.0.1.
+    #[doc(hidden)]
+    pub console_listen: Option<SocketAddr>,
+}
+
+impl ArbiterPlan {
+    /// The console's address in a browser.
+    #[doc(hidden)]
+    pub fn console_url(&self) -> Option<String> {
+        self.console_listen.map(|listen| format!("http://localhost:{}", listen.port()))
+    }
 }
 
 impl ClusterPlan {
@@ -189,7 +203,8 @@ impl ClusterPlan {
         };
         self.arbiters.push(member.clone());
         let hosts = vec![peer_listen.ip()];
-        ArbiterPlan { name, member, peer_listen, operator_listen, hosts, join: false }
+        let (join, console_listen) = (false, None);
+        ArbiterPlan { name, member, peer_listen, operator_listen, hosts, join, console_listen }
     }
 
     /// Returns an arbiter's configuration, and issues the certificate that it names.
@@ -197,9 +212,12 @@ impl ClusterPlan {
         let role = CertificateRole::Arbiter(arbiter.member.id);
         let file = self.home.channel_tokens();
         let channels = if file.exists() { std::fs::read_to_string(file)? } else { String::new() };
-        let mut persons = String::new();
+        let mut access = String::new();
         for person in PersonToken::read_all(&self.home)? {
-            persons += &person.arbiter_entry().to_toml("operators.tokens")?;
+            access += &person.arbiter_entry().to_toml("operators.tokens")?;
+        }
+        if let Some((url, listen)) = arbiter.console_url().zip(arbiter.console_listen) {
+            access += &format!("[console]\nurl = \"{url}\"\nlisten = \"{listen}\"\n\n");
         }
         ArbiterConfig {
             id: arbiter.member.id,
@@ -215,7 +233,7 @@ impl ClusterPlan {
             heartbeat_ms: self.settings.heartbeat_ms,
         }
         .text()
-        .map(|text| text.replace("[cluster]\n", &(persons + "[cluster]\n")) + &channels)
+        .map(|text| text.replace("[cluster]\n", &(access + "[cluster]\n")) + &channels)
     }
 
     /// Returns a node's configuration, and issues the certificate that it names.
@@ -256,6 +274,10 @@ impl ClusterPlan {
             capacity: settings.capacity,
         }
         .text_with_redis_timeout(settings.redis_timeout_ms)?;
+        let text = match settings.accepts_members {
+            true => text.replace("[admin]\n", "[admin]\naccept_members = true\n"),
+            false => text,
+        };
         let text = text.replace("[postgres]\n", &(self.operators(&region.name)? + "[postgres]\n"));
         let payments = format!("[payments]\n{}", settings.payment_keys);
         Ok(text.replace("[payments]\n", &payments) + &settings.extra_config)
@@ -313,6 +335,7 @@ impl ClusterPlan {
             operator_certificate: self.operator.clone(),
             arbiter_token_file: self.operator.as_ref().map(|_| self.secrets.arbiter_token.clone()),
             arbiter_ca_file: None,
+            console_url: None,
             sandbox: Some(SandboxAccess::of(self.sandbox_url.clone(), &self.secrets)),
             stripe: None,
             mail_viewer: None,

@@ -206,6 +206,7 @@ impl TestCluster {
             autonomy_ms: spec.autonomy_ms,
             heartbeat_ms: spec.heartbeat_ms,
             omits_new_sections: programs.is_some(),
+            accepts_members: programs.is_none(),
             ..Default::default()
         };
         // Programs of another build may not know roles.
@@ -309,7 +310,12 @@ impl TestCluster {
     pub(crate) async fn plan_arbiter(&self, plan: &mut ClusterPlan) -> Result<ArbiterPlan> {
         let (id, peer_listen) = (plan.arbiters.len() as u64 + 1, free_address()?);
         let route = self.open_route(&arbiter_name(id), peer_listen).await?;
-        Ok(plan.add_arbiter(id, route, peer_listen, free_address()?))
+        let mut arbiter = plan.add_arbiter(id, route, peer_listen, free_address()?);
+        if plan.settings.accepts_members {
+            let address = std::net::Ipv4Addr::LOCALHOST;
+            arbiter.console_listen = Some((address, crate::servers::free_port(address)?).into());
+        }
+        Ok(arbiter)
     }
 
     pub(crate) fn start_arbiter(
@@ -319,6 +325,7 @@ impl TestCluster {
     ) -> Result<()> {
         let file = plan.write_arbiter(arbiter)?;
         let mut started = ClusterArbiter::new(arbiter.member.clone(), file);
+        started.console_url = arbiter.console_url();
         started.programs.clone_from(&self.programs);
         started.start_again(self.arbiter_env)?;
         self.register_caller(started.pid(), &arbiter.name);

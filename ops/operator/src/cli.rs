@@ -26,6 +26,9 @@ pub enum OperatorCommand {
     Alerts(crate::alerts::AlertsArgs),
     /// Manage concerts: create, import, list, change, pause, cancel, settle, archive
     Concert(crate::concert::ConcertArgs),
+    /// Show and change the seller's name, logo, colour, legal links and languages
+    #[doc(hidden)]
+    Shop(crate::shop::ShopArgs),
     /// Import seat maps, show the seats of a concert, and move them between tiers
     Seats(crate::seats::SeatsArgs),
     /// Export and revoke personal codes
@@ -79,6 +82,9 @@ pub enum OperatorCommand {
     /// Find, admit and count guests at the entrance, and sign phones in
     #[doc(hidden)]
     Door(crate::door::DoorArgs),
+    /// Invite people to the console, change their roles, and remove them
+    #[doc(hidden)]
+    Team(crate::team::TeamArgs),
     /// Show refunds that have not arrived, and resolve those that failed
     Refund(crate::refund::OpenRefundArgs),
     /// Show the messages to the seller's own system, and send them again
@@ -102,6 +108,7 @@ impl OperatorCommand {
             Self::Dashboard(args) => crate::dashboard::run(context, args).await,
             Self::Alerts(args) => crate::alerts::run(context, args).await,
             Self::Concert(args) => crate::concert::run(context, args).await,
+            Self::Shop(args) => crate::shop::run(context, args).await,
             Self::Seats(args) => crate::seats::run(context, args).await,
             Self::Codes(args) => crate::codes::run(context, args).await,
             Self::Door(args) => crate::door::run(context, args).await,
@@ -114,6 +121,7 @@ impl OperatorCommand {
             Self::Backup(args) => crate::backup::run(context, args).await,
             Self::Keys(args) => crate::keys::run(context, args).await,
             Self::Certificate(args) => crate::certificate::run(context, args).await,
+            Self::Team(args) => crate::team::run(context, args).await,
             Self::Token(args) => crate::token::run(context, args),
             Self::Upgrade(args) => crate::legacy::run(context, args).await,
             Self::Plan(args) => crate::plan::run(context, args).await,

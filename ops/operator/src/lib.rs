@@ -46,9 +46,14 @@ pub mod refund;
 pub mod region;
 pub mod seats;
 pub mod settlement;
+#[doc(hidden)]
+pub mod shop;
 pub mod status;
+#[doc(hidden)]
+pub mod team;
 pub mod ticket;
 mod ticket_copies;
+mod ticket_import;
 mod ticket_issue;
 pub mod ticket_refund;
 mod ticket_seats;

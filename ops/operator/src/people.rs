@@ -164,12 +164,7 @@ async fn find_person(
     let mut person = PersonRequest { users: users.iter().copied().collect(), email };
     let data: RegionAnswers<PersonalData> =
         ask_regions(cluster, "/v1/people/export", &person).await?;
-    // Anybody can have typed the address of an unconfirmed entry.
-    let listed = data.answered.values().flat_map(|data| &data.waiting_list_entries);
-    let confirmed = listed.filter(|entry| entry["state"] != "unconfirmed");
-    let contacts = data.answered.values().flat_map(|data| &data.contacts).chain(confirmed);
-    users
-        .extend(contacts.filter_map(|contact| contact["user_hash"].as_str()?.parse::<Uuid>().ok()));
+    users.extend(data.answered.values().flat_map(PersonalData::users));
     if users.len() == person.users.len() {
         return Ok((person, data));
     }

@@ -6,6 +6,7 @@
 use crate::legacy::ticket_check::LegacyTicketCheck;
 use crate::order::{VoidTicketArgs, void_tickets};
 use crate::ticket_copies::{self, RefundCopyArgs};
+use crate::ticket_import::{self, GuestListArgs};
 use crate::ticket_issue::{self, IssueArgs};
 use crate::ticket_refund::{self, RefundArgs};
 use crate::{CommandContext, CommandFailure, output};
@@ -28,6 +29,8 @@ enum TicketSubcommand {
     Check(CheckArgs),
     /// Issue tickets for a guest or at the box office, as a PDF file
     Issue(Box<IssueArgs>),
+    /// Issue free tickets for the guests in a CSV or .xlsx file, after a preview
+    Import(GuestListArgs),
     /// Refund an order, some of its tickets, or an amount
     Refund(RefundArgs),
     /// Void and refund one ticket of a region that was written off
@@ -55,6 +58,7 @@ pub async fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
     match args.command {
         TicketSubcommand::Check(args) => check_code(context, &args),
         TicketSubcommand::Issue(args) => ticket_issue::run(context, *args).await,
+        TicketSubcommand::Import(args) => ticket_import::run(context, args).await,
         TicketSubcommand::Refund(args) => ticket_refund::run(context, args).await,
         TicketSubcommand::RefundCopy(args) => ticket_copies::refund(context, args).await,
         TicketSubcommand::Void(args) => void_tickets(context, args).await,

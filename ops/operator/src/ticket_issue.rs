@@ -212,7 +212,7 @@ async fn write_invoice(
     let Some(number) = number else { return Ok(None) };
     if number == IssueRequest::INVOICE_PENDING {
         bail!(
-            "it has no number yet. Check that the nodes have `name` and `address` in [seller], and \
+            "it has no number yet. Check that the seller has `name` and `address`, and \
              repeat the command as said above, with another --output"
         );
     }

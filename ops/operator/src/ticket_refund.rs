@@ -9,6 +9,7 @@ use cluster::ClusterFile;
 use cluster::client::{AdminClient, ErrorAnswer};
 use region_api::wire::{
     OrderHistory, OrderStep, RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest,
+    RefundPreview, RefundPreviewRequest,
 };
 use region_api::{ConcertName, Money, OrderNumber};
 use reqwest::StatusCode;
@@ -63,8 +64,16 @@ pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
              once and are for sale again."
         ),
     };
-    confirmation.ask(&what, concert.as_str())?;
     let ticket_numbers = (!tickets.is_empty()).then_some(tickets);
+    // Earlier releases have no preview, and neither has a number without check letters.
+    let path = format!("/v1/concerts/{concert}/orders/{order}/refund-preview");
+    let request = RefundPreviewRequest { ticket_numbers: ticket_numbers.clone() };
+    let preview = region.post::<RefundPreview>(&path, &request).await.ok();
+    if let Some(preview) = preview.filter(|_| amount.is_none()) {
+        preview.explain().iter().for_each(output::note);
+        output::note(format_args!("{} goes back.", preview.amount));
+    }
+    confirmation.ask(&what, concert.as_str())?;
     if let Some(amount) = amount {
         let request_id = request_id.unwrap_or_else(Uuid::new_v4);
         let body = RefundAmountRequest { request_id, entry, ticket_numbers, amount, reason };
@@ -87,7 +96,10 @@ pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
         output::line(format_args!(
             "✓ refunded tickets: {}; {}",
             answer.tickets,
-            crate::box_office::describe_refund(money, answer.paid_by)
+            crate::box_office::describe_refund(
+                preview.map_or(money, |it| it.amount),
+                answer.paid_by
+            )
         ));
     }
     Ok(())

@@ -23,15 +23,16 @@ SELECT concert_id, entry, user_hash, '', first_name || ' ' || last_name,
        'buyer' || n || '@example.org', 'en'
 FROM sample;
 
-INSERT INTO contact_word (concert_id, entry, user_hash, word, all_words, sold_at)
+INSERT INTO order_word (concert_id, entry, user_hash, word, all_words, sold_at)
 SELECT concert_id, entry, user_hash, unnest(ARRAY[first_name, last_name]),
        ' ' || least(first_name, last_name) || ' ' || greatest(first_name, last_name), sold_at
 FROM (SELECT * FROM sample OFFSET 0) once;
 
 INSERT INTO order_summary (concert_id, entry, region, sold_at, number, tier, currency, paid_by,
-                           tickets, refunded_tickets, paid, refunded, owed, disputed, shares)
+                           tickets, refunded_tickets, paid, refunded, owed, disputed, shares,
+                           has_words)
 SELECT concert_id, entry, 'east', sold_at, 'EAST-0-1-' || n || '-BCDF', 'A', 'EUR', 'provider',
-       1, 0, 1000, 0, 0, 0, '[]'
+       1, 0, 1000, 0, 0, 0, '[]', true
 FROM sample;
 
 INSERT INTO revenue (concert_id, day, tier, category, code, currency, orders, tickets,

@@ -5,7 +5,7 @@ use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::{AdminClient, ErrorAnswer};
-use region_api::seat_map::{SeatMapList, SeatMapSummary, SeatPlan};
+use region_api::seat_map::{HallName, SeatMapList, SeatMapSummary, SeatPlan};
 use region_api::wire::TierDefinition;
 use region_api::{RegionName, SeatMap, SeatMapId, SeatSet};
 pub use table_files::seats::seat_names::{short_names, short_numbers, spaces_of};
@@ -25,6 +25,16 @@ impl SeatMapStore<'_> {
             return ArbiterClient::of(self.cluster)?.put_seat_map(map).await;
         }
         self.node()?.put(&format!("/v1/seat-maps/{}", map.id()), map.plan()).await
+    }
+
+    /// Names a stored map. An empty name removes it.
+    #[doc(hidden)]
+    pub async fn rename(self, id: SeatMapId, name: String) -> Result<HallName> {
+        let (path, body) = (format!("/v1/seat-maps/{id}/name"), HallName { name });
+        if !self.cluster.arbiters.is_empty() {
+            return ArbiterClient::of(self.cluster)?.put(&path, &body).await;
+        }
+        self.node()?.put(&path, &body).await
     }
 
     pub async fn list(self) -> Result<SeatMapList> {

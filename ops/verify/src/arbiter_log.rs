@@ -295,6 +295,14 @@ pub enum LoggedOrder {
         /// The map.
         map: SeatMap,
     },
+    /// Names a seat map.
+    #[doc(hidden)]
+    NameSeatMap {
+        /// The map.
+        map: region_api::SeatMapId,
+        /// Empty for none.
+        name: String,
+    },
     /// Moves unallocated seats to a tier, or takes them out of sale.
     MoveSeats {
         /// Concert name.
@@ -302,6 +310,12 @@ pub enum LoggedOrder {
         /// The seats, and where they go.
         moved: SeatMove,
     },
+    /// Changes the team; changes no quota.
+    #[doc(hidden)]
+    Team(Value),
+    /// Changes the shop's settings; changes no quota.
+    #[doc(hidden)]
+    ChangeShop(Value),
     /// Sets the address of an arbiter.
     PutMember {
         /// Raft id.

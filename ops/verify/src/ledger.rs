@@ -58,6 +58,7 @@ impl LedgerSums {
             LedgerKind::Release => self.release += tickets,
             LedgerKind::Sell => self.sell += tickets,
             LedgerKind::Refund => self.refund += tickets,
+            LedgerKind::Unseat | LedgerKind::Reseat => {}
         }
     }
     fn held(&self) -> i64 {

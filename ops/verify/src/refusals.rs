@@ -70,7 +70,8 @@ struct ReplayedStock {
 
 impl ReplayedStock {
     fn apply(&mut self, row: &LedgerRow) {
-        let adds = matches!(row.kind, LedgerKind::Grant | LedgerKind::Release | LedgerKind::Refund);
+        use LedgerKind::{Grant, Refund, Release, Unseat};
+        let adds = matches!(row.kind, Grant | Release | Refund | Unseat);
         self.tickets += i64::from(if adds { row.tickets } else { -row.tickets });
         for run in row.seats.iter().flat_map(SeatSet::runs) {
             let seats = self.seats.get_or_insert_default();

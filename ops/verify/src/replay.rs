@@ -211,6 +211,7 @@ impl LogReplay {
                 if self.settling.contains(concert) => {}
             LoggedOrder::AdvanceSettlement(request) => self.advance_settlement(request, at_ms),
             LoggedOrder::PutSeatMap { map } => self.put_seat_map(map, at_ms),
+            LoggedOrder::NameSeatMap { map, name } => drop(self.seat_maps.rename(map, name)),
             LoggedOrder::MoveSeats { concert, moved } => self.move_seats(*concert, moved),
             LoggedOrder::Quota(QuotaCommand::SetTotal { pool, from, to }) => {
                 self.set_total(pool, SetTotalRequest { from: *from, to: *to })
@@ -257,6 +258,8 @@ impl LogReplay {
             | LoggedOrder::PauseConcert { .. }
             | LoggedOrder::Rebalance { .. }
             | LoggedOrder::Transfer { .. }
+            | LoggedOrder::Team(_)
+            | LoggedOrder::ChangeShop(_)
             | LoggedOrder::PutMember { .. }
             | LoggedOrder::RevokeKey { .. }
             | LoggedOrder::SetHashKey { .. }

@@ -139,7 +139,8 @@ impl SeatReplay {
             LedgerKind::Hold => [free, held],
             LedgerKind::Release => [held, free],
             LedgerKind::Sell => [held, sold],
-            LedgerKind::Refund => [sold, free],
+            LedgerKind::Refund | LedgerKind::Unseat => [sold, free],
+            LedgerKind::Reseat => [free, sold],
         };
         let [from, to] = states.map(|state| SeatPlace(state.map(|state| (tier, state))));
         let mut first_wrong = None;
@@ -218,6 +219,7 @@ pub fn invariant_seat_ledger(books: &ConcertBooks, problems: &mut ProblemList) {
 /// Checks that each order has adjacent seats: all its ledger rows and tickets have the seats that
 /// follow its first one, and a refund frees the seats of the refunded tickets.
 /// Rows before the last hold of an order with exchanges may have another run of its length.
+/// Once staff have changed seats, an order's tickets have those that the ledger has left to it.
 pub fn invariant_seats_of_orders(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_seats_of_orders";
     let place = books.label();
@@ -226,6 +228,7 @@ pub fn invariant_seats_of_orders(books: &ConcertBooks, problems: &mut ProblemLis
     // By entry: the seats that the ledger has refunded, and those of the refunded tickets.
     let mut refunded: BTreeMap<i64, [SeatSet; 2]> = BTreeMap::new();
 
+    let reseated = check_reseated_orders(books, |detail| problems.add(INVARIANT, &place, detail));
     let last_hold: HashMap<i64, i64> =
         books.holds().map(|(entry, row)| (entry, row.ledger_id)).collect();
     for row in &books.ledger {
@@ -238,7 +241,7 @@ pub fn invariant_seats_of_orders(books: &ConcertBooks, problems: &mut ProblemLis
         if row.kind == LedgerKind::Refund {
             let [in_ledger, _] = refunded.entry(order.entry).or_default();
             *in_ledger = in_ledger.union(&moved);
-        } else if moved != ordered && !was_exchanged {
+        } else if moved != ordered && !was_exchanged && !is_change_of_seats(row) {
             let (id, entry) = (row.ledger_id, order.entry);
             let detail = format!(
                 "ledger row {id} has the seats {}, but its entry {entry} has {}",
@@ -254,7 +257,7 @@ pub fn invariant_seats_of_orders(books: &ConcertBooks, problems: &mut ProblemLis
         let position = usize::from(ticket.number.unsigned_abs()).saturating_sub(1);
         let expected = seats_of(order).iter().nth(position);
         let seat = SeatSet::from_iter(ticket.seat);
-        if ticket.seat != expected {
+        if ticket.seat != expected && !reseated.contains(&order.entry) {
             let (id, number, entry) = (ticket.ticket_id, ticket.number, order.entry);
             let detail = format!(
                 "ticket {id} has the seat {}, but number {number} of entry {entry} has {}",
@@ -278,6 +281,38 @@ pub fn invariant_seats_of_orders(books: &ConcertBooks, problems: &mut ProblemLis
         );
         problems.add(INVARIANT, &place, detail);
     }
+}
+
+fn is_change_of_seats(row: &LedgerRow) -> bool {
+    matches!(row.kind, LedgerKind::Unseat | LedgerKind::Reseat)
+}
+
+/// Returns the entries of the orders whose seats were changed after the sale.
+fn check_reseated_orders(books: &ConcertBooks, mut report: impl FnMut(String)) -> HashSet<i64> {
+    let changes = books.ledger.iter().filter(|row| is_change_of_seats(row));
+    let mut orders: BTreeMap<i64, (SeatSet, Vec<u32>)> =
+        changes.filter_map(|row| Some((row.entry?, Default::default()))).collect();
+    for row in &books.ledger {
+        let order = row.entry.and_then(|entry| orders.get_mut(&entry));
+        let Some(((sold, _), seats)) = order.zip(row.seats.as_ref()) else { continue };
+        match row.kind {
+            LedgerKind::Sell | LedgerKind::Reseat => *sold = sold.union(seats),
+            LedgerKind::Refund | LedgerKind::Unseat => *sold = sold.difference(seats),
+            _ => {}
+        }
+    }
+    for ticket in books.tickets.iter().filter(|ticket| ticket.refund_id.is_none()) {
+        orders.entry(ticket.entry).and_modify(|(_, seats)| seats.extend(ticket.seat));
+    }
+
+    for (entry, (sold, of_tickets)) in &mut orders {
+        of_tickets.sort_unstable();
+        if !sold.iter().eq(of_tickets.iter().copied()) {
+            let sold = quote(sold);
+            report(format!("entry {entry} has the seats {sold}, but its tickets {of_tickets:?}"));
+        }
+    }
+    orders.into_keys().collect()
 }
 
 fn seats_of(order: &ReservationRow) -> SeatSet {

@@ -69,7 +69,7 @@ pub(crate) fn audit_seats(
     };
     SeatAudit {
         tiers: account_for_seats(all, history.map(|history| &history.after)),
-        proven: Some("no seat is sold twice, and every order has adjacent seats".to_owned()),
+        proven: Some("no seat is sold twice, and every order was sold adjacent seats".to_owned()),
         not_proven: moving.into_iter().flatten().map(describe).collect(),
     }
 }

@@ -216,6 +216,24 @@ impl Sale {
 }
 
 #[test]
+fn a_ticket_has_another_seat_only_as_the_ledger_says() {
+    let sold = [("grant", 0, "5-8"), ("hold", 1, "5-6"), ("sell", 1, "5-6")];
+    let moved = [("unseat", 1, "5"), ("reseat", 1, "8")];
+    for (rows, free, seat, is_right) in [
+        (&moved[..], "5,7", 8, true),
+        (&moved, "5,7", 5, false),
+        (&moved[1..], "7", 8, false),
+        (&[], "7-8", 8, false),
+    ] {
+        let (mut sale, rows) = (correct_sale(), [&sold, rows].concat());
+        sale.books[WEST] =
+            books("west", ["5-8", free], &rows, &[(5, 2)], &[(1, 1, seat), (1, 2, 6)]);
+        let broken = BTreeSet::from_iter((!is_right).then_some("invariant_seats_of_orders"));
+        assert_eq!(sale.broken_invariants(), broken, "{rows:?}, seat {seat}");
+    }
+}
+
+#[test]
 fn every_seat_of_a_correct_sale_is_accounted_for() {
     let mut sale = correct_sale();
     assert_eq!(sale.broken_invariants(), BTreeSet::new());

@@ -11,6 +11,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::team::TeamMember;
+
 /// One request for one node.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct RelayedCall {
@@ -20,8 +22,11 @@ pub struct RelayedCall {
     pub method: String,
     /// Path and query.
     pub path: String,
-    /// The operator's token for this region.
+    /// The operator's token for this region. Empty for a member.
     pub token: String,
+    /// The member who calls, as the leader knows it. The node decides by its own copy of the team.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub member: Option<TeamMember>,
     /// The body. `None` for an upload: the node fetches it, so that it delays no other call.
     pub json: Option<String>,
 }

@@ -43,6 +43,8 @@ pub mod seat_maps;
 pub mod server_findings;
 pub mod sync;
 pub mod taken_seats;
+#[doc(hidden)]
+pub mod team;
 pub mod totals;
 pub mod vitals;
 
@@ -54,6 +56,8 @@ pub use concerts::{
     ChangeConcertRequest, ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts,
 };
 pub use meta::{CommandReply, ReplyMeta};
+#[doc(hidden)]
+pub use operator_role::RoleSet;
 pub use operator_role::{OperatorRole, RoleRefused, RouteRoles};
 pub use overview::SalesOverview;
 pub use quota::{

@@ -1,15 +1,15 @@
-//! The role of an operator's token, and the table in which a server maps its routes to roles.
+//! The roles of tokens and members, and the table in which a server maps its routes to roles.
 //!
 //! Invariant: a route without a row is for `admin` only, so a forgotten row never grants anything.
 
 use std::fmt;
 
 use region_api::wire::ConcertDefinition;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 /// What an operator may do.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OperatorRole {
     /// Everything. Also the role of certificates and of the shared tokens.
@@ -52,6 +52,74 @@ impl fmt::Display for OperatorRole {
     }
 }
 
+/// The roles of a member, or the one of a token. A list of names in JSON.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "Vec<OperatorRole>", into = "Vec<OperatorRole>")]
+pub struct RoleSet(u8);
+
+impl RoleSet {
+    /// All roles that exist.
+    pub const EVERY: Self = Self(0b1111);
+
+    /// Whether it has this very role. See [`RouteRoles::check`] for what it allows.
+    pub fn contains(self, role: OperatorRole) -> bool {
+        self.0 & Self::from(role).0 != 0
+    }
+
+    pub fn is_empty(self) -> bool {
+        self.0 == 0
+    }
+
+    pub fn iter(self) -> impl Iterator<Item = OperatorRole> {
+        let roles = [OperatorRole::Admin].into_iter().chain(OperatorRole::ALL.iter().copied());
+        roles.filter(move |role| self.contains(*role))
+    }
+
+    /// Whether it may edit concerts, and so see their codes and drafts.
+    pub fn edits_concerts(self) -> bool {
+        self.contains(OperatorRole::Admin) || self.contains(OperatorRole::Programme)
+    }
+
+    /// See [`OperatorRole::hide_codes`].
+    pub fn hide_codes(self, definition: &mut ConcertDefinition) {
+        if !self.edits_concerts() {
+            OperatorRole::Finance.hide_codes(definition);
+        }
+    }
+}
+
+impl From<OperatorRole> for RoleSet {
+    fn from(role: OperatorRole) -> Self {
+        Self(1 << role as u8)
+    }
+}
+
+impl FromIterator<OperatorRole> for RoleSet {
+    fn from_iter<I: IntoIterator<Item = OperatorRole>>(roles: I) -> Self {
+        Self(roles.into_iter().fold(0, |bits, role| bits | Self::from(role).0))
+    }
+}
+
+impl From<Vec<OperatorRole>> for RoleSet {
+    fn from(roles: Vec<OperatorRole>) -> Self {
+        Self::from_iter(roles)
+    }
+}
+
+impl From<RoleSet> for Vec<OperatorRole> {
+    fn from(roles: RoleSet) -> Self {
+        roles.iter().collect()
+    }
+}
+
+/// Such as `finance and box_office`.
+impl fmt::Display for RoleSet {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&Vec::from_iter(self.iter().map(|role| role.to_string())).join(" and "))
+    }
+}
+
 /// The routes of a server, such as `GET /v1/concerts/{concert}`, each with the roles that may use
 /// it besides `admin`.
 #[derive(Debug)]
@@ -60,25 +128,36 @@ pub struct RouteRoles(pub &'static [(&'static str, &'static [OperatorRole])]);
 /// A request that the operator's role does not allow.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 #[error(
-    "this needs the role {}admin, and your token has the role {role}",
+    "this needs the role {}admin, and {holder} {roles}",
     .allowed.iter().map(|role| format!("{role} or ")).collect::<String>()
 )]
 pub struct RoleRefused {
-    role: OperatorRole,
+    holder: &'static str,
+    roles: RoleSet,
     allowed: &'static [OperatorRole],
 }
 
 impl RouteRoles {
     /// Refuses a role that may not use a route. `path` is the pattern that the router has matched.
     pub fn check(&self, role: OperatorRole, method: &str, path: &str) -> Result<(), RoleRefused> {
-        if role == OperatorRole::Admin {
+        let checked = self.check_set(role.into(), method, path);
+        checked.map_err(|refused| RoleRefused { holder: "your token has the role", ..refused })
+    }
+
+    /// Refuses a person none of whose roles may use a route.
+    #[doc(hidden)]
+    pub fn check_set(&self, roles: RoleSet, method: &str, path: &str) -> Result<(), RoleRefused> {
+        if roles.contains(OperatorRole::Admin) {
             return Ok(());
         }
         // Routers answer HEAD with the handler of GET.
         let route = (if method == "HEAD" { "GET" } else { method }, path);
         let row = self.0.iter().find(|(known, _)| known.split_once(' ') == Some(route));
         let allowed = row.map(|(_, roles)| *roles).unwrap_or_default();
-        if allowed.contains(&role) { Ok(()) } else { Err(RoleRefused { role, allowed }) }
+        if allowed.iter().any(|role| roles.contains(*role)) {
+            return Ok(());
+        }
+        Err(RoleRefused { holder: "you have only", roles, allowed })
     }
 }
 
@@ -97,6 +176,19 @@ mod tests {
             role.hide_codes(&mut shown);
             assert_eq!(shown.tiers[0].title, title);
         }
+    }
+
+    #[test]
+    fn a_set_of_roles_allows_what_any_of_them_allows() {
+        let table = RouteRoles(&[("GET /a", &[Finance]), ("GET /b", &[Programme])]);
+        let roles: RoleSet = serde_json::from_str(r#"["box_office","finance","finance"]"#).unwrap();
+        assert_eq!(serde_json::to_string(&roles).unwrap(), r#"["finance","box_office"]"#);
+        assert_eq!(table.check_set(roles, "GET", "/a"), Ok(()));
+        assert_eq!(
+            table.check_set(roles, "GET", "/b").unwrap_err().to_string(),
+            "this needs the role programme or admin, and you have only finance and box_office"
+        );
+        assert!(table.check_set(RoleSet::default(), "GET", "/a").is_err());
     }
 
     #[test]

@@ -31,6 +31,9 @@ struct StoredMap {
     /// Time of the latest import, until a concert gets the map.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     imported_at: Option<Timestamp>,
+    /// Since version 13.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    name: String,
 }
 
 /// Why a map is not stored, or seats do not move.
@@ -41,8 +44,8 @@ pub enum SeatCommandRefused {
     Invalid(#[from] InvalidField),
     /// The maps would exceed [`SEAT_MAPS_MAX_BYTES`].
     #[error(
-        "all seat maps together may have {} MB. Archive past concerts, or wait until the maps \
-         that no concert uses are an hour old",
+        "all seat maps together may have {} MB. Archive past concerts, remove the names of halls \
+         that you no longer need, or wait until the maps that no concert uses are an hour old",
         SEAT_MAPS_MAX_BYTES >> 20
     )]
     NoRoom,
@@ -97,13 +100,28 @@ impl SeatMaps {
         self.0.values().map(|stored| &stored.map)
     }
 
+    /// The name of a map; empty if it has none.
+    pub fn name_of(&self, id: &SeatMapId) -> &str {
+        self.0.get(id).map_or("", |stored| &stored.name)
+    }
+
+    /// Whether only an arbiter that knows names can read these maps.
+    pub fn has_names(&self) -> bool {
+        self.0.values().any(|stored| !stored.name.is_empty())
+    }
+
+    /// Names a map. Returns its former name, or `None` if it is not stored.
+    pub fn rename(&mut self, id: &SeatMapId, name: &str) -> Option<String> {
+        self.0.get_mut(id).map(|stored| std::mem::replace(&mut stored.name, name.to_owned()))
+    }
+
     /// The map of a concert.
     pub fn of(&self, definition: &ConcertDefinition) -> Option<&SeatMap> {
         self.get(definition.seat_map.as_ref()?)
     }
 
-    /// Stores a map, and removes unused ones: those that are old, and younger ones if it needs
-    /// their room. `concerts` are all concerts. Returns whether the map is new.
+    /// Stores a map, and removes unused ones without a name: those that are old, and younger ones
+    /// if it needs their room. `concerts` are all concerts. Returns whether the map is new.
     ///
     /// # Errors
     /// [`SeatCommandRefused::NoRoom`]; nothing is changed then.
@@ -115,7 +133,8 @@ impl SeatMaps {
     ) -> Result<bool, SeatCommandRefused> {
         let used = concerts.filter_map(|definition| definition.seat_map).collect();
         let mut maps = self.clone();
-        let stored = StoredMap { map: map.clone(), imported_at: Some(now) };
+        let name = self.name_of(&map.id()).to_owned();
+        let stored = StoredMap { map: map.clone(), imported_at: Some(now), name };
         let is_new = maps.0.insert(map.id(), stored).is_none();
 
         for kept_ms in [UNUSED_MAP_KEPT_MS, UNUSED_MAP_KEPT_MIN_MS] {
@@ -128,8 +147,8 @@ impl SeatMaps {
         Err(SeatCommandRefused::NoRoom)
     }
 
-    /// Removes the maps that none of `concerts` uses, unless they were imported for a concert that
-    /// is still to come. Must follow the archiving of concerts.
+    /// Removes the maps that none of `concerts` uses, unless they have a name or were imported for
+    /// a concert that is still to come. Must follow the archiving of concerts.
     pub fn remove_unused<'a>(
         &mut self,
         now: Timestamp,
@@ -143,7 +162,8 @@ impl SeatMaps {
 
     fn retain(&mut self, used: &BTreeSet<SeatMapId>, now: Timestamp, kept_ms: u64) {
         self.0.retain(|id, stored| {
-            used.contains(id) || stored.imported_at.is_some_and(|at| now < at.plus_ms(kept_ms))
+            let is_recent = stored.imported_at.is_some_and(|at| now < at.plus_ms(kept_ms));
+            used.contains(id) || is_recent || !stored.name.is_empty()
         });
     }
 

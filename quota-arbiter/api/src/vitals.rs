@@ -51,6 +51,10 @@ pub struct NodeVitals {
     pub names_seller: bool,
     /// Whether it lacks the seller's VAT number.
     pub lacks_vat_id: bool,
+    /// The keys of the shop's settings that have a value, from the document or from its file.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shop_keys: Option<Vec<String>>,
     /// Whether it has a mail server. Earlier releases do not report this.
     pub sends_mails: bool,
     /// Parts that do not work.

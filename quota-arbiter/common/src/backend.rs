@@ -3,7 +3,10 @@
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use arbiter_api::{CommandReply, WriteOffRequest, calls::RelayedCall};
-use arbiter_state::log_entry::{OperatorCommand, OperatorRequestId};
+use arbiter_state::{
+    log_entry::{OperatorCommand, OperatorRequestId},
+    team::Team,
+};
 use bytes::Bytes;
 use common::http::Refusal;
 use futures::future::BoxFuture;
@@ -46,11 +49,18 @@ pub trait ConsoleBackend: Send + Sync + 'static {
     /// The regions of which a node has reported lately.
     fn vitals(&self) -> BTreeMap<RegionId, RegionVitals>;
 
+    /// The team as this arbiter knows it, without a request to raft's thread. It has every change
+    /// that `propose` has answered.
+    fn team(&self) -> Arc<Team>;
+
     /// `None` if the token is not accepted.
     fn token_owner(&self, token: &str) -> Option<&TokenOwner>;
 
     /// The leader, if it is another arbiter with a known address.
     fn other_leader(&self) -> Option<KnownLeader>;
+
+    /// The console's own address without a slash, if it has one.
+    fn console_url(&self) -> Option<&str>;
 
     /// The earliest expiry in this server's chain of certificates.
     fn certificate_expires_at(&self) -> Option<Timestamp>;

@@ -1,6 +1,6 @@
 //! Request bodies, and the variable segments of paths.
 
-use std::str::FromStr;
+use std::{str::FromStr, time::Duration};
 
 use axum::{
     body::Body,
@@ -17,8 +17,13 @@ use crate::limits::BODY_TIMEOUT;
 
 /// Reads a whole body of at most `max_bytes`.
 pub async fn read(body: Body, max_bytes: usize) -> Result<Bytes, Refusal> {
+    read_within(body, max_bytes, BODY_TIMEOUT).await
+}
+
+/// Like [`read`], with another time limit.
+pub async fn read_within(body: Body, max_bytes: usize, time: Duration) -> Result<Bytes, Refusal> {
     let reading = Limited::new(body, max_bytes).collect();
-    match tokio::time::timeout(BODY_TIMEOUT, reading).await.map_err(|_| too_slow())? {
+    match tokio::time::timeout(time, reading).await.map_err(|_| too_slow())? {
         Ok(body) => Ok(body.to_bytes()),
         Err(error) if error.is::<LengthLimitError>() => Err(too_large(max_bytes)),
         Err(_) => Err(cut_off()),

@@ -1,6 +1,9 @@
 //! Builds operators' commands and their ids.
 
-use arbiter_state::log_entry::{OperatorCommand, OperatorRequestId};
+use arbiter_state::{
+    log_entry::{OperatorCommand, OperatorRequestId},
+    team::SecretDigest,
+};
 use common::http::Refusal;
 use quota_protocol::ConcertId;
 use region_api::wire::ConcertDefinition;
@@ -8,6 +11,20 @@ use uuid::Uuid;
 
 pub fn new_id() -> OperatorRequestId {
     OperatorRequestId(Uuid::new_v4().as_u128())
+}
+
+/// The secret of an invitation or a session, with 244 random bits, and its digest for the log.
+#[doc(hidden)]
+pub fn new_secret() -> (String, SecretDigest) {
+    let secret = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
+    let digest = SecretDigest::of(&secret);
+    (secret, digest)
+}
+
+/// Browsers do not send a fragment, so the secret is in no log.
+#[doc(hidden)]
+pub fn invitation_link(console_origin: &str, secret: &str) -> String {
+    format!("{console_origin}/console/invitation#{secret}")
 }
 
 pub fn parse_id(field: &str, text: &str) -> Result<OperatorRequestId, Refusal> {

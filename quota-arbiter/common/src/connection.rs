@@ -1,6 +1,6 @@
 //! The client of a connection, as the routes see it.
 
-use std::sync::Arc;
+use std::{net::IpAddr, sync::Arc};
 
 use arbiter_api::CertificateRole;
 use common::connections::ConnectionPermit;
@@ -19,5 +19,22 @@ impl ClientConnection {
     #[doc(hidden)]
     pub fn protect(&self) {
         self.permit.set_busy();
+    }
+}
+
+/// A request extension: the request came by the console's own address, at this arbiter or at a
+/// follower that passed it on. No client can set it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ConsoleOrigin {
+    /// The browser's origin without a slash, such as `https://office.example.org`.
+    pub origin: String,
+    /// The browser's address.
+    pub client: IpAddr,
+}
+
+impl ConsoleOrigin {
+    /// Whether this is a local cluster. Only its arbiters serve plain HTTP, and only on loopback.
+    pub fn is_local(&self) -> bool {
+        self.origin.starts_with("http://")
     }
 }

@@ -2,7 +2,7 @@
 
 use arbiter_api::{
     OperatorRole::{self, BoxOffice, Finance, Programme},
-    RoleRefused, RouteRoles,
+    RoleRefused, RoleSet, RouteRoles,
 };
 use axum::extract::{MatchedPath, Request};
 
@@ -36,6 +36,7 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /v1/quota/{concert}/open", &[BoxOffice]),
     ("PUT /v1/quota/{concert}/{tier}/total", &[Programme]),
     ("PUT /v1/seat-maps/{sha256}", &[Programme]),
+    ("PUT /v1/seat-maps/{sha256}/name", &[Programme]),
     ("GET /console", OperatorRole::ALL),
     ("GET /console/concerts", OperatorRole::ALL),
     ("GET /console/concerts/{concert}", OperatorRole::ALL),
@@ -49,17 +50,24 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /console/halls", OperatorRole::ALL),
     ("GET /console/halls/{map}", OperatorRole::ALL),
     ("GET /console/halls/{map}/plan", OperatorRole::ALL),
+    ("GET /console/concerts/{concert}/house-seats", &[Programme]),
+    ("POST /console/concerts/{concert}/house-seats", &[Programme]),
     ("GET /console/concerts/{concert}/free-seats", OperatorRole::ALL),
-    ("GET /console/login", OperatorRole::ALL),
-    ("POST /console/login", OperatorRole::ALL),
-    ("POST /console/logout", OperatorRole::ALL),
+    ("GET /console/passkeys", OperatorRole::ALL),
+    ("POST /console/passkeys", OperatorRole::ALL),
+    ("POST /console/passkeys/remove", OperatorRole::ALL),
     ("GET /console/pictures/{file}", OperatorRole::ALL),
     ("GET /console/regions/{region}", OperatorRole::ALL),
     ("GET /console/concerts/{concert}/door", OperatorRole::ALL),
     ("POST /console/concerts/{concert}/door", &[BoxOffice]),
     ("GET /console/concerts/{concert}/box-office", &[BoxOffice]),
     ("POST /console/concerts/{concert}/box-office", &[BoxOffice]),
+    ("GET /console/concerts/{concert}/guest-list", &[BoxOffice]),
+    ("POST /console/concerts/{concert}/guest-list", &[BoxOffice]),
+    ("GET /console/concerts/{concert}/waiting-list", &[Finance, BoxOffice]),
+    ("POST /console/concerts/{concert}/waiting-list", &[Finance, BoxOffice]),
     ("POST /console/halls", &[Programme]),
+    ("POST /console/halls/{map}", &[Programme]),
     ("GET /console/new-concert", &[Programme]),
     ("POST /console/new-concert", &[Programme]),
     ("POST /console/concerts/{concert}/close", &[Programme]),
@@ -70,6 +78,7 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/{concert}/copy", &[Programme]),
     ("GET /console/concerts/{concert}/delete", &[Programme]),
     ("POST /console/concerts/{concert}/delete", &[Programme]),
+    ("GET /console/concerts/{concert}/publish", &[Programme]),
     ("POST /console/concerts/{concert}/publish", &[Programme]),
     ("GET /console/concerts/{concert}/edit", &[Programme]),
     ("POST /console/concerts/{concert}/edit", &[Programme]),
@@ -92,6 +101,8 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /console/concerts/{concert}/orders", &[Finance, BoxOffice]),
     ("POST /console/concerts/{concert}/orders", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/orders/{number}", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}/seats", &[Finance, BoxOffice]),
+    ("POST /console/concerts/{concert}/orders/{number}/seats", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/orders/{number}/pdf", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/orders/{number}/resend", &[Finance, BoxOffice]),
     ("POST /console/concerts/{concert}/orders/{number}/resend", &[Finance, BoxOffice]),
@@ -99,6 +110,13 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/{concert}/orders/{number}/contact", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/orders/{number}/refund", &[Finance]),
     ("POST /console/concerts/{concert}/orders/{number}/refund", &[Finance]),
+    ("GET /console/concerts/{concert}/orders/{number}/refund-amount", &[Finance]),
+    ("POST /console/concerts/{concert}/orders/{number}/refund-amount", &[Finance]),
+    ("GET /console/concerts/{concert}/orders/{number}/undo", &[BoxOffice]),
+    ("POST /console/concerts/{concert}/orders/{number}/undo", &[BoxOffice]),
+    ("GET /console/refunds", &[Finance]),
+    ("POST /console/refunds", &[Finance]),
+    ("GET /console/till", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/orders/{number}/void", &[Finance]),
     ("POST /console/concerts/{concert}/orders/{number}/void", &[Finance]),
     ("GET /console/concerts/{concert}/orders/{number}/correct-invoice", &[Finance]),
@@ -107,10 +125,20 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
 
 /// Refuses a role that may not use the route of a request.
 pub fn check_role(role: OperatorRole, request: &Request) -> Result<(), RoleRefused> {
+    ROUTE_ROLES.check(role, request.method().as_str(), &route_of(request))
+}
+
+/// The same for a person in the console.
+#[doc(hidden)]
+pub fn check_roles(roles: RoleSet, request: &Request) -> Result<(), RoleRefused> {
+    ROUTE_ROLES.check_set(roles, request.method().as_str(), &route_of(request))
+}
+
+fn route_of(request: &Request) -> String {
     let matched = request.extensions().get::<MatchedPath>().map_or("", MatchedPath::as_str);
     // The controls of a concert share one route, and each has its own row.
     let action = request.uri().path().rsplit('/').next().unwrap_or_default();
-    ROUTE_ROLES.check(role, request.method().as_str(), &matched.replace("{action}", action))
+    matched.replace("{action}", action)
 }
 
 /// The operator to whom a token belongs.

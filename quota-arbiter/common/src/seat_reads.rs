@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, ops::Bound};
 
 use arbiter_api::free_seats::FreeSeats;
+use arbiter_state::log_entry::OperatorCommand;
 use common::http::Refusal;
 use quota_protocol::ConcertId;
 use region_api::{
@@ -38,9 +39,7 @@ pub async fn read_free_seats(
 
 /// All maps. Their concerts are read in pages, between which raft does its work.
 pub async fn list_maps(arbiter: &dyn ConsoleBackend) -> Result<SeatMapList, Refusal> {
-    let maps = arbiter.read(ReadConsistency::Linearizable, |view| {
-        Vec::from_iter(view.state().seat_maps().iter().cloned())
-    });
+    let maps = arbiter.read(ReadConsistency::Linearizable, |view| view.state().seat_maps().clone());
     let maps = maps.await?;
 
     let mut venues: BTreeMap<SeatMapId, Vec<String>> = BTreeMap::new();
@@ -61,7 +60,22 @@ pub async fn list_maps(arbiter: &dyn ConsoleBackend) -> Result<SeatMapList, Refu
 
     let listed = maps.iter().map(|map| {
         let venues = venues.remove(&map.id()).unwrap_or_default();
-        ListedSeatMap::new(map, venues.len() as u64, venues.into_iter().max().unwrap_or_default())
+        let (concerts, venue) = (venues.len() as u64, venues.into_iter().max().unwrap_or_default());
+        let name = maps.name_of(&map.id()).to_owned();
+        ListedSeatMap { name, ..ListedSeatMap::new(map, concerts, venue) }
     });
     Ok(SeatMapList::new(listed.collect()))
+}
+
+/// The command that names a stored map, unless another one has this name.
+#[doc(hidden)]
+pub async fn naming_command(
+    arbiter: &dyn ConsoleBackend,
+    map: SeatMapId,
+    name: String,
+) -> Result<OperatorCommand, Refusal> {
+    let halls = list_maps(arbiter).await?;
+    halls.get(map).ok_or_else(|| Refusal::not_found("seat map"))?;
+    halls.check_name_is_free(map, &name)?;
+    Ok(OperatorCommand::NameSeatMap { map, name })
 }

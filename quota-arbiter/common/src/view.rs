@@ -1,15 +1,15 @@
 //! Read access to a node: the replicated state, and what this node knows beside it.
 
-use std::{collections::BTreeMap, time::Instant};
+use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
 use arbiter_api::{KeyFingerprint, ReplyMeta};
 use arbiter_raft::{raft::RaftDriver, store::DiskId};
-use arbiter_state::{leader::QuotaLeader, state::ReplicatedState};
+use arbiter_state::{leader::QuotaLeader, state::ReplicatedState, team::Team};
 use quota_protocol::{
     RegionId, Tickets,
     issuer::{RegionState, Slice},
 };
-use region_api::Timestamp;
+use region_api::{Timestamp, shop::ShopDocument};
 
 use crate::{
     limits::PEER_TIMEOUT,
@@ -38,6 +38,16 @@ pub struct ArbiterNodeStatus {
     pub member_disks: BTreeMap<u64, DiskId>,
     /// The keys whose certificates are refused.
     pub revoked_keys: Vec<KeyFingerprint>,
+    /// Whether it has applied an entry of its term. Until then, a new leader's team may have a
+    /// member who was removed.
+    #[doc(hidden)]
+    pub has_caught_up: bool,
+    /// The team.
+    #[doc(hidden)]
+    pub team: Arc<Team>,
+    /// The shop's settings.
+    #[doc(hidden)]
+    pub shop: Arc<ShopDocument>,
 }
 
 /// A node's state during one read.

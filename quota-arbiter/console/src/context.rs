@@ -3,9 +3,17 @@
 use std::sync::Arc;
 
 use arbiter_api::CommandReply;
-use arbiter_common::backend::{ConsoleBackend, ConsoleCommand};
-use arbiter_state::log_entry::{OperatorCommand, OperatorRequestId};
+use arbiter_common::{
+    backend::{ConsoleBackend, ConsoleCommand},
+    commands::new_id,
+    view::wall_ms,
+};
+use arbiter_state::{
+    log_entry::{OperatorCommand, OperatorRequestId},
+    team::TeamCommand,
+};
 use common::http::Refusal;
+use region_api::Timestamp;
 
 use crate::{contents::memory::ConsoleMemory, session_store::ConsoleSessions};
 
@@ -28,4 +36,13 @@ impl ConsoleContext {
     ) -> Result<CommandReply, Refusal> {
         self.arbiter.clone().propose(operator, ConsoleCommand::Single(id, Box::new(command))).await
     }
+
+    pub(crate) async fn change_team(&self, who: &str, command: TeamCommand) -> Result<(), Refusal> {
+        self.execute(who.to_owned(), new_id(), OperatorCommand::Team(command)).await.map(drop)
+    }
+}
+
+/// The clock by which sessions of members and invitations end.
+pub(crate) fn wall_time() -> Timestamp {
+    Timestamp::from_ms(wall_ms())
 }

@@ -49,6 +49,9 @@ pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 /// Wait for the regions' sold seats. They arrive like the result of a search.
 pub const TAKEN_SEATS_TIMEOUT: Duration = ORDER_SEARCH_TIMEOUT;
 
+/// Names and ranges in a field for rows or seats. Each is compared with all names of the hall.
+pub(crate) const TYPED_SEAT_NAMES_MAX: usize = 50;
+
 /// Such questions for the link to a concert that was just saved: for three heartbeats.
 pub(crate) const SHOP_LINK_ATTEMPTS: u32 = 15;
 
@@ -95,14 +98,24 @@ pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// The same for a call that sends or makes a file.
 pub(crate) const SLOW_CALL_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// How long one request issues the tickets of a guest list. Then the page offers to go on, long
+/// before a proxy or a browser gives up.
+pub(crate) const GUEST_IMPORT_TIME: Duration = Duration::from_secs(20);
+
 /// How long a file waits for the console's thread: the work for several large ones.
 pub(crate) const FILE_THREAD_WAIT: Duration = Duration::from_secs(30);
 
-/// A form with a file: the largest hall, and the other fields.
-pub(crate) const CONSOLE_UPLOAD_MAX_BYTES: usize = 17 * 1024 * 1024;
+/// A file in a form: the largest hall. `files.js` has the same number.
+pub(crate) const CONSOLE_FILE_MAX_BYTES: usize = 16 * 1024 * 1024;
 
-/// Time for such a form: a phone's photo at 1 Mbit/s.
-pub(crate) const CONSOLE_UPLOAD_TIMEOUT: Duration = Duration::from_secs(120);
+/// A form with files: two of these, or a poster for print that a browser without scripts sends
+/// whole. It must be read to find the texts behind it.
+#[doc(hidden)]
+pub const CONSOLE_UPLOAD_MAX_BYTES: usize = 64 * 1024 * 1024;
+
+/// Time for such a form: the largest file at 1 Mbit/s.
+#[doc(hidden)]
+pub const CONSOLE_UPLOAD_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// Plans that an arbiter keeps, each of a few kilobytes at most. A further one replaces the oldest.
 pub const PLANS_KEPT_MAX: usize = 1_000;
@@ -144,6 +157,24 @@ pub const CONSOLE_SESSIONS_MAX: usize = 1_000;
 
 /// Lifetime of a session in the console: the night of a sale.
 pub const CONSOLE_SESSION_TIME: Duration = Duration::from_secs(12 * 3_600);
+
+/// Time to answer a passkey's challenge: enough to fetch a phone and set up its PIN.
+pub(crate) const PASSKEY_CHALLENGE_TIME: Duration = Duration::from_secs(10 * 60);
+
+/// The name of a passkey, which fits into a row of its list.
+pub(crate) const PASSKEY_LABEL_MAX_CHARS: usize = 60;
+
+/// Nesting in a passkey's answer. Real ones have four levels, and each level takes stack.
+pub(crate) const CBOR_DEPTH_MAX: usize = 8;
+
+/// Refused logins and invitations of one network in a period: more than an office makes by mistake.
+pub(crate) const WRONG_TRIES_MAX: u32 = 20;
+
+/// That period.
+pub(crate) const WRONG_TRIES_PERIOD: Duration = Duration::from_secs(60);
+
+/// Networks that are counted in a period. It bounds the memory, and the lines in the log.
+pub(crate) const WRONG_TRIES_NETWORKS_MAX: usize = 1_000;
 
 /// A form of an operator who is logged in: the largest definition with seats, or the sold seats of
 /// several stadiums, with every comma as three characters.

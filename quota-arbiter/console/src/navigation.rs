@@ -1,7 +1,7 @@
 //! The navigation of all pages. A middleware adds it, so that no page needs to know the session,
 //! and error pages have it too.
 
-use std::{sync::Arc, time::Instant};
+use std::sync::Arc;
 
 use axum::{
     body::{Body, to_bytes},
@@ -17,22 +17,25 @@ use http::{
 };
 
 use crate::{
-    contents::layout::{MessagePage, page},
+    contents::layout::{MessagePage, page, role_text},
     context::ConsoleContext,
     roles::ConsoleRole,
+    sessions::{SessionProof, find_session},
 };
 
 /// The place of the navigation in `base.html`. Users' texts are escaped and cannot contain it.
 const PLACEHOLDER: &str = "<!--navigation-->";
 
 /// Path, icon and name of each section.
-const SECTIONS: [(&str, &str, &str); 6] = [
+const SECTIONS: [(&str, &str, &str); 8] = [
     ("/console/concerts", "music", "Concerts"),
     ("/console/orders", "stub", "Orders"),
     ("/console/box-office", "booth", "Box office"),
     ("/console/invoices", "bars", "Invoices"),
     ("/console/halls", "chair", "Halls"),
     ("/console", "pulse", "Live"),
+    ("/console/team", "people", "Team"),
+    ("/console/shop", "sliders", "Shop"),
 ];
 
 #[derive(askama::Template)]
@@ -40,6 +43,7 @@ const SECTIONS: [(&str, &str, &str); 6] = [
 struct MainNavigation {
     operator: String,
     role: ConsoleRole,
+    takes_passkeys: bool,
     section: &'static str,
 }
 
@@ -58,9 +62,12 @@ fn section_of(path: &str) -> &'static str {
     match path.split('/').skip(2).collect::<Vec<_>>().as_slice() {
         [] | ["regions", ..] => "/console",
         ["order" | "orders", ..] | ["concerts", _, "orders", _, ..] => "/console/orders",
-        ["box-office"] | ["concerts", _, "box-office"] => "/console/box-office",
+        ["refunds" | "erase"] => "/console/orders",
+        ["box-office" | "till"] | ["concerts", _, "box-office"] => "/console/box-office",
         ["invoices", ..] => "/console/invoices",
         ["halls", ..] => "/console/halls",
+        ["team" | "passkeys", ..] => "/console/team",
+        ["shop", ..] => "/console/shop",
         _ => "/console/concerts",
     }
 }
@@ -71,7 +78,7 @@ pub(crate) async fn complete_page(
     request: Request,
     next: Next,
 ) -> Result<Response, Refusal> {
-    let operator = context.sessions.operator(request.headers(), Instant::now());
+    let session = find_session(&context, request.headers(), request.extensions());
     let section = section_of(request.uri().path());
     let is_browser = has_type(request.headers(), ACCEPT, "text/html");
 
@@ -80,10 +87,11 @@ pub(crate) async fn complete_page(
         response = refusal_page(response).await?;
     }
     let is_page = has_type(response.headers(), CONTENT_TYPE, "text/html");
-    let Some(operator) = operator.filter(|_| is_page) else { return Ok(response) };
+    let Some(session) = session.filter(|_| is_page) else { return Ok(response) };
 
-    let role = ConsoleRole(operator.role);
-    let navigation = MainNavigation { operator: operator.name, role, section }.to_string();
+    let (operator, role) = (session.name, ConsoleRole(session.roles));
+    let takes_passkeys = matches!(session.proof, SessionProof::Member(_));
+    let navigation = MainNavigation { operator, role, takes_passkeys, section }.to_string();
     let (mut parts, body) = response.into_parts();
     let html = to_bytes(body, usize::MAX).await.map_err(Refusal::internal)?;
     let html = String::from_utf8_lossy(&html).replacen(PLACEHOLDER, &navigation, 1);
@@ -96,7 +104,7 @@ fn has_type(headers: &HeaderMap, name: HeaderName, media_type: &str) -> bool {
 }
 
 /// Keeps the refusal's extensions, from which a redirect to the leader is made.
-async fn refusal_page(refusal: Response) -> Result<Response, Refusal> {
+pub async fn refusal_page(refusal: Response) -> Result<Response, Refusal> {
     let (parts, body) = refusal.into_parts();
     let json = to_bytes(body, usize::MAX).await.map_err(Refusal::internal)?;
     let problem: Problem = serde_json::from_slice(&json).map_err(Refusal::internal)?;

@@ -1,5 +1,5 @@
 //! Calls the operators' API of the regions as the person who is logged in. Each node decides by its
-//! own configuration what this person may do, and records the person's name.
+//! own configuration and its own copy of the team what this person may do, and records the name.
 
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 
@@ -24,7 +24,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use crate::{
     context::ConsoleContext,
     limits::{CALL_JSON_MAX_BYTES, CALL_TIMEOUT, LIST_CALL_TIMEOUT, SLOW_CALL_TIMEOUT},
-    sessions::session_token,
+    sessions::{ConsoleSession, SessionProof},
 };
 
 /// A request to a route of a node. The path includes the query.
@@ -76,7 +76,7 @@ pub(crate) fn encode(text: &str) -> String {
 #[derive(Clone)]
 pub(crate) struct Relay {
     context: Arc<ConsoleContext>,
-    person_token: Arc<str>,
+    proof: SessionProof,
     known: KnownRegions,
 }
 
@@ -108,10 +108,11 @@ impl FromRequestParts<Arc<ConsoleContext>> for Relay {
         parts: &mut Parts,
         context: &Arc<ConsoleContext>,
     ) -> Result<Self, Response> {
-        let person_token = session_token(parts, context).map_err(|to| to.into_response())?;
+        let session = ConsoleSession::from_request_parts(parts, context).await;
+        let proof = session.map_err(|to| to.into_response())?.proof;
         let known = context.arbiter.read(ReadConsistency::Leader, KnownRegions::of).await;
         let known = known.map_err(|error| Refusal::from(error).into_response())?;
-        Ok(Self { context: context.clone(), person_token, known })
+        Ok(Self { context: context.clone(), proof, known })
     }
 }
 
@@ -205,12 +206,17 @@ impl Relay {
             return Err(too_large(CALL_JSON_MAX_BYTES));
         }
 
+        let (token, member) = match &self.proof {
+            SessionProof::Token(token) => (region_token(region, token), None),
+            SessionProof::Member(member) => (String::new(), Some(member.clone())),
+        };
         let relayed = RelayedCall {
             // Random, so that an answer to another leader's call fits none here.
             id: uuid::Uuid::new_v4().as_u64_pair().1,
             method: call.method.to_string(),
             path: call.path.clone(),
-            token: region_token(region, &self.person_token),
+            token,
+            member,
             json: call.json.clone(),
         };
         let patience = call.patience.unwrap_or(usual_patience);

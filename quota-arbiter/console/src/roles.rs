@@ -1,12 +1,12 @@
-//! The role of a session in the console: it decides which routes answer, and which buttons and
+//! The roles of a session in the console: they decide which routes answer, and which buttons and
 //! links the pages show.
 
-use std::{sync::Arc, time::Instant};
+use std::sync::Arc;
 
-use arbiter_api::OperatorRole;
-use arbiter_common::route_roles::{ROUTE_ROLES, check_role};
+use arbiter_api::{OperatorRole, RoleSet};
+use arbiter_common::route_roles::{ROUTE_ROLES, check_roles};
 use axum::{
-    extract::{FromRequestParts, Request, State},
+    extract::{FromRequestParts, Request},
     middleware::Next,
     response::{Redirect, Response},
 };
@@ -15,18 +15,22 @@ use http::{StatusCode, request::Parts};
 use crate::{
     contents::layout::{MessagePage, page},
     context::ConsoleContext,
-    sessions::session_owner,
+    sessions::ConsoleSession,
 };
 
-/// The role of the operator who uses the console. Others are sent to the login page.
+/// The roles of the person who uses the console. Others are sent to the login page.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct ConsoleRole(pub(crate) OperatorRole);
+pub(crate) struct ConsoleRole(pub(crate) RoleSet);
 
 impl ConsoleRole {
+    pub(crate) fn of(role: OperatorRole) -> Self {
+        Self(role.into())
+    }
+
     /// Whether a page should offer this route, such as `POST /console/concerts/{concert}/pause`.
     pub(crate) fn may(&self, route: &str) -> bool {
         let (method, path) = route.split_once(' ').unwrap_or_default();
-        ROUTE_ROLES.check(self.0, method, path).is_ok()
+        ROUTE_ROLES.check_set(self.0, method, path).is_ok()
     }
 }
 
@@ -37,19 +41,17 @@ impl FromRequestParts<Arc<ConsoleContext>> for ConsoleRole {
         parts: &mut Parts,
         context: &Arc<ConsoleContext>,
     ) -> Result<Self, Redirect> {
-        session_owner(parts, context).map(|owner| Self(owner.role))
+        ConsoleSession::from_request_parts(parts, context).await.map(|session| Self(session.roles))
     }
 }
 
-/// Refuses a session whose role may not use the route. Without a session, the handler sends the
-/// browser to the login page.
+/// Refuses a session whose roles may not use the route, and sends others to the login page.
 pub(crate) async fn require_role(
-    State(context): State<Arc<ConsoleContext>>,
+    session: ConsoleSession,
     request: Request,
     next: Next,
 ) -> Response {
-    let operator = context.sessions.operator(request.headers(), Instant::now());
-    let Some(Err(refused)) = operator.map(|it| check_role(it.role, &request)) else {
+    let Err(refused) = check_roles(session.roles, &request) else {
         return next.run(request).await;
     };
     let heading = "Your role does not allow this".to_owned();

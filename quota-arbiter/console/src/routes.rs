@@ -26,17 +26,18 @@ use crate::{
     roles,
     selling::{
         cancellation_page, codes_page, concert_form, concert_page, concerts_page, drafts,
-        halls_page, messages_page, pictures, report_page, revenue_page, seats_page, share_page,
+        halls_page, house_seats, messages_page, pictures, report_page, revenue_page, seats_page,
+        share_page,
     },
     sessions,
+    team::{passkeys_page, team_page},
 };
 
 /// The routes of the console.
 pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
     Router::new()
         .route("/console", get(overview_page::show_overview))
-        .route("/console/login", get(sessions::show_login).merge(post(sessions::log_in)))
-        .route("/console/logout", post(sessions::log_out))
+        .merge(team_routes())
         .route("/console/concerts", get(concerts_page::show_concerts))
         .route("/console/box-office", get(concerts_page::show_concerts))
         .route("/console/concerts/{concert}/overview", get(concert_page::show_summary))
@@ -59,7 +60,10 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
         .route("/console/concerts/{concert}", get(overview_page::show_concert))
         .route("/console/concerts/{concert}/shop", get(drafts::open_shop))
         .route("/console/concerts/{concert}/share", get(share_page::show))
-        .route("/console/concerts/{concert}/publish", post(drafts::publish))
+        .route(
+            "/console/concerts/{concert}/publish",
+            get(drafts::ask_to_publish).merge(post(drafts::publish)),
+        )
         .route(
             "/console/concerts/{concert}/delete",
             get(drafts::ask_to_delete).merge(post(drafts::delete)),
@@ -72,10 +76,7 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
             "/console/concerts/{concert}/door",
             get(door_page::show_door).merge(post(door_page::submit_door)),
         )
-        .route(
-            "/console/concerts/{concert}/messages",
-            get(messages_page::show_messages).merge(post(messages_page::send_message)),
-        )
+        .merge(messages_and_lists())
         .route(
             "/console/concerts/{concert}/codes",
             get(codes_page::show_codes).merge(post(codes_page::revoke_codes)),
@@ -92,6 +93,9 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
         .route("/console/invoices/{number}/pdf", get(invoices::download_pdf))
         .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
+        .route("/console/till", get(orders::show_till))
+        .route("/console/refunds", get(orders::show_failed).merge(post(orders::resolve_failed)))
+        .route("/console/erase", get(orders::show_erasure).merge(post(orders::erase_buyer)))
         .route("/console/orders", get(orders::show_orders).merge(post(orders::find_orders)))
         .route(
             "/console/concerts/{concert}/orders",
@@ -105,15 +109,29 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
         )
         .route("/console/order", get(order_search::show_form).merge(post(order_search::find_order)))
         .route("/console/halls", get(halls_page::show_halls).merge(post(halls_page::receive_hall)))
-        .route("/console/halls/{map}", get(halls_page::show_hall))
+        .route(
+            "/console/halls/{map}",
+            get(halls_page::show_hall).merge(post(halls_page::name_hall)),
+        )
+        .route("/console/shop", get(crate::shop::page::show).merge(post(crate::shop::page::submit)))
+        .route("/console/shop/preview", get(crate::shop::preview::show))
         .route("/console/halls/{map}/plan", get(seat_picker::get_plan))
-        .route("/console/concerts/{concert}/free-seats", get(seat_picker::get_free_seats))
+        .route("/console/concerts/{concert}/free-seats", get(seats_page::get_free_seats))
+        .route(
+            "/console/concerts/{concert}/house-seats",
+            get(house_seats::show_form).merge(post(house_seats::submit_form)),
+        )
+        .route(
+            "/console/concerts/{concert}/orders/{number}/seats",
+            get(orders::other_seats::show_form).merge(post(orders::other_seats::submit_form)),
+        )
         .route("/console/pictures/{file}", get(pictures::show_picture))
         .route("/console/regions/{region}", get(region_page::show_region))
         .route("/console/regions/{region}/drain", post(region_page::drain_region))
         .route("/console/regions/{region}/resume", post(region_page::resume_region))
         .route("/console/regions/{region}/write-off", post(region_page::write_off_region))
         .route_layer(middleware::from_fn_with_state(context.clone(), roles::require_role))
+        .merge(routes_for_strangers())
         .method_not_allowed_fallback(refuse_method)
         .route("/console/", any(to_console))
         .route("/console/{*rest}", any(refuse_path))
@@ -121,10 +139,63 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
         .route_layer(middleware::from_fn_with_state(context, refer_to_leader))
         .route("/console/console.css", get(get_style))
         .route("/console/console.js", get(get_script))
+        .route("/console/session.js", get(get_session_script))
+        .route("/console/sum.js", get(orders::get_sum_script))
         .route("/console/seat-picker.css", get(seat_picker::get_style))
         .route("/console/seat-picker.js", get(seat_picker::get_script))
         .route("/console/cover.svg", get(get_cover))
         .route("/console/icon.svg", get(get_icon))
+}
+
+/// The only pages that need no session.
+fn routes_for_strangers() -> Router<Arc<ConsoleContext>> {
+    Router::new()
+        .route("/console/login", get(sessions::show_login).merge(post(sessions::log_in)))
+        .route("/console/logout", post(sessions::log_out))
+        .route("/console/session", get(sessions::check_session))
+        .route("/console/passkey-options", post(sessions::give_passkey_options))
+        .route(
+            "/console/invitation",
+            get(sessions::show_invitation).merge(post(sessions::accept_invitation)),
+        )
+}
+
+fn team_routes() -> Router<Arc<ConsoleContext>> {
+    Router::new()
+        .route(
+            "/console/passkeys",
+            get(passkeys_page::show_passkeys).merge(post(passkeys_page::add_passkey)),
+        )
+        .route("/console/passkeys/remove", post(passkeys_page::remove_passkey))
+        .route("/console/team", get(team_page::show_team).merge(post(team_page::invite_member)))
+        .route(
+            "/console/team/{member}",
+            get(team_page::show_member).merge(post(team_page::change_roles)),
+        )
+        .route("/console/team/{member}/invitation", post(team_page::invite_again))
+        .route(
+            "/console/team/{member}/remove",
+            get(team_page::ask_to_remove).merge(post(team_page::remove_member)),
+        )
+}
+
+/// The pages of a concert's messages, waiting list and guest list.
+fn messages_and_lists() -> Router<Arc<ConsoleContext>> {
+    use orders::guest_list_page::{import_guest_list, show_guest_list};
+    use orders::list_entries_page::{show_entries, submit_entries};
+    Router::new()
+        .route(
+            "/console/concerts/{concert}/messages",
+            get(messages_page::show_messages).merge(post(messages_page::send_message)),
+        )
+        .route(
+            "/console/concerts/{concert}/waiting-list",
+            get(show_entries).merge(post(submit_entries)),
+        )
+        .route(
+            "/console/concerts/{concert}/guest-list",
+            get(show_guest_list).merge(post(import_guest_list)),
+        )
 }
 
 /// Sends browsers to the leader before they log in. Forms stay here: their fields are for nobody
@@ -169,6 +240,13 @@ async fn get_script() -> Response {
     let headers =
         [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
     (headers, include_str!("../web/console.js")).into_response()
+}
+
+async fn get_session_script() -> Response {
+    let headers =
+        [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
+    let script = concat!(include_str!("../web/session.js"), include_str!("../web/files.js"));
+    (headers, script).into_response()
 }
 
 /// The poster of concerts that have no picture.

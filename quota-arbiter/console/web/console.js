@@ -28,8 +28,9 @@ async function refresh() {
   let isShown = false;
   try {
     const answer = await fetch(location.href, { redirect: 'manual', signal: AbortSignal.timeout(5000) });
-    // Another arbiter leads, or the session has ended.
-    if (answer.type === 'opaqueredirect') return reload();
+    // Another arbiter leads, or the session has ended. A reload would lose typed text.
+    const isTyped = [...document.querySelectorAll('input, textarea')].some((it) => it.value !== it.defaultValue && !it.matches('[type=checkbox], [type=radio]'));
+    if (answer.type === 'opaqueredirect' && !isTyped) return reload();
     if (answer.ok) {
       const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
       if (page.querySelector('main').dataset.state !== main.dataset.state) return reload();

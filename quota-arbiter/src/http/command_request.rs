@@ -7,6 +7,7 @@ use arbiter_common::{
     body::{self, PathSegments},
     commands::{new_id, parse_id},
 };
+use arbiter_state::team::TeamCommand;
 use axum::{
     Extension, Json, RequestPartsExt as _,
     body::Body,
@@ -21,7 +22,7 @@ use serde::de::DeserializeOwned;
 
 use super::{
     ApiContext, Refusal, auth::AuthenticatedRole, draw_rules, lowered_limits, region::meta,
-    server_support::wait_for_support,
+    seat_recall, server_support::wait_for_support, team_rules,
 };
 use crate::{
     limits::LOGGED_SEATS_COMMAND_MAX_CHARS,
@@ -146,6 +147,7 @@ pub(super) async fn execute(
     command: OperatorCommand,
 ) -> Result<CommandReply, Refusal> {
     let request = OperatorRequest { id, who: operator, order: command };
+    team_rules::check_request(context, &request).await?;
     log_request(&request);
     context.console.nodes.check_nodes_read(request.definition_format())?;
     context.console.nodes.check_nodes_charge(&request.order)?;
@@ -153,9 +155,15 @@ pub(super) async fn execute(
         wait_for_support(context, feature).await?;
     }
     lowered_limits::collect_tickets(context, &request).await?;
+    seat_recall::collect_seats(context, &request).await?;
     let draw_guard = draw_rules::check_request(context, &request).await?;
+    let is_office =
+        matches!(request.order, OperatorCommand::Team(_) | OperatorCommand::ChangeShop(_));
     let (at, applied) = context.node.request(request).await?;
     drop(draw_guard);
+    if is_office {
+        context.console.office_changed.notify_waiters();
+    }
 
     let (result, repeated) = match applied.outcome {
         EntryOutcome::Request(effect) => (effect.result(), false),
@@ -184,6 +192,12 @@ fn log_request(request: &OperatorRequest) {
     match &request.order {
         OperatorCommand::ImportConcerts { definitions, .. } => {
             tracing::info!(operator, concerts = definitions.len(), "operator.import_received")
+        }
+        // The console logs these, with the client's address.
+        OperatorCommand::Team(TeamCommand::SignIn { .. } | TeamCommand::SignOut { .. }) => {}
+        OperatorCommand::ChangeShop(change) => {
+            let keys = change.settings.keys();
+            tracing::info!(operator, ?keys, "operator.shop_change_received")
         }
         command if request.has_seats() => {
             let command = format!("{command:?}");

@@ -9,6 +9,7 @@ use arbiter_common::{
     route_roles::TokenOwner,
     view::ReadCallback,
 };
+use arbiter_state::team::Team;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use quota_protocol::RegionId;
@@ -60,6 +61,10 @@ impl ConsoleBackend for ApiContext {
         self.console.nodes.recent()
     }
 
+    fn team(&self) -> Arc<Team> {
+        self.node.status().team.clone()
+    }
+
     fn token_owner(&self, token: &str) -> Option<&TokenOwner> {
         self.operator_tokens.operator(token.as_bytes())
     }
@@ -67,6 +72,10 @@ impl ConsoleBackend for ApiContext {
     fn other_leader(&self) -> Option<KnownLeader> {
         let status = self.node.status();
         status.leader.clone().filter(|leader| leader.id != status.id && leader.address.is_some())
+    }
+
+    fn console_url(&self) -> Option<&str> {
+        self.console_origin.as_deref()
     }
 
     fn certificate_expires_at(&self) -> Option<Timestamp> {

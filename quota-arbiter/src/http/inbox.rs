@@ -17,6 +17,10 @@ pub struct ConsoleInbox {
     pub(crate) nodes: node_reports::NodeReports,
     pub(crate) deletions: RegionQuestions<ConcertId, ConcertUsage>,
     pub(crate) calls: open_calls::OpenCalls,
+    /// Wakes the nodes that wait for a change of the team or the shop.
+    pub(crate) office_changed: tokio::sync::Notify,
+    /// A revision of the shop's settings with its digest, which takes a millisecond with logos.
+    pub(crate) shop_digest: parking_lot::Mutex<Option<(u64, String)>>,
     /// The latest version of log entries that each other arbiter reads.
     pub(crate) log_versions: parking_lot::Mutex<BTreeMap<u64, u32>>,
     /// The latest format of definitions that all servers have shown this leader.

@@ -143,7 +143,7 @@ mod tests {
 
     async fn send(calls: &OpenCalls, id: u64, most: Duration) -> Result<CallAnswer, CallFailure> {
         let (method, path, token) = ("POST".into(), "/v1/pictures".into(), "token".into());
-        let call = RelayedCall { id, method, path, token, json: None };
+        let call = RelayedCall { id, method, path, token, member: None, json: None };
         calls.send(&region("east"), call, Bytes::from("file"), most).await
     }
 

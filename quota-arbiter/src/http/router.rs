@@ -18,9 +18,12 @@ use region_api::{
 };
 
 use super::{
-    ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts, deletion,
-    leader_redirect::redirect_to_leader, log, members, operator_actions, operator_commands, raft,
-    region, region_calls, revoked_keys, seats, settlement, views, vitals,
+    ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts,
+    console_relay::{self, ConsoleRelay},
+    deletion,
+    leader_redirect::redirect_to_leader,
+    log, members, office_changes, operator_actions, operator_commands, raft, region, region_calls,
+    revoked_keys, seats, settlement, shop, team, views, vitals,
 };
 use crate::{
     channel_tokens::ChannelTokens, node::NodeHandle, operator_tokens::OperatorTokens,
@@ -47,23 +50,31 @@ pub struct ApiContext {
     pub heartbeat_ms: u64,
     /// The certificates in use.
     pub certificates: Reloaded<TlsIdentity>,
+    /// `console.url` without a slash.
+    pub(crate) console_origin: Option<String>,
+    /// The console's certificate, which an ACME client renews.
+    pub(crate) console_certificate: Option<std::path::PathBuf>,
     /// The folder of the log.
     pub(crate) data_dir: std::path::PathBuf,
 }
 
-/// The routes of one port.
-pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
-    let console = Arc::new(ConsoleContext {
+pub(super) fn console_context(context: &Arc<ApiContext>) -> Arc<ConsoleContext> {
+    Arc::new(ConsoleContext {
         arbiter: context.clone(),
         sessions: context.console_sessions.clone(),
         memory: context.console.memory.clone(),
         provider_calls_per_s: context.provider_calls_per_s,
-    });
+    })
+}
 
+/// The routes of one port.
+pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
+    let console = console_context(&context);
     let mut router = Router::new().merge(command_routes(&console)).merge(read_routes(&console));
     // For every role: regions fetch the maps of their concerts.
     router = router.route("/v1/seat-maps/{sha256}", get(seats::show_map));
     if port == ApiPort::Peers {
+        let relay = ConsoleRelay::new(context.clone());
         // Each handler checks that the client has the one role that may use it.
         router = router
             .route("/v1/regions/{region}/register", post(region::register))
@@ -73,6 +84,8 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
             .route("/v1/regions/{region}/calls", post(region_calls::take_calls))
             .route("/v1/regions/{region}/calls/{id}", get(region_calls::get_upload))
             .route("/v1/regions/{region}/calls/{id}/{status}", put(region_calls::put_answer))
+            .route("/v1/regions/{region}/office", post(office_changes::wait_for_changes))
+            .route("/console-relay", post(console_relay::receive_request).with_state(relay))
             .route("/raft", post(raft::receive_messages));
     }
     let authenticate = middleware::from_fn_with_state(context.clone(), auth::authenticate);
@@ -123,6 +136,7 @@ fn command_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
         .route("/v1/concerts/{concert}/resume", post(operator_commands::resume_concert))
         .route("/v1/concerts/{concert}/seat-moves", post(seats::move_seats))
         .route("/v1/seat-maps/{sha256}", put(seats::put_map))
+        .route("/v1/seat-maps/{sha256}/name", put(seats::name_map))
         .route("/v1/quota/{concert}/{tier}/move", post(operator_commands::move_tickets))
         .route("/v1/quota/{concert}/{tier}/total", put(operator_commands::set_total))
         .route("/v1/quota/{concert}/open", post(operator_commands::open_pools))
@@ -144,6 +158,12 @@ fn command_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
         .route("/v1/concerts/{concert}/archive", post(settlement::archive))
         .route("/v1/settlement", post(settlement::advance))
         .route("/v1/settlement/status", post(settlement::status))
+        .route("/v1/team", get(team::list))
+        .route("/v1/team/{name}", delete(team::remove))
+        .route("/v1/team/{name}/invitation", post(team::invite))
+        .route("/v1/team/{name}/roles", put(team::change_roles))
+        .route("/v1/local-link", post(team::invite_local_admin))
+        .route("/v1/shop", get(shop::show).merge(post(shop::change)))
         .route("/v1/cluster/members", post(members::add_member))
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use arbiter_common::{
     body::PathSegments,
-    seat_reads::{list_maps, read_map},
+    seat_reads::{list_maps, naming_command, read_map},
 };
 use axum::{
     Json,
@@ -15,7 +15,7 @@ use http::header::CONTENT_TYPE;
 use region_api::{
     SeatMap, SeatMapId,
     limits::{SEAT_MAP_MAX_BYTES, SEATED_DEFINITION_MAX_BYTES},
-    seat_map::{SeatMapList, SeatMapSummary},
+    seat_map::{HallName, SeatMapList, SeatMapSummary},
 };
 
 use super::{
@@ -36,6 +36,17 @@ pub(super) async fn put_map(mut request: CommandRequest) -> Result<Json<SeatMapS
 
     let _stored = request.execute(OperatorCommand::PutSeatMap { map }).await?;
     Ok(Json(summary))
+}
+
+/// `PUT /v1/seat-maps/{sha256}/name`
+pub(super) async fn name_map(
+    State(context): State<Arc<ApiContext>>,
+    mut request: CommandRequest,
+) -> Result<Json<HallName>, Refusal> {
+    let map = request.path.get(0, "seat map")?;
+    let body: HallName = request.body().await?;
+    let _named = request.execute(naming_command(&*context, map, body.name.clone()).await?).await?;
+    Ok(Json(body))
 }
 
 /// `GET /v1/seat-maps/{sha256}`. A map never changes, so any arbiter that has it answers.

@@ -81,11 +81,13 @@ fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
         LogFeature::Channel => !state.channels().is_empty(),
         LogFeature::Seats => state.concerts(..).any(|order| order.definition.seat_map.is_some()),
         LogFeature::SeatMap => !state.seat_maps().is_empty(),
+        LogFeature::HallName => state.seat_maps().has_names(),
         // An arbiter may be lost with the database, and the sale must not wait for it.
         LogFeature::Continuation => true,
         // Buyers may need a message most while a region is away. An older server that returns
         // follows again once it is upgraded.
-        LogFeature::Message => true,
+        LogFeature::Message | LogFeature::NarrowMessage => true,
+        LogFeature::Office | LogFeature::TeamAccess => state.has_office_data(),
         LogFeature::NewerSetting(format) => {
             state.concerts(..).any(|order| order.definition.format_version() >= format)
         }

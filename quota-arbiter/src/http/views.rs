@@ -197,7 +197,10 @@ pub(super) async fn cluster(
     let disk = common::disks::DiskSpace::measure(&context.data_dir);
     view.findings.extend(disk.and_then(|disk| judge_disk(disk.free_ratio, disk.text)));
     for (name, remaining_s) in common::certificates::expiring() {
-        view.findings.extend(CertificateReserve::INTERNAL.judge(&name, remaining_s));
+        let is_public = context.console_certificate.as_deref() == Some(name.as_ref());
+        let reserve =
+            if is_public { CertificateReserve::PUBLIC } else { CertificateReserve::INTERNAL };
+        view.findings.extend(reserve.judge(&name, remaining_s));
     }
     Ok(Json(view))
 }

@@ -160,6 +160,8 @@ impl EventLoop {
             fail_point("node.after_apply");
             self.sender.send(std::mem::take(&mut output.messages));
             fail_point("node.after_send");
+            // Before the replies, so that a browser's next request finds its new session.
+            self.publish_status();
             self.process_output(output, &mut regions);
         }
         self.publish_status();
@@ -201,6 +203,11 @@ impl EventLoop {
             NodeRequest::ClaimTickets { pool, wanted, reply } => {
                 let spare = self.serves().then(|| self.claim_tickets(pool, wanted));
                 drop(reply.send(spare.ok_or_else(|| self.not_leader())));
+            }
+            NodeRequest::ClaimSeats { concert, seats, reply } => {
+                let now_ms = view::now_ms(self.started);
+                self.leader.claim_seats(self.driver.machine(), now_ms, concert, &seats);
+                drop(reply.send(Ok(())));
             }
             NodeRequest::Drawn { region, draws } => {
                 let now_ms = view::now_ms(self.started);
@@ -378,6 +385,9 @@ impl EventLoop {
             disk: self.disks.own,
             member_disks: self.driver.machine().member_disks().clone(),
             revoked_keys: self.driver.machine().revoked_keys().keys().copied().collect(),
+            has_caught_up: self.driver.applied().term == self.driver.term(),
+            team: self.driver.machine().team().clone(),
+            shop: self.driver.machine().shop().clone(),
         };
         if **self.status.read() != status {
             *self.status.write() = Arc::new(status);

@@ -10,7 +10,7 @@ use arbiter_common::{
     view::{ArbiterNodeStatus, NodeView, ReadCallback, ReadConsistency},
 };
 use parking_lot::RwLock;
-use quota_protocol::{ConcertId, PoolId, RegionId, Tickets, policy::RebalancingPolicy};
+use quota_protocol::{ConcertId, PoolId, RegionId, SeatSet, Tickets, policy::RebalancingPolicy};
 use thiserror::Error;
 use tokio::sync::oneshot;
 
@@ -169,6 +169,15 @@ impl NodeHandle {
         wanted: Tickets,
     ) -> Result<Tickets, NodeUnavailable> {
         self.call(|reply| NodeRequest::ClaimTickets { pool, wanted, reply }).await
+    }
+
+    /// Keeps seats in the pool for a moment, and recalls those that regions have.
+    pub(crate) async fn claim_seats(
+        &self,
+        concert: ConcertId,
+        seats: SeatSet,
+    ) -> Result<(), NodeUnavailable> {
+        self.call(|reply| NodeRequest::ClaimSeats { concert, seats, reply }).await
     }
 
     /// Proposes a log entry and waits until this node has applied it.

@@ -28,6 +28,7 @@ pub(super) enum NodeRequest {
     Members { change: MembershipChange, reply: ReplySender<Result<(), MembershipRefused>> },
     TransferRequest { to: Option<u64>, reply: ReplySender<Option<u64>> },
     ClaimTickets { pool: PoolId, wanted: Tickets, reply: ReplySender<Tickets> },
+    ClaimSeats { concert: ConcertId, seats: quota_protocol::SeatSet, reply: ReplySender<()> },
     Drawn { region: RegionId, draws: Vec<ConcertId> },
     Stop { reply: ReplySender<()> },
 }

@@ -65,6 +65,10 @@ pub const MANUAL_TRANSFER_MAX_MS: u64 = 30_000;
 /// Buyers who arrive meanwhile cannot get them.
 pub const CHANNEL_CLAIM_MAX_MS: u64 = 10_000;
 
+/// How long seats stay in the pool after the last claim of their move: time for its commit, and
+/// for the wish of the order that is to get them.
+pub(crate) const SEAT_CLAIM_MS: u64 = 1_500;
+
 /// Tickets in one tier, low enough for sums of all counters.
 pub const TOTAL_MAX_TICKETS: u32 = 10_000_000;
 
@@ -95,3 +99,16 @@ pub const UPCOMING_SALES_INTERVAL_MS: u64 = 60_000;
 
 /// Revoked keys in the replicated state, where they stay. Each is one stolen machine.
 pub const REVOKED_KEYS_MAX: usize = 1_000;
+
+/// Members of the team: the staff of a large festival. Each request of the console searches all.
+/// Logs are replayed with this number and the next three, so they must not change.
+pub(crate) const TEAM_MEMBERS_MAX: usize = 500;
+
+/// Passkeys of one member: several devices and spare keys.
+pub(crate) const MEMBER_PASSKEYS_MAX: usize = 10;
+
+/// Sessions of one member. Above it, that member's oldest one ends.
+pub(crate) const MEMBER_SESSIONS_MAX: usize = 20;
+
+/// Id, key and label of a passkey: the longest id of WebAuthn and an RSA key of 4096 bits fit.
+pub(crate) const PASSKEY_MAX_BYTES: usize = 4 * 1024;

@@ -6,7 +6,7 @@
 //! Some names are stored under an earlier spelling (`serde(rename)`), here and in the snapshots, so
 //! that existing logs and backups stay readable.
 
-use std::{collections::BTreeMap, sync::LazyLock};
+use std::collections::BTreeMap;
 
 use arbiter_api::{KeyFingerprint, TicketPlace, channels::ChannelCall};
 use arbiter_raft::store::DiskId;
@@ -14,10 +14,7 @@ use quota_protocol::{ChannelId, ConcertId, PoolId, QuotaCommand, RegionId, Ticke
 use region_api::keys::KeyId;
 use region_api::{
     SeatMap, Timestamp,
-    wire::{
-        ConcertDefinition, SeatMove, messages::MailText, setting::ConcertSetting,
-        settlement::SettlementRequest,
-    },
+    wire::{ConcertDefinition, SeatMove, messages::MailText, settlement::SettlementRequest},
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use thiserror::Error;
@@ -25,109 +22,11 @@ use uuid::Uuid;
 
 use crate::format_version::read_version;
 use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
+pub use crate::log_feature::LogFeature;
+use crate::team::TeamCommand;
 
 /// The latest version that this program writes and reads.
 pub const VERSION: u32 = ConcertDefinition::FORMAT_VERSION;
-
-static NEWER_SETTINGS: LazyLock<String> = LazyLock::new(|| {
-    let names = ConcertSetting::newer().map(|it| format!("{} (format {})", it.name, it.format));
-    let others = [
-        "a cancelled tier (format 12)",
-        "stop_times, a corrected or repeated stop, and more than 20 stops (format 12)",
-        "passes, stops, classes, admits_from and the limit of a code (format 11)",
-        "personal_codes (format 10)",
-        "seat maps with from_middle (format 10)",
-        "codes with marks or typographic dashes (format 7)",
-    ];
-    let names = names.chain(others.map(str::to_owned));
-    format!(". Newer settings are {}", Vec::from_iter(names).join(", "))
-});
-
-/// Something that older servers cannot read. The leader refuses it until all show their support.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LogFeature {
-    /// A definition with a draw.
-    Draw,
-    /// A definition with a gate.
-    Gate,
-    /// A command about a channel.
-    Channel,
-    /// A definition with a description, price categories, codes or another field of format 5.
-    Catalogue,
-    /// A definition with a seat map, or a move of seats.
-    Seats,
-    /// A seat map, or a quota command with seats. No node has to read these.
-    SeatMap,
-    /// A continuation or an accepted loss. No node has to read these.
-    #[doc(hidden)]
-    Continuation,
-    /// A message to the buyers of a concert.
-    #[doc(hidden)]
-    Message,
-    /// A definition with a setting of this format, which is later than all others here.
-    #[doc(hidden)]
-    NewerSetting(u32),
-}
-
-impl LogFeature {
-    /// The feature that a format of definitions has added.
-    pub fn of_format(format: u32) -> Option<Self> {
-        if format > Self::Seats.version() {
-            return Some(Self::NewerSetting(format));
-        }
-        [Self::Seats, Self::Catalogue, Self::Gate, Self::Draw]
-            .into_iter()
-            .find(|feature| format >= feature.version())
-    }
-
-    /// The first version of entries and snapshots, and the first format of definitions, with it.
-    pub fn version(self) -> u32 {
-        match self {
-            Self::Draw => 3,
-            Self::Gate | Self::Channel => 4,
-            Self::Catalogue => 5,
-            Self::Seats | Self::SeatMap => 6,
-            Self::Continuation => 7,
-            Self::Message => 8,
-            Self::NewerSetting(format) => format,
-        }
-    }
-
-    /// Whether the regions' nodes must know it too. Of a channel they see only another total.
-    pub fn reaches_nodes(self) -> bool {
-        !matches!(self, Self::Channel | Self::SeatMap | Self::Continuation)
-    }
-
-    /// Its name in messages.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Draw => "draw",
-            Self::Gate => "gate",
-            Self::Channel => "channel",
-            Self::Catalogue => "catalogue field",
-            Self::Seats => "numbered seat",
-            Self::SeatMap => "seat map",
-            Self::Continuation => "recovery command",
-            Self::Message => "message",
-            Self::NewerSetting(_) => "newer setting",
-        }
-    }
-
-    /// The end of a refusal, for a feature whose name does not tell what to leave out.
-    pub fn explanation(self) -> &'static str {
-        match self {
-            Self::Draw | Self::Gate | Self::Channel | Self::Seats | Self::SeatMap => "",
-            Self::Continuation => ". These are `region continue` and `region accept-loss`",
-            Self::Message => ". These are mails to all buyers of a concert",
-            Self::NewerSetting(_) => NEWER_SETTINGS.as_str(),
-            Self::Catalogue => {
-                ". Catalogue fields are description, address, picture_url, public_opens_at, codes, \
-                 vat_rate, transferable, refundable_until, refundable_if_wanted, and fee, prices \
-                 and hidden of a tier"
-            }
-        }
-    }
-}
 
 /// A log entry.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -181,11 +80,20 @@ impl OperatorRequest {
             OperatorCommand::SetChannel(_) | OperatorCommand::ConfirmChannel { .. } => {
                 Some(LogFeature::Channel)
             }
+            OperatorCommand::SendMessage { mail, .. } if !mail.to.is_all_buyers() => {
+                Some(LogFeature::NarrowMessage)
+            }
             OperatorCommand::SendMessage { .. } => Some(LogFeature::Message),
             OperatorCommand::PutSeatMap { map } if !map.plan().from_middle.is_empty() => {
                 LogFeature::of_format(map.plan().storage_version())
             }
             OperatorCommand::PutSeatMap { .. } => Some(LogFeature::SeatMap),
+            OperatorCommand::ChangeShop(_)
+            | OperatorCommand::Team(
+                TeamCommand::Invite { .. } | TeamCommand::InviteLocalAdmin { .. },
+            ) => Some(LogFeature::Office),
+            OperatorCommand::Team(_) => Some(LogFeature::TeamAccess),
+            OperatorCommand::NameSeatMap { .. } => Some(LogFeature::HallName),
             OperatorCommand::Quota(
                 QuotaCommand::Continue { .. } | QuotaCommand::AcceptLoss { .. },
             ) => Some(LogFeature::Continuation),
@@ -379,6 +287,14 @@ pub enum OperatorCommand {
         #[serde(deserialize_with = "SeatMap::deserialize_stored")]
         map: SeatMap,
     },
+    /// Names a stored seat map. Since version 13.
+    #[doc(hidden)]
+    NameSeatMap {
+        /// The map.
+        map: region_api::SeatMapId,
+        /// The name, which the leader has checked; empty to remove it.
+        name: String,
+    },
     /// Moves unallocated seats to a tier, or takes them out of sale. Since version 6.
     MoveSeats {
         /// The concert.
@@ -386,6 +302,12 @@ pub enum OperatorCommand {
         /// The seats, and where they go.
         moved: SeatMove,
     },
+    /// Changes the team. Since version 13.
+    #[doc(hidden)]
+    Team(TeamCommand),
+    /// Changes the shop's settings, which the leader has checked. Since version 13.
+    #[doc(hidden)]
+    ChangeShop(region_api::shop::ShopChange),
     /// Records an arbiter's addresses, before it becomes a member.
     PutMember {
         /// Its raft id.

@@ -25,6 +25,7 @@ pub(crate) struct ArbiterProcess {
     pub(crate) address: Ipv4Addr,
     peer_port: u16,
     operator_port: u16,
+    pub(crate) console_port: u16,
     pub(crate) folder: PathBuf,
     started: Option<StartedProcess>,
 }
@@ -186,10 +187,16 @@ impl ArbiterCluster {
         write_certificates(&folder, &self.authority.pem, &certificate);
         write_secret(&folder.join("token"), TOKEN);
         write_secret(&folder.join("reader-token"), READER_TOKEN);
+        let (console_port, started) = (free_port(Ipv4Addr::LOCALHOST).unwrap(), None);
         self.arbiters.insert(
             id,
-            ArbiterProcess { id, address, peer_port, operator_port, folder, started: None },
+            ArbiterProcess { id, address, peer_port, operator_port, console_port, folder, started },
         );
+    }
+
+    /// The console's own address at an arbiter, as in a local cluster.
+    pub(crate) fn console_url(&self, id: u64) -> String {
+        format!("http://localhost:{}", self.arbiters[&id].console_port)
     }
 
     pub(crate) fn configure(&self, id: u64, members: &[Value], join: bool) {
@@ -220,6 +227,9 @@ key_file = "{folder}/key.pem"
 token_file = "{folder}/token"
 reader_token_file = "{folder}/reader-token"
 {tokens}
+[console]
+url = "http://localhost:{console_port}"
+listen = "127.0.0.1:{console_port}"
 [cluster]
 join = {join}
 regions = ["east", "west"]
@@ -228,6 +238,7 @@ members = [{members}]
             address = arbiter.address,
             peer_port = arbiter.peer_port,
             operator_port = arbiter.operator_port,
+            console_port = arbiter.console_port,
             extra = self.extra,
             tokens = tokens.collect::<String>(),
             members = members.collect::<Vec<_>>().join(", "),

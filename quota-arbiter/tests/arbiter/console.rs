@@ -184,8 +184,17 @@ async fn the_form_replaces_no_concert_and_no_change_of_another_editor() {
         ("tier-0-title", "Hall"),
         ("tier-0-price", "50,000"),
         ("tier-0-total", "100"),
+        ("starts_at", "2047-03-20T20:00"),
+        ("picture", &"0".repeat(64)),
+        ("venue", "Hall"),
     ];
     let empty = browser.page(new).await;
+    let (status, asked) = browser.save(new, &empty, &texts[..texts.len() - 1]).await;
+    assert!(status == 200 && asked.contains("It has no venue."), "{asked}");
+    let as_draft = [("do", "draft"), ("concert", "later")];
+    assert_eq!(browser.save(new, &asked, &as_draft).await.0, 303);
+    assert_eq!(cluster.get("/v1/concerts/later").await["definition"]["draft"], true);
+
     let (one, other) =
         tokio::join!(browser.save(new, &empty, &texts), browser.save(new, &empty, &texts));
     assert_eq!((one.0, other.0), (303, 303), "a double click: {}{}", one.1, other.1);
@@ -224,4 +233,9 @@ async fn the_form_replaces_no_concert_and_no_change_of_another_editor() {
     let log = cluster.get("/v1/log?after=0").await;
     let entries = log["entries"].as_array().unwrap();
     assert_eq!(entries.iter().rfind(|entry| entry["who"].is_string()).unwrap()["who"], operator);
+
+    let long = "x".repeat(5_000);
+    let (status, kept) =
+        browser.save("/console/concerts/demo/notice", "", &[("notice", &long)]).await;
+    assert!(status == 400 && kept.contains(&format!("name=\"notice\" value=\"{long}\"")), "{kept}");
 }

@@ -117,6 +117,7 @@ fn run(config: &Path, arguments: &[&str]) -> std::process::Output {
 async fn a_cluster_restored_from_a_backup_waits_for_its_regions() {
     let mut cluster = ArbiterCluster::start(3, "").await;
     cluster.put_concert("demo", 100).await;
+    invite_ben(&cluster).await;
     let mut east = RegionClient::new(&cluster, "east");
     east.register(&cluster).await;
     for id in [1, 2] {
@@ -145,6 +146,7 @@ async fn a_cluster_restored_from_a_backup_waits_for_its_regions() {
     assert!(!refused.status.success() && error.contains("not signed by an arbiter"), "{error}");
     let done = run(&cluster.arbiters[&1].config(), &restore);
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    assert!(String::from_utf8_lossy(&done.stdout).contains("ben: finance"), "{done:?}");
     // An arbiter from before the restore cannot take part.
     for id in [1, 2] {
         cluster.arbiters.get_mut(&id).unwrap().start_with(&[]);
@@ -155,6 +157,8 @@ async fn a_cluster_restored_from_a_backup_waits_for_its_regions() {
     let incarnation = &status["incarnation"];
     assert!(incarnation.as_u64() > Some(0), "{status}");
     assert_eq!(status["members"].as_array().unwrap().len(), 1);
+    let ben = &cluster.get("/v1/team").await["members"][0];
+    assert_eq!((&ben["name"], &ben["invitation_expires_at"]), (&json!("ben"), &Value::Null));
     let order = json!({"from": "pool", "to": "east", "tickets": 10,
         "request_id": uuid::Uuid::new_v4().to_string()});
     let (status, body) =
@@ -205,6 +209,12 @@ async fn a_restored_cluster_gets_new_members_and_survives_the_loss_of_its_first(
     let (status, body) =
         cluster.send_to_leader(reqwest::Method::POST, "/v1/quota/demo/A/move", Some(&order)).await;
     assert_eq!((status, &body["changed"]), (200, &json!(true)), "{body}");
+}
+
+async fn invite_ben(cluster: &ArbiterCluster) {
+    let (path, roles) = ("/v1/team/ben/invitation", json!({"roles": ["finance"]}));
+    let (status, body) = cluster.send_to_leader(reqwest::Method::POST, path, Some(&roles)).await;
+    assert_eq!(status, 200, "{body}");
 }
 
 /// A backup with a changed total and the matching digest.

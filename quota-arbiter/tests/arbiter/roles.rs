@@ -1,16 +1,24 @@
-//! The roles of operators' tokens at an arbiter: every route with every role, in the API and in
+//! The roles of tokens and members at an arbiter: every route with every role, in the API and in
 //! the console.
 
 use serde_json::{Value, json};
 
-use super::arbiter_cluster::{ArbiterCluster, sha256};
+use super::{
+    arbiter_cluster::{ArbiterCluster, sha256},
+    member_browser::MemberBrowser,
+};
 
 const ROLES: [&str; 4] = ["admin", "programme", "finance", "box_office"];
 const CODE: &str = "CREW-31";
 
-/// An operator who is named after a role, with a token and a session in the console.
+/// The pages that need no session, besides the static files.
+const OPEN_PAGES: [&str; 5] = ["login", "logout", "session", "invitation", "passkey-options"];
+
+/// A person in the console. One with a token is named after its role.
 struct TestOperator {
-    role: &'static str,
+    /// Empty for a stranger or a removed member.
+    roles: Vec<&'static str>,
+    token: Option<String>,
     http: reqwest::Client,
     origin: String,
     cookie: String,
@@ -27,46 +35,91 @@ impl TestOperator {
         let request = http.post(format!("{origin}/console/login")).header("origin", &origin);
         let answer = request.form(&[("token", token(role))]).send().await.unwrap();
         let cookie = answer.headers()["set-cookie"].to_str().unwrap().split(';').next().unwrap();
-        Self { role, cookie: cookie.to_owned(), http, origin }
+        Self {
+            roles: vec![role],
+            token: Some(token(role)),
+            cookie: cookie.to_owned(),
+            http,
+            origin,
+        }
     }
 
-    /// Status and text of the answer to a request without a body.
+    fn member(
+        MemberBrowser { http, origin, cookie, .. }: MemberBrowser,
+        roles: &[&'static str],
+    ) -> Self {
+        Self { roles: roles.to_vec(), token: None, http, origin, cookie }
+    }
+
+    fn has_any(&self, allowed: &[&str]) -> bool {
+        self.roles.iter().any(|role| *role == "admin" || allowed.contains(role))
+    }
+
+    /// Status and text, or the target of a redirect, for a request without a body.
     async fn call(&self, method: &str, path: &str) -> (u16, String) {
         let request = self.http.request(method.parse().unwrap(), format!("{}{path}", self.origin));
         let request = match path.starts_with("/console") {
             true => request.header("origin", &self.origin).header("cookie", &self.cookie),
-            false => request.bearer_auth(token(self.role)),
+            false => request.bearer_auth(self.token.as_ref().unwrap()),
         };
         let answer = request.send().await.unwrap();
-        (answer.status().as_u16(), answer.text().await.unwrap())
+        let target = answer.headers().get("location").map(|it| it.to_str().unwrap().to_owned());
+        (answer.status().as_u16(), target.unwrap_or(answer.text().await.unwrap()))
     }
 }
 
 /// Invalid names and missing bodies keep the allowed requests from changing anything.
-async fn every_route_is_refused_unless_the_role_may_use_it(operators: &[TestOperator]) {
+async fn every_route_is_refused_unless_the_role_may_use_it(operator: &TestOperator) {
+    let roles = &operator.roles;
     for line in include_str!("route_roles.txt").lines().filter(|line| !line.starts_with('#')) {
         let words: Vec<&str> = line.split(' ').collect();
         let (method, path, allowed) = (words[0], words[1].replace("{}", "%21"), &words[2..]);
-        for operator in operators {
-            let (role, (status, text)) = (operator.role, operator.call(method, &path).await);
-            if line.starts_with("POST /console/login") {
-                assert!(text.contains("This token is not known here"), "{role}: {text}");
-            } else if role == "admin" || allowed == ["all"] || allowed.contains(&role) {
-                let is_unknown = text.contains("no such route") || text.contains("has no page");
-                let is_routed = status != 405 && !is_unknown;
-                assert!(is_routed && ![401, 403].contains(&status), "{role}: {line}: {text}");
-            } else {
-                let needed = [allowed, &["admin"]].concat().join(" or ");
-                let is_named = text.contains(&format!("needs the role {needed},"));
-                assert!(status == 403 && is_named, "{role}: {line}: {status} {text}");
-            }
+        if operator.token.is_none() && !path.starts_with("/console") {
+            continue;
         }
+        let (status, text) = operator.call(method, &path).await;
+        let is_open =
+            path.contains('.') || OPEN_PAGES.iter().any(|it| path == format!("/console/{it}"));
+        let is_right = if line.starts_with("POST /console/login") {
+            status == 403 && text.contains("is not known here")
+        } else if roles.is_empty() && path == "/console/session" {
+            status == 401
+        } else if roles.is_empty() && !is_open {
+            status == 303 && text == "/console/login"
+        } else if allowed == ["all"] || operator.has_any(allowed) {
+            let is_unknown = text.contains("no such route") || text.contains("has no page");
+            !is_unknown && ![401, 403, 405].contains(&status)
+        } else {
+            let needed = [allowed, &["admin"]].concat().join(" or ");
+            status == 403 && text.contains(&format!("needs the role {needed},"))
+        };
+        assert!(is_right, "{roles:?} at {}: {line}: {status} {text}", operator.origin);
     }
+}
+
+/// A member with each role, one with two roles, a removed admin, and nobody at either port.
+async fn members_and_strangers(cluster: &ArbiterCluster) -> Vec<TestOperator> {
+    let mut people = Vec::new();
+    for roles in ROLES.chunks(1).chain([&ROLES[2..], &ROLES[1..3]]) {
+        let name = format!("member-{}", people.len());
+        let member = TestOperator::member(MemberBrowser::join(cluster, &name, roles).await, roles);
+        pages_offer_only_what_the_role_may_use(&member).await;
+        people.push(member);
+    }
+    let removed = MemberBrowser::join(cluster, "removed", &["admin"]).await;
+    let removal = cluster.send_to_leader(reqwest::Method::DELETE, "/v1/team/removed", None);
+    assert_eq!(removal.await.0, 200);
+    let origin = cluster.arbiters[&1].operator_url("");
+    let at_operators_port = MemberBrowser { origin, ..MemberBrowser::new(cluster) };
+    let strangers = [removed, MemberBrowser::new(cluster), at_operators_port];
+    people.extend(strangers.map(|browser| TestOperator::member(browser, &[])));
+    people
 }
 
 async fn pages_offer_only_what_the_role_may_use(operator: &TestOperator) {
     for (page, offer, allowed) in [
         ("/console", "/console/order", &["finance", "box_office"][..]),
+        ("/console/concerts", "/console/team", &[]),
         ("/console/concerts", "/console/new-concert", &["programme"]),
         ("/console/concerts/demo/overview", "/console/concerts/demo/pause", &["programme"]),
         ("/console/concerts/demo", "/console/concerts/demo/pause", &["programme"]),
@@ -80,14 +133,14 @@ async fn pages_offer_only_what_the_role_may_use(operator: &TestOperator) {
         ("/console/regions/east", "/console/regions/east/drain", &[]),
         ("/console/regions/east", "/console/regions/east/write-off", &[]),
     ] {
-        let (role, (status, html)) = (operator.role, operator.call("GET", page).await);
-        let may = role == "admin" || allowed.contains(&role);
-        assert_eq!((status, html.contains(offer)), (200, may), "{role}: {offer} on {page}");
+        let (roles, (status, html)) = (&operator.roles, operator.call("GET", page).await);
+        let may = operator.has_any(allowed);
+        assert_eq!((status, html.contains(offer)), (200, may), "{roles:?}: {offer} on {page}");
     }
 }
 
 async fn only_those_who_edit_concerts_read_codes(operator: &TestOperator) {
-    let role = operator.role;
+    let role = operator.roles[0];
     for path in ["/v1/concerts", "/v1/concerts/demo"] {
         let (status, text) = operator.call("GET", path).await;
         let reads_codes = ["admin", "programme"].contains(&role);
@@ -114,7 +167,7 @@ fn definition() -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_and_its_session_allow_the_routes_of_its_role() {
+async fn tokens_and_members_may_use_the_routes_of_their_roles() {
     let mut cluster = ArbiterCluster::prepare(1, "");
     let arbiter = cluster.arbiters.get_mut(&1).unwrap();
     let (file, mut config) = (arbiter.config(), std::fs::read_to_string(arbiter.config()).unwrap());
@@ -133,14 +186,17 @@ async fn a_token_and_its_session_allow_the_routes_of_its_role() {
     })
     .await;
 
-    let mut operators = Vec::new();
+    let mut operators = members_and_strangers(&cluster).await;
     for role in ROLES {
         let operator = TestOperator::log_in(&cluster, role).await;
         pages_offer_only_what_the_role_may_use(&operator).await;
         only_those_who_edit_concerts_read_codes(&operator).await;
         operators.push(operator);
     }
-    every_route_is_refused_unless_the_role_may_use_it(&operators).await;
+    futures::future::join_all(
+        operators.iter().map(every_route_is_refused_unless_the_role_may_use_it),
+    )
+    .await;
     assert!(!cluster.arbiters[&1].log().contains(CODE));
 
     // Another role takes effect with a restart, which no session outlasts.

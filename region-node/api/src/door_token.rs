@@ -1,7 +1,7 @@
 //! A token with which door staff check the tickets of one concert, in any region.
 //!
 //! Nothing is stored. The token is signed and revoked like a session: all tokens of a concert count
-//! as sign-ins of one user.
+//! as sign-ins of one user. One that a member of the team has made also ends with that membership.
 
 use crate::codec::Reader;
 use crate::keys::KeyRing;
@@ -11,8 +11,8 @@ use crate::seal::{self, HEAD_BYTES, SealKind, TAG_BYTES};
 use crate::session::{TokenError, UserId};
 use sha2::{Digest as _, Sha256};
 
-/// Head, time, concert, tag.
-const MAX_BYTES: usize = HEAD_BYTES + 6 + 1 + ConcertName::LEN_MAX + TAG_BYTES;
+/// Head, time, concert, member, tag.
+const MAX_BYTES: usize = HEAD_BYTES + 6 + 1 + ConcertName::LEN_MAX + 6 + TAG_BYTES;
 
 /// Contents of the token. The end is not among them, because a concert can be postponed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,6 +21,8 @@ pub struct DoorToken {
     pub concert: ConcertName,
     /// Milliseconds since 1970.
     pub issued_at_ms: u64,
+    /// Id of the member who made it; 48 bits. `None` if an operator with a token did.
+    pub member: Option<u64>,
 }
 
 impl DoorToken {
@@ -34,6 +36,9 @@ impl DoorToken {
     pub fn sign(&self, ring: &KeyRing) -> String {
         let mut writer = seal::begin::<MAX_BYTES>(SealKind::DoorToken, ring);
         writer.u48(self.issued_at_ms).short(self.concert.as_str());
+        if let Some(member) = self.member {
+            writer.u48(member);
+        }
         seal::finish(SealKind::DoorToken, ring, writer)
     }
 
@@ -53,8 +58,9 @@ impl DoorToken {
         let mut reader = Reader::new(body);
         let issued_at_ms = reader.u48()?;
         let concert = ConcertName::new(reader.short()?).ok()?;
+        let member = reader.u48();
         reader.end()?;
-        Some(Self { concert, issued_at_ms })
+        Some(Self { concert, issued_at_ms, member })
     }
 }
 
@@ -72,12 +78,16 @@ mod tests {
     }
 
     fn token(concert: &str) -> DoorToken {
-        DoorToken { concert: ConcertName::new(concert).unwrap(), issued_at_ms: NOW_MS }
+        DoorToken {
+            concert: ConcertName::new(concert).unwrap(),
+            issued_at_ms: NOW_MS,
+            member: None,
+        }
     }
 
     #[test]
     fn a_token_needs_its_key_and_ends_before_its_revocation_does() {
-        let token = token(&"a".repeat(ConcertName::LEN_MAX));
+        let token = DoorToken { member: Some(NOW_MS), ..token(&"a".repeat(ConcertName::LEN_MAX)) };
         let text = token.sign(&ring(1));
         let staff = DoorToken::staff_of(&token.concert);
         let revoked = Revocation::new(&ring(1), &staff, SignIns::Until(NOW_MS), NOW_MS);

@@ -44,6 +44,8 @@ mod scanned_code;
 mod seal;
 pub mod seat_map;
 pub mod session;
+#[doc(hidden)]
+pub mod shop;
 pub mod sign_in_attempt;
 pub mod signed_json;
 pub mod ticket_code;

@@ -100,6 +100,12 @@ pub const SOLUTION_MAX_BYTES: usize = 64;
 pub const DIFFICULTY_BITS_MAX: u8 = 32;
 /// Address to which a payment page returns the buyer, in bytes: browsers and proxies accept it.
 pub const RETURN_URL_MAX_BYTES: usize = 2_000;
+/// Entries on a page of a waiting list: quick to send and to look through.
+#[doc(hidden)]
+pub const LIST_ENTRIES_PER_PAGE: usize = 100;
+/// Guests in one question about a guest list, so that it fits into [`BODY_MAX_BYTES`].
+#[doc(hidden)]
+pub const GUESTS_PER_QUESTION_MAX: usize = 150;
 /// A request body, in bytes.
 pub const BODY_MAX_BYTES: usize = 16 * 1024;
 /// Orders on one page of a list, unless the request names a number.
@@ -176,6 +182,8 @@ pub const TICKET_USES_PER_MESSAGE_MAX: usize = 150;
 pub const ADMITTED_CODES_PER_MESSAGE_MAX: usize = 100;
 /// Check-ins that were taken back, in one such message: 150 bytes and one commit each.
 pub const UNDONE_CHECK_INS_PER_MESSAGE_MAX: usize = 50;
+/// Changes of one ticket's seat. Each adds 50 bytes to its copy.
+pub const FORMER_SEATS_MAX: usize = 10;
 /// Tickets in one request of an import: up to 1.5 kB each, and the body may have 128 kB.
 pub const TICKETS_PER_IMPORT_MAX: usize = 80;
 /// Copies of invoices in one message: about 200 KB, and a second of work for a continuation.
@@ -240,6 +248,18 @@ pub const SEATS_PER_BLOCK_MAX: u32 = 1_000;
 pub(crate) const FROM_MIDDLE_MIN_SEATS: u32 = 8;
 /// The worst tenth of a category's long blocks is filled from an end.
 pub(crate) const FROM_END_ONE_IN: u64 = 10;
+/// Characters of the seller's name, VAT id or contact. They must fit on a printed ticket.
+pub const SELLER_TEXT_MAX_CHARS: usize = 100;
+/// Characters of the seller's address: as many as that of a venue.
+pub const SELLER_ADDRESS_MAX_CHARS: usize = 200;
+/// Characters of a link in the shop's settings. Every page contains it.
+pub const SHOP_LINK_MAX_CHARS: usize = 500;
+/// Size of the seller's logo. Every new visitor loads it, also in a rush.
+pub const LOGO_MAX_BYTES: usize = 100_000;
+/// A change of all the shop's settings, with both logos in Base64.
+pub const SHOP_CHANGE_MAX_BYTES: usize = 3 * LOGO_MAX_BYTES;
+/// Contrast of the seller's colour on the page, as for the parts of a control (WCAG 2.2, 1.4.11).
+pub const COLOUR_CONTRAST_MIN: f64 = 3.0;
 /// Name of a section or of a map's category: one line on a ticket.
 pub const SECTION_MAX_CHARS: usize = 60;
 /// Name of a row or of a seat: both fit on one line of a ticket.

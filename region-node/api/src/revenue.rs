@@ -34,6 +34,8 @@ pub enum RevenueGrouping {
     Day,
     /// `today` or `earlier`, for lists of many concerts.
     Today,
+    /// `online`, or at the box office `cash`, `terminal` or `guest`.
+    Payment,
 }
 
 impl RevenueGrouping {
@@ -45,6 +47,7 @@ impl RevenueGrouping {
             Self::Code => "code",
             Self::Day => "day",
             Self::Today => "today",
+            Self::Payment => "payment",
         }
     }
 
@@ -58,9 +61,9 @@ impl FromStr for RevenueGrouping {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let all = [Self::Tier, Self::Category, Self::Code, Self::Day, Self::Today];
+        let all = [Self::Tier, Self::Category, Self::Code, Self::Day, Self::Today, Self::Payment];
         let found = all.into_iter().find(|by| by.as_str() == text);
-        found.ok_or("must be tier, category, code, day or today")
+        found.ok_or("must be tier, category, code, day, today or payment")
     }
 }
 

@@ -25,6 +25,7 @@ mod seat_drawings;
 mod seats;
 mod setting_changes;
 mod settings;
+mod shop_settings;
 mod tokens;
 mod translations;
 mod values;

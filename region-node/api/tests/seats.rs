@@ -2,7 +2,7 @@
 
 use region_api::body::Checked as _;
 use region_api::seat_map::{MapPoint, SeatBlock, SeatNames, SeatPlan};
-use region_api::wire::{ConcertDefinition, SeatMove};
+use region_api::wire::{ConcertDefinition, HouseAction, SeatMove};
 use region_api::{InvalidField, SeatMap, SeatMapId};
 use serde_json::{Value, json};
 
@@ -166,4 +166,64 @@ fn companion_seats_move_only_with_their_space() {
     assert_eq!(released.tiers[0].seats.as_ref().unwrap().to_string(), "0-3,5-7");
     assert_eq!((released.tiers[0].total, released.tiers[1].total), (7, 0));
     assert_eq!(moved(&released, "5", Some("access")).unwrap(), before);
+}
+
+/// The concert with a second tier of seats, whose name is too long for a prefix.
+fn with_rear(amount: u32) -> ConcertDefinition {
+    let price = json!({ "amount": amount, "currency": "EUR" });
+    let rear = json!({ "tier": "front-of-the-box", "price": price, "total": 2, "seats": "9-10" });
+    definition(changed(concert(), "/tiers/2", rear))
+}
+
+fn after(before: &ConcertDefinition, action: HouseAction, seats: &str) -> ConcertDefinition {
+    let map = read(&plan()).unwrap();
+    let planned = before.plan_house_move(action, &seats.parse().unwrap(), &map).unwrap();
+    let with_tier = planned.with_new_tier.as_ref().unwrap_or(before);
+    let after = with_tier.with_seats_moved(&map, &planned.moved).unwrap();
+    after.check().unwrap();
+    after
+}
+
+#[test]
+fn released_house_seats_go_back_to_the_tier_that_they_were_blocked_in() {
+    let (map, before) = (read(&plan()).unwrap(), with_rear(1000));
+    let mut concert = before.clone();
+    for seats in ["0-1", "1-2", "5-7", "9"] {
+        concert = after(&concert, HouseAction::Block, seats);
+    }
+    let house = concert.tiers[3..].iter().filter(|it| concert.is_house_tier(it.tier.as_str()));
+    let house = house.map(|it| format!("{} {}", it.title, it.seats.as_ref().unwrap()));
+    let expected = ["front (house) 0-2", "access (house) 5", "front-of-the-box (house) 9"];
+    assert_eq!(Vec::from_iter(house), expected);
+
+    for seats in ["0-3", "5", "9-10"] {
+        concert = after(&concert, HouseAction::Release, seats);
+    }
+    assert_eq!(concert.tiers[..3], before.tiers);
+    concert.tiers[3].hidden = false;
+    for (seats, why) in [("3,9", "one tier at a time"), ("6", "not for sale"), ("0", "be hidden")] {
+        let refused = concert.plan_house_move(HouseAction::Block, &seats.parse().unwrap(), &map);
+        assert!(refused.unwrap_err().message.contains(why), "{seats}");
+    }
+}
+
+#[test]
+fn a_sold_ticket_may_get_house_seats_and_those_of_other_tiers_at_its_price() {
+    for (rear_price, seats, expected) in [
+        (1000, "1-2", "no move"),
+        (1000, "0-1", "move 0"),
+        (1000, "3,9-10", "move 9-10"),
+        (999, "9", "another price (€9.99)"),
+        (999, "10", "another price (€9.99)"),
+        (1000, "5", "of another kind"),
+        (1000, "6", "not for sale"),
+    ] {
+        let concert = after(&with_rear(rear_price), HouseAction::Block, "0");
+        let (concert, map) = (after(&concert, HouseAction::Block, "10"), read(&plan()).unwrap());
+        let found = match concert.seat_move_for(&concert.tiers[0], &seats.parse().unwrap(), &map) {
+            Ok(moved) => moved.map_or("no move".to_owned(), |it| format!("move {}", it.seats)),
+            Err(invalid) => invalid.message,
+        };
+        assert!(found.contains(expected), "{seats}: {found}");
+    }
 }

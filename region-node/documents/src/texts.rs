@@ -225,15 +225,21 @@ impl PageLanguage {
         TextOutline::of(self.sources.as_slice())
     }
 
-    /// All languages, also those that the seller does not offer. The first is the default.
+    /// All languages, also those that the seller does not offer. The first is English.
     pub fn all() -> &'static [PageLanguage] {
         &ShopLanguages::current().all
     }
 
     /// The languages that buyers can choose. The first is the default.
     #[doc(hidden)]
-    pub fn offered() -> &'static [PageLanguage] {
+    pub fn offered() -> Vec<&'static PageLanguage> {
         ShopLanguages::current().offered()
+    }
+
+    /// The language of buyers who name none that the shop offers.
+    #[doc(hidden)]
+    pub fn shop_default() -> &'static PageLanguage {
+        Self::offered()[0]
     }
 
     /// The language with this tag.
@@ -244,7 +250,7 @@ impl PageLanguage {
     /// The language of a stored tag, or the default if there are no texts in it.
     #[doc(hidden)]
     pub fn or_default(tag: &str) -> &'static PageLanguage {
-        Self::by_tag(tag).unwrap_or(&Self::all()[0])
+        Self::by_tag(tag).unwrap_or_else(Self::shop_default)
     }
 
     /// The same language, with texts that speak of a visit instead of tickets.
@@ -266,7 +272,7 @@ impl PageLanguage {
 
     /// The best offered language for a browser.
     pub fn accepted(headers: &HeaderMap) -> &'static PageLanguage {
-        shop_languages::negotiate(Self::offered(), headers)
+        shop_languages::negotiate(&Self::offered(), headers)
     }
 
     /// The value of HTML's `dir`, by the script of the language's name.

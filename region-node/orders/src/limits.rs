@@ -233,6 +233,10 @@ pub(crate) const UNCONFIRMED_ENTRY_DAYS: i32 = 7;
 /// Contacts that one statement reads for a message. A stadium's take a quarter of a minute.
 pub(crate) const MESSAGE_CONTACTS_PER_BATCH: usize = 1_000;
 
+/// Tests that staff send through one region: enough to polish a text, and too few for spam.
+pub(crate) const TEST_MAILS_PER_REGION: BurstAndRate =
+    BurstAndRate { burst: 10, every: Duration::from_secs(120) };
+
 /// How long a message waits for another region. After that, a buyer of both may get it twice.
 pub(crate) const MESSAGE_PEER_WAIT: Duration = Duration::from_secs(600);
 /// Names and e-mail addresses are removed so many days after the concert.
@@ -241,6 +245,12 @@ pub const CONTACT_DAYS: i32 = 30;
 pub(crate) const NAME_WORDS_MAX: usize = 12;
 /// Characters of such a word that count. An entry of an index must be short.
 pub(crate) const NAME_WORD_MAX_CHARS: usize = 40;
+/// A typed word up to this length keeps its spelling, or `Joe` would find every John.
+pub(crate) const SHORT_NAME_MAX_BYTES: usize = 3;
+/// Parts of a pasted text that are tried as a number or id. Each costs up to three queries.
+pub(crate) const PASTED_NUMBERS_MAX: usize = 6;
+/// How long the box office can undo its last sale: while the customer is still near.
+pub(crate) const UNDO_SALE_MINUTES: i32 = 30;
 /// Matches that a search counts for each typed word to choose the rarest: a few milliseconds.
 pub(crate) const NAME_MATCHES_COUNTED_MAX: i64 = 10_000;
 /// The newest mails, and actions of staff, that the details of an order have.

@@ -424,6 +424,7 @@ impl TicketService {
             issued_at: row.issued_at,
             used_at: row.used_at,
             voided_at: row.voided_at,
+            former_seats: row.former_seats,
             concert,
         })
     }

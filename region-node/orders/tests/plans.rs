@@ -69,6 +69,7 @@ const LARGE_TABLES: &[&str] = &[
     "join_prices",
     "order_code",
     "order_summary",
+    "order_word",
     "summary_due",
     "invoice",
     "invoice_copy",

@@ -4,6 +4,7 @@ use super::find_limits::FindRequestLimits;
 use super::shop_brand::ShopBrand;
 use crate::config::{Config, ProviderKind, SellerLogo};
 use bytes::Bytes;
+use common::reloaded::Reloaded;
 use http::HeaderValue;
 use jiff::tz::TimeZone;
 use orders::provider::stripe::CHECKOUT_ORIGIN;
@@ -16,7 +17,7 @@ use std::time::Instant;
 pub struct PageService {
     policy: HeaderValue,
     time_zone: TimeZone,
-    pub(crate) brand: ShopBrand,
+    brand: Reloaded<ShopBrand>,
     pub(crate) find_limits: FindRequestLimits,
     pub(crate) pages: Mutex<HashMap<PublicPageKey, Arc<PublicPage>>>,
 }
@@ -37,10 +38,20 @@ impl PageService {
         Self {
             policy: content_policy(config),
             time_zone: config.public.time_zone.clone(),
-            brand: ShopBrand::new(&config.seller, logo),
+            brand: Reloaded::fixed(ShopBrand::new(&config.seller, logo)),
             find_limits: FindRequestLimits::default(),
             pages: Mutex::default(),
         }
+    }
+
+    /// The seller's name, logo, colour and links.
+    pub(crate) fn brand(&self) -> Arc<ShopBrand> {
+        self.brand.load_full()
+    }
+
+    pub(super) fn change_brand(&self, brand: ShopBrand) {
+        self.brand.replace(brand);
+        self.pages.lock().clear();
     }
 
     /// Content security policy of all pages.

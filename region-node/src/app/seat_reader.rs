@@ -70,7 +70,12 @@ impl SeatReading {
     }
 }
 
-fn write_body(all: &ConcertSeats, tiers: &[TierName], format: SeatSetFormat) -> PreparedJson {
+/// The document with these of all tiers.
+pub(crate) fn write_body(
+    all: &ConcertSeats,
+    tiers: &[TierName],
+    format: SeatSetFormat,
+) -> PreparedJson {
     let mut shown = all.clone();
     shown.tiers.retain(|name, _| tiers.contains(name));
     let mut json = serde_json::json!(shown);

@@ -1,4 +1,4 @@
-//! What `[seller]` adds to the pages: name, logo, colour and legal links. Prepared at the start.
+//! The seller's part of the pages: name, logo, colour and legal links. Prepared for each change.
 
 use documents::picture::PosterHue;
 use documents::texts::{HtmlText, PageLanguage};
@@ -22,7 +22,7 @@ const STYLE_SHEETS: [&str; 4] = [
 
 /// The seller's part of all pages.
 pub(crate) struct ShopBrand {
-    config: SellerConfig,
+    pub(super) config: SellerConfig,
     pub(crate) logo: Option<PageAsset>,
     /// The style sheet of all pages, with the icon and the seller's rules.
     pub(crate) style: PageAsset,
@@ -50,7 +50,8 @@ pub(crate) struct LegalLink {
 impl ShopBrand {
     pub(crate) fn new(config: &SellerConfig, logo: Option<SellerLogo>) -> Self {
         const STYLE: &str = "text/css; charset=utf-8";
-        let rules = (*config != SellerConfig::default()).then(|| style_sheet(config));
+        let has_seller = *config != SellerConfig::default() || logo.is_some();
+        let rules = has_seller.then(|| style_sheet(config));
         let icon = format!("\"{}\"", *ICON_URL);
         let mut style = STYLE_SHEETS.concat().replace("icon.svg", &icon);
         style.extend(PosterHue::all().map(tint_rule));

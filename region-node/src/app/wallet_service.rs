@@ -31,7 +31,7 @@ pub(crate) struct WalletService {
 
 struct AppleWallet {
     signer: Reloaded<PassSigner>,
-    pictures: PassPictures,
+    pictures: Reloaded<PassPictures>,
     places: Semaphore,
 }
 
@@ -43,11 +43,11 @@ struct GoogleWallet {
 }
 
 impl WalletService {
-    pub(crate) fn new(keys: &WalletKeys, logo: Option<&SellerLogo>, http: reqwest::Client) -> Self {
+    pub(crate) fn new(keys: &WalletKeys, http: reqwest::Client) -> Self {
         Self {
             apple: keys.apple.clone().map(|signer| AppleWallet {
                 signer,
-                pictures: PassPictures::of_seller(logo.map(|logo| &logo.content[..])),
+                pictures: Reloaded::fixed(PassPictures::default()),
                 places: Semaphore::new(limits::PASSES_AT_ONCE_MAX),
             }),
             google: keys.google.clone().map(|account| GoogleWallet {
@@ -56,6 +56,12 @@ impl WalletService {
                 session: Mutex::new(None),
                 places: Semaphore::new(limits::PASSES_AT_ONCE_MAX),
             }),
+        }
+    }
+
+    pub(super) fn change_logo(&self, logo: Option<&SellerLogo>) {
+        if let Some(apple) = &self.apple {
+            apple.pictures.replace(PassPictures::of_seller(logo.map(|logo| &logo.content[..])));
         }
     }
 
@@ -89,7 +95,8 @@ impl WalletService {
     ) -> anyhow::Result<Vec<u8>> {
         let apple = self.apple.as_ref().context("seller.apple_wallet is not set")?;
         let _place = apple.places.try_acquire().context("too many passes at once")?;
-        let (signer, mut pictures) = (apple.signer.load_full(), apple.pictures.clone());
+        let signer = apple.signer.load_full();
+        let mut pictures = PassPictures::clone(&apple.pictures.load());
         sign_in_turn(move || {
             if let Some(poster) = poster {
                 pictures.add_poster(&poster);

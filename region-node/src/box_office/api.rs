@@ -58,7 +58,7 @@ pub(crate) async fn issue_tickets(
         language: language.to_owned(),
         time_zone: app.pages.time_zone().clone(),
         concert: view.whole_concert(app.catalog.now_ms()),
-        seller: app.seller.clone(),
+        seller: app.seller(),
         buyer: stored_name.or(Some(request.name)).filter(|name| !name.is_empty()),
         tickets: tickets.iter().map(|sold| view.show_ticket(sold)).collect(),
         first_number: 1,
@@ -103,7 +103,7 @@ async fn wait_for_invoice(
 
 fn find_language(tag: Option<&str>) -> Result<&'static PageLanguage, Refusal> {
     let all = PageLanguage::all();
-    tag.map_or(all.first(), PageLanguage::by_tag).ok_or_else(|| {
+    tag.map_or(Some(PageLanguage::shop_default()), PageLanguage::by_tag).ok_or_else(|| {
         let tags: Vec<&str> = all.iter().map(|language| language.tag.as_str()).collect();
         Refusal::invalid("language", format!("must be one of {}", tags.join(", ")))
     })

@@ -3,4 +3,5 @@
 mod action;
 mod anytime;
 pub(crate) mod api;
+pub(crate) mod guest_list;
 mod seats;

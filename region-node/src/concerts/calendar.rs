@@ -61,7 +61,7 @@ pub(crate) async fn get_calendar_entry(
     let shop = app.keys.load().installation_id().unwrap_or_else(|| app.public_url.clone());
     let id = entry_id(&shop, &subject);
     let revised_at = view.parts().concert.revised_at;
-    let picture = app.pages.brand.picture_of(&concert, &app.public_url);
+    let picture = app.pages.brand().picture_of(&concert, &app.public_url);
     let entry = calendar_entry(&concert, &schedule, id, revised_at, &app.public_url, picture);
     Ok((headers, entry.ok_or_else(|| Refusal::not_found("date"))?).into_response())
 }

@@ -396,7 +396,7 @@ fn render_form(
         page.kept_query = Some(form.to_query());
     }
     render(&ConcertFormPage {
-        picker: SeatPicker::of(request, concert, now).filter(|_| !page.is_preview()),
+        picker: SeatPicker::of(request, concert, now),
         page,
         join_address: request.link(&join_path),
         concert: concert_facts,
@@ -419,7 +419,8 @@ fn render_form(
         is_announced,
         opening: FormOpening::of(language, concert, now),
         limit: language.fill("opens-limit", [("max", concert.max_per_person.into())]),
-        prepares_session: concert.guests || request.sign_in_state() == SignInState::Done,
+        prepares_session: request.preview_key().is_none()
+            && (concert.guests || request.sign_in_state() == SignInState::Done),
     })
 }
 

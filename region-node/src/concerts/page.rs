@@ -126,14 +126,14 @@ pub(crate) async fn show_concert(
 ) -> Result<Response, Refusal> {
     let request = PageRequest::of(&app, &parts).timeless();
     let view = lookup::find_concert(&app, &name).await?;
-    if !view.is_public(app.catalog.now_ms()) {
-        return super::preview::show_preview(&app, &parts, &view);
-    }
     let stops = 1..=view.parts().concert.definition.stops.len();
     let stop = |name: &str| {
         query_value(&parts, name)?.parse::<usize>().ok().filter(|it| stops.contains(it))
     };
     let form = JoinForm { from: stop("from"), to: stop("to"), ..JoinForm::default() };
+    if !view.is_public(app.catalog.now_ms()) {
+        return super::preview::show_preview(&app, &parts, &view, &form);
+    }
     let query = form.from.or(form.to).map(|_| form.to_query()).unwrap_or_default();
     respond_public(&app, &parts, &request, &query, || {
         let now_ms = app.catalog.now_ms();

@@ -1,6 +1,6 @@
 //! The page of a concert before its announcement, for visitors who have its key.
 
-use arbiter_api::OperatorRole;
+use arbiter_api::RoleSet;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
@@ -10,7 +10,7 @@ use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use region_api::Timestamp;
 use region_api::preview::{ShopLinks, opens_preview, preview_key};
-use region_api::wire::{ConcertState, TierAvailability};
+use region_api::wire::{ConcertSeats, ConcertState, TierAvailability, TierSeats};
 use std::sync::Arc;
 
 use super::concert_view::{JoinForm, JoinFormProblems, render_concert};
@@ -22,27 +22,48 @@ use crate::requests::handler_helpers::{PathParam, json_response};
 /// Operators' `GET /v1/concerts/{concert}/preview`
 pub(crate) async fn get_links(
     State(app): State<Arc<AppState>>,
-    Extension(role): Extension<OperatorRole>,
+    Extension(role): Extension<RoleSet>,
     PathParam(concert): PathParam,
 ) -> Result<Response, Refusal> {
     find_concert(&app, &concert).await?;
     let public_url = format!("{}/concerts/{concert}", app.public_url);
-    let edits_concerts = matches!(role, OperatorRole::Admin | OperatorRole::Programme);
-    let key = preview_key(&app.keys.load(), &concert).filter(|_| edits_concerts);
+    let key = preview_key(&app.keys.load(), &concert).filter(|_| role.edits_concerts());
     let preview_url = key.map(|key| format!("{public_url}?preview={key}"));
     Ok(json_response(StatusCode::OK, &ShopLinks { public_url, preview_url }))
 }
 
-/// The page as it would be after publishing. Without the key, the concert does not exist.
+/// The key in a request's address. Without the right one, the concert does not exist.
+fn find_key(app: &AppState, parts: &Parts, view: &ConcertView) -> Result<String, Refusal> {
+    let concert = view.parts().concert.concert.as_str();
+    let key = query_value(parts, "preview");
+    key.filter(|key| opens_preview(&app.keys.load(), concert, key))
+        .ok_or_else(|| Refusal::not_found("concert"))
+}
+
+/// The seats on the map of a preview: all are free, as when the sale opens.
+pub(crate) fn free_seats(
+    app: &AppState,
+    parts: &Parts,
+    view: &ConcertView,
+) -> Result<ConcertSeats, Refusal> {
+    find_key(app, parts, view)?;
+    let definition = &view.parts().concert.definition;
+    let seat_map = definition.seat_map.ok_or_else(|| Refusal::not_found("choice of seats"))?;
+    let tiers = definition.tiers.iter().filter(|tier| !tier.hidden).filter_map(|tier| {
+        Some((tier.tier.clone(), TierSeats { open: true, free: tier.seats.clone()? }))
+    });
+    let as_of = Timestamp::from_ms(app.catalog.now_ms());
+    Ok(ConcertSeats { seat_map, as_of, complete: true, tiers: tiers.collect() })
+}
+
+/// The page as it would be after publishing.
 pub(super) fn show_preview(
     app: &AppState,
     parts: &Parts,
     view: &ConcertView,
+    form: &JoinForm,
 ) -> Result<Response, Refusal> {
-    let key = query_value(parts, "preview").unwrap_or_default();
-    if !opens_preview(&app.keys.load(), view.parts().concert.concert.as_str(), &key) {
-        return Err(Refusal::not_found("concert"));
-    }
+    let key = find_key(app, parts, view)?;
 
     let now = Timestamp::from_ms(app.catalog.now_ms());
     let mut concert = view.concert(now.ms());
@@ -55,7 +76,6 @@ pub(super) fn show_preview(
 
     let request = PageRequest::of(app, parts).for_preview(&key);
     let concert = concert.translated(&request.language().tag);
-    let (form, problems) = (JoinForm::default(), JoinFormProblems::default());
-    let html = render_concert(&request, &concert, &form, problems, now)?;
+    let html = render_concert(&request, &concert, form, JoinFormProblems::default(), now)?;
     Ok(private_page(app, StatusCode::OK, html))
 }

@@ -5,12 +5,12 @@ use common_api::{Checked, InvalidField};
 use documents::mail::{ButtonColours, MailBrand, MailPicture};
 use documents::seller::Seller;
 use region_api::VenueZone;
+use region_api::shop::{SellerColour, is_public_link, line_problem};
 use serde::Deserialize;
 use std::path::PathBuf;
 use url::Url;
 
 use super::picture_host::PictureHost;
-use super::seller_colour::SellerColour;
 use super::seller_logo::SellerLogo;
 use super::seller_texts::SellerTextsConfig;
 use super::wallets::{AppleWalletConfig, GoogleWalletConfig, WalletKeys};
@@ -145,23 +145,6 @@ impl Checked for SellerConfig {
         }
         self.check_texts()
     }
-}
-
-fn line_problem(text: &str, most: usize) -> Option<String> {
-    let length = text.chars().count();
-    if text.trim().is_empty() {
-        Some("is empty: write a text, or leave the key out".to_owned())
-    } else if text.contains(char::is_control) {
-        Some("must be one line without control characters: separate parts by commas".to_owned())
-    } else {
-        (length > most).then(|| format!("has {length} characters, and may have {most}"))
-    }
-}
-
-fn is_public_link(url: &Url) -> bool {
-    matches!(url.scheme(), "http" | "https")
-        && url.username().is_empty()
-        && url.password().is_none()
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use common::config::ConfigError;
+use region_api::shop::LogoFormat;
 use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
@@ -36,42 +37,9 @@ impl SellerLogo {
         Self::recognise(decoded.unwrap_or(content)).map_err(refuse)
     }
 
-    /// The signatures are those of the WHATWG's MIME Sniffing Standard, 6.1.
     pub(crate) fn recognise(content: Vec<u8>) -> Result<Self, String> {
-        if content.len() > LOGO_MAX_BYTES {
-            return Err(format!("is larger than {LOGO_MAX_BYTES} bytes: scale the picture down"));
-        }
-        let (name, media_type) = if content.starts_with(b"\x89PNG\r\n\x1a\n") {
-            ("logo.png", "image/png")
-        } else if content.starts_with(b"\xff\xd8\xff") {
-            ("logo.jpg", "image/jpeg")
-        } else if content.starts_with(b"RIFF") && content.get(8..14) == Some(b"WEBPVP") {
-            ("logo.webp", "image/webp")
-        } else if let Some(tag) = svg_start_tag(&String::from_utf8_lossy(&content)) {
-            if !tag.contains("xmlns") {
-                let advice = "add xmlns=\"http://www.w3.org/2000/svg\" to its <svg> element";
-                return Err(format!("is an SVG file that browsers do not show: {advice}"));
-            }
-            ("logo.svg", "image/svg+xml")
-        } else {
-            return Err("is no PNG, JPEG, WebP or SVG picture".to_owned());
-        };
-        Ok(Self { name, media_type, content: content.into() })
-    }
-}
-
-/// The attributes of the first element, if that is `svg`. Skips declarations and comments.
-fn svg_start_tag(text: &str) -> Option<&str> {
-    let mut rest = text.trim_start_matches('\u{feff}');
-    loop {
-        // The brackets enclose the entities that some editors declare in the document type.
-        rest = rest.trim_start_matches(|c: char| c.is_whitespace() || "]>".contains(c));
-        let end = match rest.as_bytes() {
-            [b'<', b'!', b'-', b'-', ..] => "-->",
-            [b'<', b'!' | b'?', ..] => ">",
-            _ => return Some(rest.strip_prefix("<svg")?.split_once('>')?.0),
-        };
-        rest = rest.split_once(end)?.1;
+        let LogoFormat { file_name, media_type } = LogoFormat::of(&content)?;
+        Ok(Self { name: file_name, media_type, content: content.into() })
     }
 }
 

@@ -1,5 +1,6 @@
 //! Access to the routes of doors, and the operators' routes that sign phones in and out.
 
+use arbiter_api::team::TeamMember;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
@@ -67,13 +68,14 @@ impl DoorAccess {
     }
 }
 
-/// The concert of a signed token that is not revoked.
+/// The concert of a signed token that is not revoked, and whose member was not removed.
 fn read_token(app: &AppState, parts: &Parts) -> Option<ConcertName> {
     let keys = app.keys.load();
     let token = DoorToken::verify(bearer_token(&parts.headers)?, &keys, clock::now_ms()).ok()?;
     let staff = DoorToken::staff_of(&token.concert);
     let is_revoked = app.catalog.revocations.contains(&keys, &staff, token.issued_at_ms);
-    (!is_revoked).then_some(token.concert)
+    let is_removed = token.member.is_some_and(|member| app.team.has_removed(member));
+    (!is_revoked && !is_removed).then_some(token.concert)
 }
 
 /// A concert that cannot be read is not over: other regions check tickets during the outage.
@@ -98,6 +100,7 @@ fn has_ended(app: &AppState, view: &ConcertView) -> bool {
 /// Operators' `POST /v1/concerts/{concert}/door-tokens`
 pub(crate) async fn issue_door_token(
     State(app): State<Arc<AppState>>,
+    member: Option<Extension<TeamMember>>,
     Extension(OperatorName(operator)): Extension<OperatorName>,
     PathParam(concert): PathParam,
 ) -> Result<Response, Refusal> {
@@ -112,7 +115,8 @@ pub(crate) async fn issue_door_token(
     record(&app, &operator, "issue door token", &concert).await?;
 
     let name = view.parts().concert.concert.clone();
-    let token = DoorToken { concert: name, issued_at_ms: clock::now_ms() }.sign(&app.keys.load());
+    let (issued_at_ms, member) = (clock::now_ms(), member.map(|member| member.id));
+    let token = DoorToken { concert: name, issued_at_ms, member }.sign(&app.keys.load());
     // Browsers do not send a fragment, so the token is in no log.
     let link = format!("{}/door#concert={concert}&token={token}", app.public_url);
     let sign_in = DoorSignIn { token, link, valid_until: admits_until(&view) };

@@ -5,6 +5,7 @@ use super::openapi;
 use crate::app::AppState;
 use crate::invoices;
 use crate::list_entries::api::{delete_list_entry, get_list_entry, put_list_entry};
+use crate::list_entries::operators::{remove_from_list, search_list};
 use crate::list_entries::position::count_earlier_entries;
 use crate::operators::{
     admin, continuation, deletion, diagnosis, export, messages, order_history, sale_changes, seats,
@@ -127,11 +128,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/reopen", post(sale_changes::reopen_sale))
         .route("/v1/concerts/{concert}/cancel", post(sale_changes::cancel_concert))
         .route("/v1/concerts/{concert}/tiers/{tier}/cancel", post(sale_changes::cancel_tier))
-        .route("/v1/concerts/{concert}/mail-preview", post(messages::preview_mails))
-        .route(
-            "/v1/concerts/{concert}/messages",
-            get(messages::list_messages).merge(post(messages::send_message)),
-        )
+        .merge(messages_and_lists())
         .route("/v1/concerts/{concert}/notice", put(sale_changes::set_notice))
         .route("/v1/concerts/{concert}/pause", post(sale_changes::pause_sale))
         .route("/v1/concerts/{concert}/resume", post(sale_changes::resume_sale))
@@ -148,7 +145,6 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         )
         .route("/v1/concerts/{concert}/cancellation", get(refunds::api::get_cancellation))
         .route("/v1/concerts/{concert}/export", get(export::get_export))
-        .route("/v1/concerts/{concert}/waiting-list", get(export::get_list_counts))
         .route("/v1/revenue", get(crate::operators::revenue::get_revenue))
         .route("/v1/invoices", get(invoices::operators::list_period))
         .route("/v1/invoices/{number}/pdf", get(invoices::operators::get_pdf))
@@ -182,6 +178,9 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
             "/v1/diagnosis",
             get(diagnosis::get_diagnosis).merge(post(diagnosis::pay_test_order)),
         )
+        .route("/v1/shop", get(crate::operators::shop::get_shop))
+        .route("/v1/shop/preview", get(crate::operators::shop::get_preview))
+        .route("/v1/shop/test-mail", post(crate::operators::shop::send_test_mail))
         .route("/v1/diagnosis/trials", post(crate::operators::trials::run_trial))
         .route("/v1/drain", post(admin::start_draining))
         .route("/v1/resume", post(admin::stop_draining))
@@ -202,6 +201,22 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .layer(authorization)
         .layer(axum::middleware::from_fn(identify_requests))
         .with_state(app)
+}
+
+/// The operators' routes for messages, waiting lists and guest lists.
+fn messages_and_lists() -> Router<Arc<AppState>> {
+    use crate::box_office::guest_list::preview_guests;
+    Router::new()
+        .route("/v1/concerts/{concert}/mail-preview", post(messages::preview_mails))
+        .route(
+            "/v1/concerts/{concert}/messages",
+            get(messages::list_messages).merge(post(messages::send_message)),
+        )
+        .route("/v1/concerts/{concert}/test-message", post(messages::send_test_message))
+        .route("/v1/concerts/{concert}/waiting-list", get(export::get_list_counts))
+        .route("/v1/concerts/{concert}/waiting-list/search", post(search_list))
+        .route("/v1/concerts/{concert}/waiting-list/remove", post(remove_from_list))
+        .route("/v1/concerts/{concert}/issue-preview", post(preview_guests))
 }
 
 /// The buyers' routes for seat choice.

@@ -5,6 +5,7 @@ pub(crate) mod api;
 pub(crate) mod draw_link;
 mod entry_view;
 pub(crate) mod links;
+pub(crate) mod operators;
 mod outlook;
 pub(crate) mod page;
 mod place;

@@ -78,10 +78,11 @@ async fn answer_in_time(client: ArbiterClient, router: Router, call: RelayedCall
 async fn answer(
     mut client: ArbiterClient,
     router: Router,
-    RelayedCall { id, method, path, token, json }: RelayedCall,
+    RelayedCall { id, method, path, token, json, member }: RelayedCall,
 ) -> Result<(), ArbiterClientError> {
     // Wrong tokens get no delay here, so only derived ones count: they cannot be guessed.
-    if token.len() != 64 || !token.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+    let is_derived = token.len() == 64 && token.bytes().all(|byte| byte.is_ascii_hexdigit());
+    if member.is_none() && !is_derived {
         return client.answer_call(id, StatusCode::UNAUTHORIZED, Bytes::new()).await;
     }
     let body = match json {
@@ -92,7 +93,7 @@ async fn answer(
         .method(method.as_str())
         .uri(path)
         .header(AUTHORIZATION, format!("Bearer {token}"))
-        .extension(FromConsole)
+        .extension(FromConsole { member })
         .body(Body::from(body));
     let Ok(request) = request else {
         return client.answer_call(id, StatusCode::BAD_REQUEST, Bytes::new()).await;

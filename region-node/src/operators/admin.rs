@@ -1,11 +1,12 @@
 //! The operators' API of one region: status, books and drain. In a standalone region it also
 //! defines concerts.
 //!
-//! Every route but two probes needs the token of an operator whose role may use it. The read-only
-//! token, which edges use, grants status, metrics and readiness. Changes are recorded in the
-//! database with the operator's name.
+//! Every route but two probes needs the token of an operator whose role may use it, or a member in
+//! a call of the console. The read-only token, which edges use, grants status, metrics and
+//! readiness. Changes are recorded in the database with the operator's name.
 
-use arbiter_api::OperatorRole;
+use arbiter_api::RoleSet;
+use arbiter_api::team::TeamMember;
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{MatchedPath, Query, Request, State};
@@ -57,22 +58,30 @@ pub(crate) async fn authorize_request(
         return Ok(next.run(request).await);
     }
     let reads = is_read && READER_PATHS.contains(&request.uri().path());
-    match app.credentials.token_role(request.headers()).cloned() {
-        Some(TokenRole::Operator(operator, role)) => {
+    let member = request.extensions().get::<FromConsole>().and_then(|call| call.member.clone());
+    match (member, app.credentials.token_role(request.headers()).cloned()) {
+        (Some(named), _) => {
+            let member = accept_member(&app, &named).await?;
+            super::route_roles::check_member(&member, &request)?;
+            request.extensions_mut().insert(member.roles);
+            request.extensions_mut().insert(OperatorName(member.name.as_str().into()));
+            request.extensions_mut().insert(member);
+        }
+        (_, Some(TokenRole::Operator(operator, role))) => {
             super::route_roles::check_role(role, &request)?;
-            request.extensions_mut().insert(role);
+            request.extensions_mut().insert(RoleSet::from(role));
             request.extensions_mut().insert(operator);
         }
         // Without the delay for guessers, which the console would report as an outage.
         _ if request.extensions().get::<FromConsole>().is_some() => {
             return Err(Refusal::new(Code::Unauthenticated, "an operator's token is required"));
         }
-        Some(TokenRole::Reader) if reads => {}
-        Some(TokenRole::Reader) => {
+        (_, Some(TokenRole::Reader)) if reads => {}
+        (_, Some(TokenRole::Reader)) => {
             let detail = "this token only grants read access to the status";
             return Err(Refusal::new(Code::Forbidden, detail));
         }
-        Some(TokenRole::Door) | None => {
+        (_, Some(TokenRole::Door) | None) => {
             return Err(app.credentials.refuse(&request.into_parts().0).await);
         }
     }
@@ -98,6 +107,21 @@ pub(crate) async fn authorize_request(
         return Err(crate::requests::admission::too_large(PUT_BODY_MAX_BYTES));
     }
     Ok(next.run(Request::from_parts(parts, body.into())).await)
+}
+
+/// The member of a relayed call, as this node knows it.
+async fn accept_member(app: &AppState, named: &TeamMember) -> Result<TeamMember, Refusal> {
+    if !app.config.admin.accept_members {
+        let detail =
+            "a node there accepts no members: its file needs `admin.accept_members = true`";
+        return Err(Refusal::new(Code::Forbidden, detail));
+    }
+    let member = app.team.find(named).await?;
+    if app.credentials.has_name(&member.name) {
+        let detail = format!("a token there has your name: invite {} under another", member.name);
+        return Err(Refusal::new(Code::Forbidden, detail));
+    }
+    Ok(member)
 }
 
 /// `POST /v1/concerts/{concert}/accept-books`
@@ -141,7 +165,7 @@ pub(crate) struct LedgerQuery {
 /// `GET /v1/ledger?concert=&after=&snapshot=&kinds=`
 pub(crate) async fn get_ledger(
     State(app): State<Arc<AppState>>,
-    Extension(role): Extension<OperatorRole>,
+    Extension(role): Extension<RoleSet>,
     page: Result<Query<LedgerQuery>, QueryRejection>,
 ) -> Result<Response, Refusal> {
     let Query(page) = page.map_err(|error| Refusal::invalid("query", error.body_text()))?;

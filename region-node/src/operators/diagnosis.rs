@@ -62,6 +62,7 @@ pub(crate) async fn get_diagnosis(State(app): State<Arc<AppState>>) -> Response 
         provider,
         sign_in,
         sender,
+        shop: Some(app.describe_shop()),
         trials: Some(TrialSettings {
             methods: app.config.payments.methods_by_currency(),
             has_google_wallet: app.config.seller.google_wallet.is_some(),

@@ -4,7 +4,7 @@
 //! The node keeps only a few pages in memory. An answer is complete if its last page has no `next`.
 
 use crate::app::AppState;
-use arbiter_api::OperatorRole;
+use arbiter_api::RoleSet;
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use common::http::Refusal;
@@ -19,7 +19,7 @@ use tokio::sync::mpsc;
 pub(super) async fn stream_pages(
     app: &AppState,
     concert: ConcertName,
-    role: OperatorRole,
+    role: RoleSet,
 ) -> Result<Response, Refusal> {
     let (db, (sender, mut pages)) = (app.db.clone(), mpsc::channel(1));
     let reader = tokio::spawn(async move {

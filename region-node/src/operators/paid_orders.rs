@@ -12,13 +12,16 @@ use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use orders::back_office::changes::{OrderChangeError, OrderEditor};
 use orders::back_office::details::StaffOrder;
-use orders::back_office::search;
+use orders::back_office::{search, till};
 use orders::history::order_state;
 use orders::notifications::sql::contact::load_guest_name;
+use orders::payments::refunds::sql::manual_refund::RefundRequester;
+use orders::payments::refunds::sql::preview::preview_refund;
 use region_api::wire::{
-    AddressChange, OrderSearch, ResendRequest, Ticket, TicketStatus, VoidRequest,
+    AddressChange, OrderSearch, RefundOrderAnswer, RefundPreviewRequest, ResendRequest, Ticket,
+    TicketStatus, VoidRequest,
 };
-use region_api::{Entry, Money, OrderNumber};
+use region_api::{Code, Entry, Money, OrderNumber};
 use std::sync::Arc;
 use store::concerts::concert_lock::FencingSource as _;
 
@@ -32,18 +35,22 @@ use crate::tickets::action::wait_for_backup_report;
 pub(crate) fn routes() -> Router<Arc<AppState>> {
     Router::new()
         .route("/v1/orders/search", post(search_orders))
+        .route("/v1/till", get(get_till))
+        .route("/v1/concerts/{concert}/orders/{number}/refund-preview", post(get_refund_preview))
+        .route("/v1/concerts/{concert}/orders/{number}/undo", post(undo_sale))
         .route("/v1/concerts/{concert}/orders/{number}/details", get(get_details))
         .route("/v1/concerts/{concert}/orders/{number}/pdf", get(get_pdf))
         .route("/v1/concerts/{concert}/orders/{number}/resend", post(resend_tickets))
         .route("/v1/concerts/{concert}/orders/{number}/contact", put(change_address))
+        .route("/v1/concerts/{concert}/orders/{number}/seats", put(super::other_seats::put_seats))
         .route("/v1/concerts/{concert}/orders/{number}/void", post(void_tickets))
 }
 
 /// The order in the path of a request, and the operator who asks.
-struct RequestedOrder {
-    app: Arc<AppState>,
-    view: Arc<ConcertView>,
-    order: StaffOrder,
+pub(super) struct RequestedOrder {
+    pub(super) app: Arc<AppState>,
+    pub(super) view: Arc<ConcertView>,
+    pub(super) order: StaffOrder,
     operator: String,
 }
 
@@ -73,7 +80,7 @@ impl FromRequestParts<Arc<AppState>> for RequestedOrder {
 }
 
 impl RequestedOrder {
-    fn editor(&self) -> OrderEditor<'_> {
+    pub(super) fn editor(&self) -> OrderEditor<'_> {
         let fencing = self.app.services.fencing_token(self.view.concert_id());
         OrderEditor { db: &self.app.db, order: &self.order, operator: &self.operator, fencing }
     }
@@ -91,11 +98,45 @@ async fn search_orders(State(app): State<Arc<AppState>>, body: Bytes) -> Result<
 }
 
 async fn get_details(requested: RequestedOrder) -> Result<Response, Refusal> {
-    let RequestedOrder { app, view, order, .. } = &requested;
+    let RequestedOrder { app, view, order, operator } = &requested;
     orders::revenue::catch_up(&app.db, &app.shop_zone()).await?;
     let concert = view.whole_concert(app.catalog.now_ms());
-    let details = order.load_details(&app.db, view, &concert).await?;
+    let mut details = order.load_details(&app.db, view, &concert).await?;
+    details.may_undo = details.paid_by.is_some()
+        && till::find_undo_obstacle(&app.db, order, operator).await?.is_none();
     Ok(json_response(StatusCode::OK, &details))
+}
+
+async fn get_till(State(app): State<Arc<AppState>>) -> Result<Response, Refusal> {
+    Ok(json_response(StatusCode::OK, &till::load_report(&app.db, &app.shop_zone()).await?))
+}
+
+async fn get_refund_preview(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {
+    let RefundPreviewRequest { ticket_numbers } = region_api::body::parse(&body)?;
+    let (db, tickets) = (&requested.app.db, requested.order.tickets());
+    let preview = preview_refund(db, tickets, ticket_numbers.as_deref()).await?;
+    Ok(json_response(StatusCode::OK, &preview))
+}
+
+/// Refunds the operator's own last sale. Succeeds also if it is refunded already.
+async fn undo_sale(requested: RequestedOrder) -> Result<Response, Refusal> {
+    let RequestedOrder { app, view, order, operator } = &requested;
+    wait_for_backup_report(app, order.first().ticket_id).await?;
+    if let Some(obstacle) = till::find_undo_obstacle(&app.db, order, operator).await? {
+        return Err(Refusal::new(Code::Conflict, format!("{obstacle}; ask finance for a refund")));
+    }
+
+    let first = order.first();
+    let entry = Entry::from_i64(first.entry).ok_or_else(|| Refusal::not_found("order"))?;
+    let by = RefundRequester::Operator { name: operator, why: "sale undone", numbers: None };
+    let refund = crate::refunds::action::refund(app, view.concert_id(), entry, by).await?;
+    let answer = RefundOrderAnswer {
+        refunded: refund.is_some(),
+        tickets: refund.map_or(0, |refund| refund.tickets),
+        amount: refund.map(|refund| refund.amount),
+        paid_by: first.paid_by,
+    };
+    Ok(json_response(StatusCode::OK, &answer))
 }
 
 /// The file of the buyer's mail. A ticket that was given away has no code in it.
@@ -114,7 +155,7 @@ async fn get_pdf(requested: RequestedOrder) -> Result<Response, Refusal> {
         buyer: load_guest_name(&app.db, view.concert_id(), first).await?,
         time_zone: app.pages.time_zone().clone(),
         concert: view.whole_concert(app.catalog.now_ms()),
-        seller: app.seller.clone(),
+        seller: app.seller(),
         tickets,
         first_number: 1,
         quantity: first.quantity,

@@ -1,6 +1,6 @@
 //! `GET /v1/revenue?concerts=&by=`
 
-use arbiter_api::OperatorRole;
+use arbiter_api::RoleSet;
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, State};
@@ -17,7 +17,7 @@ use crate::requests::handler_helpers::json_response;
 /// This region's part of the revenue. A role that may not see codes gets their sum.
 pub(crate) async fn get_revenue(
     State(app): State<Arc<AppState>>,
-    Extension(role): Extension<OperatorRole>,
+    Extension(role): Extension<RoleSet>,
     query: Result<Query<RevenueQuery>, QueryRejection>,
 ) -> Result<Response, Refusal> {
     let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
@@ -25,8 +25,7 @@ pub(crate) async fn get_revenue(
     catch_up(&app.db, &shop_zone).await?;
     let mut report = load_report(&app.db, &concerts, query.by, &shop_zone).await?;
 
-    let sees_codes = matches!(role, OperatorRole::Admin | OperatorRole::Programme);
-    if query.by == RevenueGrouping::Code && !sees_codes {
+    if query.by == RevenueGrouping::Code && !role.edits_concerts() {
         for row in report.rows.iter_mut().filter(|row| !row.key.is_empty()) {
             row.key = HIDDEN_CODE_KEY.to_owned();
         }

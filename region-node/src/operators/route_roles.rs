@@ -2,7 +2,8 @@
 //! may call.
 
 use arbiter_api::OperatorRole::{self, BoxOffice, Finance, Programme};
-use arbiter_api::RouteRoles;
+use arbiter_api::team::TeamMember;
+use arbiter_api::{RoleRefused, RouteRoles};
 use axum::extract::{MatchedPath, Request};
 use common::http::Refusal;
 use region_api::Code;
@@ -26,6 +27,9 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /v1/seat-maps", OperatorRole::ALL),
     ("GET /v1/seat-maps/{sha256}", OperatorRole::ALL),
     ("POST /v1/settlement/status", OperatorRole::ALL),
+    ("GET /v1/shop", &[]),
+    ("GET /v1/shop/preview", &[]),
+    ("POST /v1/shop/test-mail", &[]),
     ("GET /v1/status", OperatorRole::ALL),
     ("GET /v1/tickets/count", OperatorRole::ALL),
     ("PUT /v1/concerts/{concert}", &[Programme]),
@@ -34,6 +38,7 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /v1/concerts/{concert}/mail-preview", &[Programme]),
     ("GET /v1/concerts/{concert}/messages", &[Programme]),
     ("POST /v1/concerts/{concert}/messages", &[Programme]),
+    ("POST /v1/concerts/{concert}/test-message", &[Programme]),
     ("PUT /v1/concerts/{concert}/notice", &[Programme]),
     ("POST /v1/concerts/{concert}/pause", &[Programme]),
     ("POST /v1/concerts/{concert}/reopen", &[Programme]),
@@ -41,6 +46,7 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /v1/concerts/{concert}/seat-moves", &[Programme]),
     ("POST /v1/pictures", &[Programme]),
     ("PUT /v1/seat-maps/{sha256}", &[Programme]),
+    ("PUT /v1/seat-maps/{sha256}/name", &[Programme]),
     ("GET /v1/archived-payments/{payment}", &[Finance]),
     ("GET /v1/concerts/{concert}/cancellation", &[Finance]),
     ("GET /v1/concerts/{concert}/export", &[Finance]),
@@ -62,10 +68,20 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /v1/concerts/{concert}/orders/{number}/details", &[Finance, BoxOffice]),
     ("GET /v1/concerts/{concert}/orders/{number}/pdf", &[Finance, BoxOffice]),
     ("POST /v1/concerts/{concert}/orders/{number}/resend", &[Finance, BoxOffice]),
+    ("PUT /v1/concerts/{concert}/orders/{number}/seats", &[Finance, BoxOffice]),
     ("POST /v1/orders/search", &[Finance, BoxOffice]),
     ("GET /v1/invoices/{number}/pdf", &[Finance, BoxOffice]),
     ("GET /v1/reservations/{id}/history", &[Finance, BoxOffice]),
+    ("POST /v1/concerts/{concert}/orders/{number}/refund-preview", &[Finance, BoxOffice]),
+    ("GET /v1/till", &[Finance, BoxOffice]),
+    // For `admin` only, but with a row, so that the console may call them.
+    ("POST /v1/people/find", &[]),
+    ("POST /v1/people/forget", &[]),
+    ("POST /v1/concerts/{concert}/orders/{number}/undo", &[BoxOffice]),
+    ("POST /v1/concerts/{concert}/waiting-list/search", &[Finance, BoxOffice]),
+    ("POST /v1/concerts/{concert}/waiting-list/remove", &[Finance, BoxOffice]),
     ("POST /v1/concerts/{concert}/issue", &[BoxOffice]),
+    ("POST /v1/concerts/{concert}/issue-preview", &[BoxOffice]),
     ("POST /v1/concerts/{concert}/door-tokens", &[BoxOffice]),
     ("POST /v1/concerts/{concert}/door-tokens/revoke", &[BoxOffice]),
     ("POST /v1/tickets/admit", &[BoxOffice]),
@@ -73,14 +89,17 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
 ]);
 
 /// Beginnings of routes that have a row, but that no page of the console needs.
-const NOT_RELAYED: [&str; 6] =
-    ["/metrics", "/v1/archived-payments", "/v1/draws", "/v1/ledger", "/v1/payments", "/v1/refunds"];
+const NOT_RELAYED: [&str; 5] =
+    ["/metrics", "/v1/archived-payments", "/v1/draws", "/v1/ledger", "/v1/payments"];
 
-/// Marks a request that the console has relayed.
-#[derive(Clone, Copy)]
-pub(crate) struct FromConsole;
+/// Marks a request that the console has relayed. No client of a port can set it.
+#[derive(Clone)]
+pub(crate) struct FromConsole {
+    /// The member whom the call names instead of a token.
+    pub(crate) member: Option<TeamMember>,
+}
 
-/// Whether the console may call a route. Routes for `admin` only are never relayed, so that a
+/// Whether the console may call a route. Routes without a row are never relayed, so that a
 /// leader that was taken over cannot use an admin's login to change a region's books.
 fn is_relayed(method: &str, path: &str) -> bool {
     ROUTE_ROLES.0.iter().any(|(route, _)| route.split_once(' ') == Some((method, path)))
@@ -89,13 +108,27 @@ fn is_relayed(method: &str, path: &str) -> bool {
 
 /// Refuses a role that may not use the route of a request.
 pub(super) fn check_role(role: OperatorRole, request: &Request) -> Result<(), Refusal> {
+    ROUTE_ROLES.check(role, request.method().as_str(), route_of(request)?).map_err(forbidden)
+}
+
+/// Refuses a member none of whose roles may use it.
+pub(super) fn check_member(member: &TeamMember, request: &Request) -> Result<(), Refusal> {
+    let (method, path) = (request.method().as_str(), route_of(request)?);
+    ROUTE_ROLES.check_set(member.roles, method, path).map_err(forbidden)
+}
+
+fn forbidden(refused: RoleRefused) -> Refusal {
+    Refusal::new(Code::Forbidden, refused.to_string())
+}
+
+/// The pattern that the router has matched, unless the console may not call it.
+fn route_of(request: &Request) -> Result<&str, Refusal> {
     let path = request.extensions().get::<MatchedPath>().map_or("", MatchedPath::as_str);
     let is_from_console = request.extensions().get::<FromConsole>().is_some();
     if is_from_console && !is_relayed(request.method().as_str(), path) {
         return Err(Refusal::new(Code::Forbidden, "this node has no such route for the console"));
     }
-    let checked = ROUTE_ROLES.check(role, request.method().as_str(), path);
-    checked.map_err(|refused| Refusal::new(Code::Forbidden, refused.to_string()))
+    Ok(path)
 }
 
 #[cfg(test)]
@@ -107,7 +140,7 @@ mod tests {
         assert!(is_relayed("POST", "/v1/concerts/{concert}/refund-order"));
         for (method, path) in [
             ("GET", "/v1/ledger"),
-            ("POST", "/v1/refunds/{id}/paid"),
+            ("POST", "/v1/people/export"),
             ("POST", "/v1/concerts/{concert}/accept-books"),
             ("PUT", "/v1/ticket-copies"),
             ("GET", ""),

@@ -1,6 +1,6 @@
 //! Operators of a standalone region create a concert, and change its sale and its message.
 
-use arbiter_api::OperatorRole;
+use arbiter_api::RoleSet;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
@@ -25,7 +25,7 @@ use crate::requests::handler_helpers::{PathParam, TierPath, json_response};
 /// those of its own slice.
 pub(crate) async fn get_definition(
     State(app): State<Arc<AppState>>,
-    Extension(role): Extension<OperatorRole>,
+    Extension(role): Extension<RoleSet>,
     PathParam(concert): PathParam,
 ) -> Result<Response, Refusal> {
     let row = concerts::load(&app.db, &parse_concert_name(&concert)?).await?;

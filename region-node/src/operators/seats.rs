@@ -8,6 +8,7 @@ use common::http::Refusal;
 use common::routing::{get, post, put};
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
+use region_api::seat_map::HallName;
 use region_api::wire::SeatMove;
 use region_api::{SeatMap, SeatMapId};
 use std::sync::Arc;
@@ -25,6 +26,7 @@ pub(crate) fn routes() -> Router<Arc<AppState>> {
     Router::new()
         .route("/v1/seat-maps", get(list_seat_maps))
         .route("/v1/seat-maps/{sha256}", get(get_seat_map).merge(put(put_seat_map)))
+        .route("/v1/seat-maps/{sha256}/name", put(name_seat_map))
         .route("/v1/concerts/{concert}/seat-moves", post(move_seats))
 }
 
@@ -45,6 +47,22 @@ async fn put_seat_map(
     let map = read.map_err(Refusal::internal)??;
     seat_maps::put(&app.db, &map, &operator).await?;
     Ok(json_response(StatusCode::OK, &map.summary()))
+}
+
+async fn name_seat_map(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(id): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let id: SeatMapId = id.parse().map_err(|_| Refusal::not_found("seat map"))?;
+    require_standalone(&app)?;
+    let named: HallName = region_api::body::parse(&body)?;
+    let halls = seat_maps::list(&app.db).await?;
+    halls.get(id).ok_or_else(|| Refusal::not_found("seat map"))?;
+    halls.check_name_is_free(id, &named.name)?;
+    seat_maps::rename(&app.db, id, &named.name, &operator).await?;
+    Ok(json_response(StatusCode::OK, &named))
 }
 
 /// Answers with the exact JSON, also in a region under arbiters.

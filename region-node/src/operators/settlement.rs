@@ -32,6 +32,7 @@ pub(crate) fn routes() -> Router<Arc<AppState>> {
         .route("/v1/concerts/{concert}/archive", post(archive_concert))
         .route("/v1/archived-payments/{payment}", get(get_archived_payment))
         .route("/v1/people/export", post(export_person))
+        .route("/v1/people/find", post(find_person))
         .route("/v1/people/forget", post(forget_person))
         .route("/v1/people/salts", put(store_salts))
 }
@@ -127,6 +128,10 @@ async fn export_person(
 ) -> Result<Response, Refusal> {
     let data = people::export(&app.db, &body::parse(&body)?, &operator).await?;
     Ok(json_response(StatusCode::OK, &data))
+}
+
+async fn find_person(State(app): State<Arc<AppState>>, body: Bytes) -> Result<Response, Refusal> {
+    Ok(json_response(StatusCode::OK, &people::find(&app.db, &body::parse(&body)?).await?))
 }
 
 async fn forget_person(

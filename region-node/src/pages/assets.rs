@@ -101,7 +101,7 @@ pub(crate) async fn get_asset(
     PathParam(file): PathParam,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
-    respond(&app.pages.brand, &file, &headers)
+    respond(&app.pages.brand(), &file, &headers)
 }
 
 fn respond(brand: &ShopBrand, file: &str, headers: &HeaderMap) -> Result<Response, Refusal> {

@@ -20,6 +20,7 @@ use region_api::venue_zone::zone_label;
 use region_api::wire::Concert;
 use region_api::{ReservationId, Timestamp, UserId};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::assets;
 use super::billing_form::BillingDraft;
@@ -106,7 +107,7 @@ pub(crate) struct PageRequest<'a> {
     pub(crate) sends_mail: bool,
     path: &'a str,
     time_zone: &'a TimeZone,
-    brand: &'a ShopBrand,
+    brand: Arc<ShopBrand>,
     /// Has the concerts' seat maps. `None` in render tests.
     pub(crate) catalog: Option<&'a ConcertCatalog>,
     wallets: Option<&'a WalletService>,
@@ -118,7 +119,7 @@ impl<'a> PageRequest<'a> {
     /// Reads language and options of a request.
     pub(crate) fn of(app: &'a AppState, parts: &'a Parts) -> Self {
         let chosen = query_value(parts, "lang")
-            .and_then(|tag| PageLanguage::offered().iter().find(|it| it.tag == tag));
+            .and_then(|tag| PageLanguage::offered().into_iter().find(|it| it.tag == tag));
         Self {
             language: chosen.unwrap_or_else(|| PageLanguage::accepted(&parts.headers)),
             has_chosen_language: chosen.is_some(),
@@ -139,7 +140,7 @@ impl<'a> PageRequest<'a> {
             sends_mail: app.mailer.is_some(),
             path: parts.uri.path(),
             time_zone: app.pages.time_zone(),
-            brand: &app.pages.brand,
+            brand: app.pages.brand(),
             catalog: Some(&*app.catalog),
             wallets: Some(&app.wallets),
             site: &app.public_url,
@@ -156,6 +157,10 @@ impl<'a> PageRequest<'a> {
     #[must_use]
     pub(crate) fn for_preview(self, key: &'a str) -> Self {
         Self { preview_key: Some(key), is_updating: false, ..self }
+    }
+
+    pub(crate) fn preview_key(&self) -> Option<&'a str> {
+        self.preview_key
     }
 
     /// The same request, with the texts of a gate or a train if the concert is one.
@@ -280,8 +285,8 @@ impl<'a> PageRequest<'a> {
     /// A request for the render tests.
     #[cfg(test)]
     pub(crate) fn for_tests(tag: &str, path: &'a str, time_zone: &'a TimeZone) -> Self {
-        static BRAND: std::sync::LazyLock<ShopBrand> =
-            std::sync::LazyLock::new(|| ShopBrand::new(&Default::default(), None));
+        static BRAND: std::sync::LazyLock<Arc<ShopBrand>> =
+            std::sync::LazyLock::new(|| Arc::new(ShopBrand::new(&Default::default(), None)));
         let language = PageLanguage::by_tag(tag).expect("a known language");
         let has_chosen_language = language.tag != "en";
         Self {
@@ -301,7 +306,7 @@ impl<'a> PageRequest<'a> {
             sends_mail: true,
             path,
             time_zone,
-            brand: &BRAND,
+            brand: BRAND.clone(),
             catalog: None,
             wallets: None,
             site: "https://tickets.example",
@@ -313,8 +318,8 @@ impl<'a> PageRequest<'a> {
     }
 
     /// The seller's name, logo, colour and links.
-    pub(crate) fn brand(&self) -> &'a ShopBrand {
-        self.brand
+    pub(crate) fn brand(&self) -> &ShopBrand {
+        &self.brand
     }
 
     pub(crate) fn language(&self) -> &'static PageLanguage {
@@ -462,8 +467,11 @@ impl<'a> PageFrame<'a> {
     /// HTML with the links to this page in the other languages.
     pub(crate) fn language_choice(&self) -> Rc<String> {
         let key = self.request.key.map(|key| format!("&{}", key.to_parameter()));
-        let key = self.request.preview_key.map(|key| format!("&preview={key}")).or(key);
         let key = self.kept_query.as_ref().map(|query| format!("&{query}")).or(key);
+        let key = match self.request.preview_key {
+            Some(preview) => Some(format!("{}&preview={preview}", key.unwrap_or_default())),
+            None => key,
+        };
         let key = match self.request.hold_key() {
             Some(hold) => Some(format!("{}&key={}", key.unwrap_or_default(), hold.to_text())),
             None => key,
@@ -480,7 +488,7 @@ impl<'a> PageFrame<'a> {
         assets::asset_path(name)
     }
     pub(crate) fn brand(&self) -> &'a ShopBrand {
-        self.request.brand
+        &self.request.brand
     }
     pub(crate) fn icon(&self) -> &'static str {
         ICON_URL.as_str()

@@ -1,7 +1,7 @@
 //! The map on which a buyer chooses seats, for `seat-picker.html`. A script draws it.
 
 use documents::texts::{HtmlText, PageLanguage};
-use region_api::wire::{Concert, ConcertTier, TierAvailability};
+use region_api::wire::{Concert, ConcertState, ConcertTier, TierAvailability};
 use region_api::{SeatMapId, SeatSet, Timestamp};
 
 use super::frame::PageRequest;
@@ -45,10 +45,17 @@ impl SeatPicker {
             return None;
         }
         let view = request.catalog?.view(concert.concert.as_str())?;
-        let map = view.seat_map().filter(|_| view.offers_seat_choice(now.ms()))?;
-        let picker = Self::new(request.language(), concert, map.id(), |tier| {
+        // The sale of a draft is open only in its preview.
+        let is_open_in_preview = request.preview_key().is_some()
+            && concert.state == ConcertState::Open
+            && concert.seat_choice.is_some_and(|mode| mode.is_for_buyers())
+            && !view.parts().concert.awaits_draw();
+        let map = view.seat_map();
+        let map = map.filter(|_| is_open_in_preview || view.offers_seat_choice(now.ms()))?;
+        let mut picker = Self::new(request.language(), concert, map.id(), |tier| {
             tier.seated && tier.availability != TierAvailability::SoldOut
         });
+        picker.free.extend(request.preview_key().map(|key| format!("&preview={key}")));
         (!picker.tiers.is_empty()).then_some(picker)
     }
 

@@ -119,7 +119,7 @@ fn explain_refusal(error: ManualRefundError) -> Refusal {
     }
 }
 
-pub(super) async fn refund(
+pub(crate) async fn refund(
     app: &AppState,
     concert_id: i32,
     entry: Entry,

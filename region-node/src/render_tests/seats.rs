@@ -45,7 +45,7 @@ fn a_hold_names_its_seats_and_marks_them_if_the_map_has_coordinates() {
         let (map, concert) = (map(has_coordinates), seated_concert());
         let hold = with_seats(&map, ReservationStatus::Held);
         let html = english(|request| {
-            let hall = SeatsInHall::new(Some(&map), Some(1));
+            let hall = SeatsInHall::new(Some(&map), &[1, 2]);
             let facts = ReservationFacts { hall, ..new_facts(&concert, &hold) };
             render_reservation(request, facts).unwrap()
         });
@@ -77,7 +77,7 @@ fn a_refunded_ticket_keeps_its_name_but_is_neither_marked_nor_listed() {
         concert: &concert,
         reservation: "abc",
         tickets: vec![ticket(0, TicketStatus::Void), ticket(1, TicketStatus::Valid)],
-        hall: SeatsInHall::new(Some(&map), Some(1)),
+        hall: SeatsInHall::new(Some(&map), &[1, 2]),
         state: Default::default(),
         first_number: 1,
         quantity: 2,

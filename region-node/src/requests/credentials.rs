@@ -78,9 +78,7 @@ impl Credentials {
                 )));
             }
             let role = TokenRole::Operator(OperatorName(name.as_str().into()), operator.role);
-            let has_name =
-                |role: &TokenRole| matches!(role, TokenRole::Operator(it, _) if *it.0 == **name);
-            if credentials.roles.iter().any(|(known, _)| has_name(known)) {
+            if credentials.has_name(name) {
                 return Err(invalid(format!("{name:?} is listed twice")));
             }
             credentials
@@ -106,6 +104,13 @@ impl Credentials {
         }
         self.roles.push((role, digest));
         Ok(())
+    }
+
+    /// Whether an operator's token has this name.
+    pub(crate) fn has_name(&self, name: &str) -> bool {
+        let is_named =
+            |role: &TokenRole| matches!(role, TokenRole::Operator(it, _) if *it.0 == *name);
+        self.roles.iter().any(|(role, _)| is_named(role))
     }
 
     /// Returns the role of a request's bearer token. Constant time per token.

@@ -198,7 +198,7 @@ async fn show(
     let concert = view.whole_concert(now_ms).translated(language);
     let translation = concert.translations.of(language);
     let reservation = translation.reservation(reservation);
-    let hall = SeatsInHall::new(view.seat_map(), lookup.first_seat());
+    let hall = SeatsInHall::new(view.seat_map(), lookup.seats());
     let state = Box::pin(order_state::load(&app.db, &reservation.refunded_tickets)).await?;
     let html = if reservation.status != ReservationStatus::Sold {
         let products = Vec::from_iter(unpack_products(&id.tiers).filter_map(|no| {

@@ -126,11 +126,11 @@ impl ReservationLookup {
         Some(row.entry)
     }
 
-    /// The seat of the first ticket, if tickets with seats were ever on hold.
-    pub(crate) fn first_seat(&self) -> Option<u32> {
-        let Self::Row(found) = self else { return None };
-        let StoredReservation::Decided(row) = &**found else { return None };
-        row.first_seat
+    /// The seat of each ticket, if tickets with seats were ever on hold.
+    pub(crate) fn seats(&self) -> &[u32] {
+        let Self::Row(found) = self else { return &[] };
+        let StoredReservation::Decided(row) = &**found else { return &[] };
+        &row.seats
     }
 
     /// Whether pages offer other seats: for a hold with seats, until a payment is begun.
@@ -394,10 +394,11 @@ fn show_row(view: &ConcertView, row: &ReservationRow, shown: &mut Reservation) {
         };
     }
     // The row of an ended hold keeps its seats, for a late payment.
-    if let (Some(first), Some(tier)) = (row.first_seat, row.tier)
+    if let (Some(&first), Some(tier)) = (row.seats.first(), row.tier)
         && (shown.status == ReservationStatus::Held || !row.tickets.is_empty())
     {
-        shown.seats = view.ticket_seats(tier, SeatRun::new(first, row.quantity.into()));
+        let named = row.seats.iter().flat_map(|&it| view.ticket_seats(tier, SeatRun::new(it, 1)));
+        shown.seats = named.collect();
         shown.first_seat = Some(first);
     }
     shown.tickets.clone_from(&row.tickets);

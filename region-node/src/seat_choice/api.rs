@@ -17,8 +17,8 @@ use std::sync::Arc;
 
 use super::action::exchange_owned;
 use crate::app::AppState;
-use crate::app::seat_reader::{PreparedJson, SeatSetFormat};
-use crate::concerts::lookup::{find_concert, find_public_concert};
+use crate::app::seat_reader::{PreparedJson, SeatSetFormat, write_body};
+use crate::concerts::{lookup::find_concert, preview};
 use crate::pages::assets::accepts_gzip;
 use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::{PathParam, json_response};
@@ -48,13 +48,16 @@ pub(crate) async fn get_free_seats(
     parts: Parts,
 ) -> Result<Response, Refusal> {
     let is_staff = operator.is_some();
-    let (view, cache) = if is_staff {
-        (find_concert(&app, &concert).await?, NO_STORE)
-    } else {
-        let view = find_public_concert(&app, &concert).await?;
+    let view = find_concert(&app, &concert).await?;
+    if !is_staff && !view.is_public(app.catalog.now_ms()) {
+        let seats = preview::free_seats(&app, &parts, &view)?;
+        let tiers = Vec::from_iter(seats.tiers.keys().cloned());
+        return Ok(respond(&write_body(&seats, &tiers, format_in(&parts)?), &parts, NO_STORE));
+    }
+    if !is_staff {
         require_buyers_choice(&view)?;
-        (view, "public, max-age=1")
-    };
+    }
+    let cache = if is_staff { NO_STORE } else { "public, max-age=1" };
     let all = &view.parts().concert.definition.tiers;
     let tiers = all.iter().filter(|it| is_staff || !it.hidden).map(|it| it.tier.clone()).collect();
     respond_with_seats(&app, &view, tiers, &parts, cache).await
@@ -143,10 +146,14 @@ pub(crate) async fn respond_with_seats(
     parts: &Parts,
     cache: &'static str,
 ) -> Result<Response, Refusal> {
-    let Query(query) = Query::<FreeSeatsQuery>::try_from_uri(&parts.uri)
-        .map_err(|_| Refusal::invalid("format", "must be runs or bits"))?;
+    let format = format_in(parts)?;
     let reading = app.seats.read(&app.db, view).await?;
-    Ok(respond(&reading.body(tiers, query.format), parts, cache))
+    Ok(respond(&reading.body(tiers, format), parts, cache))
+}
+
+fn format_in(parts: &Parts) -> Result<SeatSetFormat, Refusal> {
+    let query = Query::<FreeSeatsQuery>::try_from_uri(&parts.uri);
+    Ok(query.map_err(|_| Refusal::invalid("format", "must be runs or bits"))?.format)
 }
 
 fn respond(json: &PreparedJson, parts: &Parts, cache: &'static str) -> Response {

@@ -53,7 +53,7 @@ async fn show(
 ) -> Result<Response, Refusal> {
     let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;
     let (request, now_ms) = (PageRequest::of(app, parts), app.catalog.now_ms());
-    let first = lookup.first_seat().filter(|_| lookup.may_change_seats(view, now_ms));
+    let first = lookup.seats().first().copied().filter(|_| lookup.may_change_seats(view, now_ms));
     let number = |name: &str| query_value(parts, name)?.parse::<u32>().ok();
     // The second request of a double click is refused while the first one gets the seats.
     let first = first.filter(|first| Some(*first) != number("near"));

@@ -84,11 +84,12 @@ pub(crate) async fn render_order(
     concert.refundable &= first.paid_by.is_none();
     concert.transferable &= first.paid_by != Some(PaidBy::Guest);
     let translation = concert.translations.of(&page.language().tag);
+    let seats = Vec::from_iter(sold.iter().filter_map(|ticket| ticket.seat));
     let order = TicketOrder {
         concert: &concert,
         reservation: &first.reservation,
         tickets: translation.tickets(sold.iter().map(|ticket| view.show_ticket(ticket)).collect()),
-        hall: SeatsInHall::new(view.seat_map(), first.seat),
+        hall: SeatsInHall::new(view.seat_map(), &seats),
         state,
         first_number: first.number.into(),
         quantity: first.quantity,
@@ -113,7 +114,7 @@ pub(crate) async fn ticket_file(
         language: page.language().tag.clone(),
         time_zone: app.pages.time_zone().clone(),
         concert: view.whole_concert(app.catalog.now_ms()),
-        seller: app.seller.clone(),
+        seller: app.seller(),
         buyer: load_guest_name(&app.db, view.concert_id(), sold).await?,
         tickets: vec![view.show_ticket(sold)],
         first_number: sold.number.into(),

@@ -16,8 +16,8 @@ const RING_DISTANCE_MIN: i32 = 13;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct SeatsInHall<'a> {
     pub(crate) map: &'a SeatMap,
-    /// The seat of the first ticket that the page shows.
-    pub(crate) first_seat: u32,
+    /// The seat of each ticket that the page shows.
+    pub(crate) numbers: &'a [u32],
 }
 
 /// The content of `seat-map.html`.
@@ -34,8 +34,8 @@ pub(crate) struct SeatPicture<'a> {
 
 impl<'a> SeatsInHall<'a> {
     /// `None` for a concert without a map, and for tickets without seats.
-    pub(crate) fn new(map: Option<&'a SeatMap>, first_seat: Option<u32>) -> Option<Self> {
-        Some(Self { map: map?, first_seat: first_seat? })
+    pub(crate) fn new(map: Option<&'a SeatMap>, numbers: &'a [u32]) -> Option<Self> {
+        (!numbers.is_empty()).then_some(Self { map: map?, numbers })
     }
 
     /// Marks seats with their companions. `seats` has one item for each ticket, which is `None` if
@@ -46,7 +46,7 @@ impl<'a> SeatsInHall<'a> {
         seats: impl Iterator<Item = Option<&'s TicketSeat>>,
     ) -> Option<SeatPicture<'a>> {
         let hall = self.map.sketch()?;
-        let kept = (self.first_seat..).zip(seats).filter_map(|(number, it)| Some((number, it?)));
+        let kept = self.numbers.iter().zip(seats).filter_map(|(&number, it)| Some((number, it?)));
         let (numbers, seats): (Vec<u32>, Vec<&TicketSeat>) = kept.unzip();
         let mut marked: SeatSet = numbers.into_iter().collect();
         if seats.iter().any(|seat| seat.admits.is_some()) {

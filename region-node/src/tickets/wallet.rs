@@ -75,7 +75,7 @@ async fn make_pass(
 ) -> anyhow::Result<Response> {
     let (concert, site) = (&order.concert, app.public_url.as_str());
     if format == TicketFormat::GoogleWallet {
-        let poster = app.pages.brand.picture_of(concert, site);
+        let poster = app.pages.brand().picture_of(concert, site);
         let link = app.wallets.make_google_link(&content, poster.as_deref(), site).await?;
         return Ok(Redirect::to(&link).into_response());
     }

@@ -63,6 +63,24 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V33__lost_orders_compatible",
         include_str!("../../../migrations/V33__lost_orders_compatible.sql"),
     ),
+    (
+        "V34__hall_names_compatible",
+        include_str!("../../../migrations/V34__hall_names_compatible.sql"),
+    ),
+    (
+        "V35__shop_settings_compatible",
+        include_str!("../../../migrations/V35__shop_settings_compatible.sql"),
+    ),
+    (
+        "V36__staff_tasks_compatible",
+        include_str!("../../../migrations/V36__staff_tasks_compatible.sql"),
+    ),
+    (
+        "V37__team_copy_compatible",
+        include_str!("../../../migrations/V37__team_copy_compatible.sql"),
+    ),
+    ("V38__message_audiences", include_str!("../../../migrations/V38__message_audiences.sql")),
+    ("V39__other_seats", include_str!("../../../migrations/V39__other_seats.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

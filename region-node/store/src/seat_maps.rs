@@ -4,7 +4,7 @@ use crate::db::{Db, DbError, ReadColumns as _};
 use crate::limits::{CACHED_SEAT_MAPS_MAX_BYTES, UNUSED_SEAT_MAP_DAYS};
 use parking_lot::Mutex;
 use region_api::seat_map::{ListedSeatMap, SeatMapList};
-use region_api::{SeatMap, SeatMapId, SeatRun, SeatSet, TicketSeat};
+use region_api::{SeatMap, SeatMapId, SeatSet, TicketSeat};
 use std::collections::BTreeSet;
 use tokio_postgres::Row;
 
@@ -28,8 +28,18 @@ pub async fn put(db: &Db, map: &SeatMap, operator: &str) -> Result<(), DbError> 
     db.execute(record, &[&operator, &serde_json::json!(map.summary())]).await.map(drop)
 }
 
-/// Deletes the maps that no concert has used for a long time. A concert whose rows are deleted
-/// gives up its map, and that time begins.
+/// Names a map in a standalone region, and records that in the audit log.
+#[doc(hidden)]
+pub async fn rename(db: &Db, id: SeatMapId, name: &str, operator: &str) -> Result<(), DbError> {
+    let rename = "
+        WITH named AS (UPDATE seat_map SET name = $2 WHERE seat_map = $1 RETURNING seat_map, name)
+        INSERT INTO operator_action (operator, action, details)
+        SELECT $3, 'name seat map', to_jsonb(named) FROM named";
+    db.execute(rename, &[&id.to_string(), &name, &operator]).await.map(drop)
+}
+
+/// Deletes the maps without a name that no concert has used for a long time. A concert whose rows
+/// are deleted gives up its map, and that time begins.
 pub async fn delete_unused(db: &Db) -> Result<u64, DbError> {
     let release = "
         WITH deleted AS MATERIALIZED (
@@ -43,20 +53,23 @@ pub async fn delete_unused(db: &Db) -> Result<u64, DbError> {
         WHERE seat_map = ANY (ARRAY(SELECT seat_map FROM deleted))";
     db.execute(release, &[]).await?;
     let delete = "DELETE FROM seat_map m WHERE stored_at < now() - make_interval(days => $1)
-                  AND NOT EXISTS (SELECT FROM concert c WHERE c.seat_map = m.seat_map)";
+                  AND NOT EXISTS (SELECT FROM concert c WHERE c.seat_map = m.seat_map)
+                  AND name = ''";
     db.execute(delete, &[&UNUSED_SEAT_MAP_DAYS]).await
 }
 
 /// All maps of this database.
 #[doc(hidden)]
 pub async fn list(db: &Db) -> Result<SeatMapList, DbError> {
-    let select = "SELECT seat_map, count(concert_id) AS concerts, coalesce(max(venue), '') AS venue
-                  FROM seat_map LEFT JOIN concert USING (seat_map) GROUP BY seat_map";
+    let select = "
+        SELECT seat_map, m.name, count(concert_id) AS concerts, coalesce(max(venue), '') AS venue
+        FROM seat_map m LEFT JOIN concert USING (seat_map) GROUP BY seat_map, m.name";
     let mut listed = Vec::new();
     for row in db.query(select, &[]).await? {
         if let Some(map) = load_named(db, &row).await? {
             let concerts = row.get::<_, i64>("concerts").unsigned_abs();
-            listed.push(ListedSeatMap::new(&map, concerts, row.get("venue")));
+            let unnamed = ListedSeatMap::new(&map, concerts, row.get("venue"));
+            listed.push(ListedSeatMap { name: row.get("name"), ..unnamed });
         }
     }
     Ok(SeatMapList::new(listed))
@@ -112,12 +125,24 @@ pub async fn load_named(db: &Db, row: &Row) -> Result<Option<SeatMap>, DbError> 
 }
 
 /// The seats of a reservation; none in a tier without seats. Reads the columns `seat_map`,
-/// `first_seat`, `quantity` and `wheelchair`.
+/// `first_seat`, `changed_seats`, `quantity` and `wheelchair`.
 pub async fn load_order_seats(db: &Db, row: &Row) -> Result<Vec<TicketSeat>, DbError> {
-    let Some(first) = row.seat("first_seat") else { return Ok(Vec::new()) };
-    let seats = SeatRun::new(first, row.small("quantity").into());
-    let map = load_named(db, row).await?;
-    Ok(map.map_or_else(Vec::new, |map| map.ticket_seats(seats, row.get("wheelchair"))))
+    let seats = read_order_seats(row);
+    if seats.is_empty() {
+        return Ok(Vec::new());
+    }
+    let Some(map) = load_named(db, row).await? else { return Ok(Vec::new()) };
+    Ok(seats.into_iter().map_while(|seat| map.ticket_seat(seat, row.get("wheelchair"))).collect())
+}
+
+/// The seat of each ticket of a reservation. Reads `first_seat`, `changed_seats` and `quantity`.
+#[doc(hidden)]
+pub fn read_order_seats(row: &Row) -> Vec<u32> {
+    let Some(first) = row.seat("first_seat") else { return Vec::new() };
+    match row.get::<_, Option<Vec<i32>>>("changed_seats") {
+        Some(seats) => seats.into_iter().map(i32::cast_unsigned).collect(),
+        None => (first..).take(row.small("quantity").into()).collect(),
+    }
 }
 
 /// A map, from memory if possible.

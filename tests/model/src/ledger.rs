@@ -29,7 +29,9 @@ fn require(
 /// Adds up ledger rows, given as kind and number of tickets.
 pub fn add_up_movements(rows: impl IntoIterator<Item = (LedgerKind, i64)>) -> QuotaCounters {
     let mut totals = QuotaCounters::default();
-    for (movement, tickets) in rows {
+    let counts =
+        |row: &(LedgerKind, i64)| !matches!(row.0, LedgerKind::Unseat | LedgerKind::Reseat);
+    for (movement, tickets) in rows.into_iter().filter(counts) {
         *counter_of(&mut totals, movement) += tickets;
     }
     totals
@@ -44,6 +46,7 @@ pub fn counter_of(counters: &mut QuotaCounters, movement: LedgerKind) -> &mut i6
         LedgerKind::Release => &mut counters.released,
         LedgerKind::Sell => &mut counters.sold,
         LedgerKind::Refund => &mut counters.refunded,
+        LedgerKind::Unseat | LedgerKind::Reseat => panic!("a change of seats has no counter"),
     }
 }
 

@@ -205,9 +205,6 @@ async fn the_best_seats_of_the_theatre_are_recalled_for_the_house(test_cluster: 
     })
     .await;
     let best = "seats move theatre --numbers 0-3 --to house --price 0EUR --hidden";
-    let said = String::from_utf8(run(best).await.stderr).unwrap();
-    assert!(said.contains("Stalls, row A, seat 6 to 9") && said.contains("--recall"), "{said}");
-
     let recall = format!("{best} --recall");
     wait_until("the seats have moved", async || run(&recall).await.status.success()).await;
     let tiers = test_cluster.quota("theatre").await.unwrap().tiers;

@@ -14,7 +14,7 @@ use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Output};
 use std::time::Duration;
 use tests::buyer::{Buyer, pay, reservation};
 use tests::raw_http::call;
@@ -46,11 +46,16 @@ impl SellerMachines {
         self.running.values().for_each(|server| server.ensure_running().unwrap());
     }
 
-    /// Runs a command line that begins with `boxoffice`, and returns its output.
-    fn run(&self, line: &str) -> String {
+    /// Runs a command line that begins with `boxoffice`.
+    fn try_run(&self, line: &str) -> Output {
         let mut command = Command::new(program("boxoffice").unwrap());
         command.args(line.split(' ').skip(1)).current_dir(self.folder.path());
-        let output = command.env("BOXOFFICE_HOME", self.path("state")).output().unwrap();
+        command.env("BOXOFFICE_HOME", self.path("state")).output().unwrap()
+    }
+
+    /// The output of a command that succeeds.
+    fn run(&self, line: &str) -> String {
+        let output = self.try_run(line);
         assert!(output.status.success(), "{line}: {output:?}");
         String::from_utf8(output.stdout).unwrap()
     }
@@ -273,15 +278,19 @@ async fn one_machine_sells_a_free_ticket_and_grows_to_three_regions() {
 async fn commands_work_before_the_machine_has_its_name_and_the_shop_its_certificate() {
     let data = testing::temporary_server_folder("installation").unwrap();
     let (postgres, queues) = start_databases(&data.path().canonicalize().unwrap()).await;
-    let ([shop, ..], port) = (own_addresses(), postgres.superuser("postgres").port);
-    let ports = ["node", "node_peer", "node_admin", "arbiter", "console", "redirect"]
-        .map(|name| format!("ports.{name} = {}\n", free_port(Ipv4Addr::LOCALHOST).unwrap()));
+    let (shop, port) = (Ipv4Addr::LOCALHOST, postgres.superuser("postgres").port);
+    let ports =
+        ["node", "node_peer", "node_admin", "arbiter", "console", "console_public", "redirect"]
+            .map(|name| format!("ports.{name} = {}\n", free_port(shop).unwrap()));
     let site = format!("host = 'east.invalid'\nshop_listen = '{shop}'\n{}", ports.concat());
     let region = describe_region("east", shop, port, queues[0].port());
     let region = region.replace(&format!("host = '{shop}'"), &site).replace("http:", "https:");
+    let public = free_port(shop).unwrap();
+    let region = region.replace(&format!(":{SHOP_PORT}'"), &format!(":{public}'"));
+    let console = format!("console.url = 'https://localhost:{public}'");
 
     let mut machines = SellerMachines::new();
-    let report = machines.init(&format!("target = 'systemd'\n{region}"));
+    let report = machines.init(&format!("target = 'systemd'\n{console}\n{region}"));
     machines.follow(&json!({ "steps": [report["steps"][0]] }));
     let is_registered =
         async || machines.json("region list")["regions"][0]["last_report"].is_string();
@@ -290,6 +299,30 @@ async fn commands_work_before_the_machine_has_its_name_and_the_shop_its_certific
     let created = machines.run("boxoffice concert create free --tier A=30@0EUR");
     assert!(created.contains("in east: open"), "{created}");
     assert_eq!(machines.json("verify")["ok"], true);
+
+    doctor_finds_the_console_once_it_has_a_certificate(&machines).await;
+    let last = report["steps"].as_array().unwrap().last().unwrap()["command"].as_str().unwrap();
+    let invited = machines.run(last);
+    assert!(invited.contains(&format!("https://localhost:{public}/console/invitation#")));
+}
+
+async fn doctor_finds_the_console_once_it_has_a_certificate(machines: &SellerMachines) {
+    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+    write_private(&machines.path("fullchain.pem"), &made.cert.pem());
+    write_private(&machines.path("privkey.pem"), &made.signing_key.serialize_pem());
+    let results = || {
+        let line = "boxoffice --json doctor --no-purchase --shop-ca-file fullchain.pem";
+        let report: Value = serde_json::from_slice(&machines.try_run(line).stdout).unwrap();
+        let lines = report["checks"].as_array().unwrap().iter();
+        Vec::from_iter(lines.filter(|it| it["check"] == "console").map(|it| it["result"].clone()))
+    };
+    assert_eq!(results(), ["failed"]);
+
+    std::os::unix::fs::symlink("east", machines.path("etc")).unwrap();
+    let mut hook = Command::new("sh");
+    hook.args(["state/sites/east/boxoffice-deploy-certificate", "--console", "."]);
+    assert!(hook.current_dir(machines.path("")).env("DESTDIR", ".").status().unwrap().success());
+    wait_until("HAProxy passes the console on", async || results() == ["ok", "ok"]).await;
 }
 
 #[test]
@@ -302,8 +335,9 @@ fn the_servers_accept_the_configurations_of_all_targets() {
     let full = full.replace("host = \"east-1.example.org\"", "host = '127.0.0.1'");
     // The shop and the node are on one machine.
     let full = full.replace("192.0.2.80", "127.0.0.1");
+    let helm = full.replace("[console]", "").replace("url = \"https://office", "#");
 
-    let cases = [("systemd", &example), ("systemd", &full), ("compose", &full), ("helm", &full)];
+    let cases = [("systemd", &example), ("systemd", &full), ("compose", &full), ("helm", &helm)];
     for (target, text) in cases {
         let machines = SellerMachines::new();
         for name in ["db-password", "db-superuser-password", "redis-password", "smtp-password"] {
@@ -313,7 +347,7 @@ fn the_servers_accept_the_configurations_of_all_targets() {
         write_private(&machines.path("stripe-webhook"), &format!("whsec_{PASSWORD}"));
         machines.init(&text.replace("systemd", target));
 
-        let edge = (*text == full).then_some("edge");
+        let edge = (*text != example).then_some("edge");
         for server in ["node", "arbiter", "proxy"].into_iter().chain(edge) {
             machines.copy("east", server);
             let flags = format!("--config east/boxoffice-{server}/config.toml --check");

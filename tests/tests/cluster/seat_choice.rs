@@ -1,10 +1,10 @@
 //! Buyers in three regions choose seats of the pool and of other regions, also during a cut.
 
-use crate::support::join;
+use crate::support::{join, run_ops};
 use futures::future::join_all;
 use harness::TestCluster;
 use ops::test_sale::TestSale as _;
-use region_api::SeatSet;
+use region_api::{OrderNumber, ReservationId, SeatSet};
 use serde_json::{Value, json};
 use tests::raw_http::assert_refused;
 use tests::seats::{
@@ -26,6 +26,7 @@ pub(crate) async fn run(servers: &TestCluster) {
     create_in_cluster(servers, CONCERT, &map, definition).await;
     wait_until_all_show(servers, map.seats()).await;
 
+    Box::pin(staff_get_seats_of_other_regions_without_seat_choice(servers)).await;
     let first = a_buyer_gets_a_seat_of_the_pool_and_one_of_west(servers).await;
     let holds = join_all((0..30).map(|number| hold(servers, number % 3))).await;
     let mut held: SeatSet =
@@ -60,10 +61,10 @@ async fn wait_until_all_show(servers: &TestCluster, free: &SeatSet) {
 }
 
 /// Waits for a seat in this part of the leader's view, and returns the worst.
-async fn seat_in(servers: &TestCluster, pointer: &str) -> u32 {
+async fn seat_in(servers: &TestCluster, concert: &str, pointer: &str) -> u32 {
     let (leader, mut found) = (servers.operator().unwrap(), None);
     wait_until(pointer, async || {
-        let view: Value = leader.get(&format!("/v1/quota/{CONCERT}")).await.unwrap();
+        let view: Value = leader.get(&format!("/v1/quota/{concert}")).await.unwrap();
         let set = view["tiers"][0]["seats"].pointer(pointer).and_then(Value::as_str);
         found = seats(set.unwrap_or_default()).iter().next_back();
         found.is_some()
@@ -89,11 +90,48 @@ async fn worst_seat_shown_in_east(servers: &TestCluster) -> u32 {
 async fn a_buyer_gets_a_seat_of_the_pool_and_one_of_west(servers: &TestCluster) -> u32 {
     let buyer = hold(servers, EAST).await;
     for owner in ["/unallocated", "/slices/west"] {
-        let seat = seat_in(servers, owner).await;
+        let seat = seat_in(servers, CONCERT, owner).await;
         let answer = buyer.choose_until_decided(seat).await;
         assert_eq!(answer.json()["first_seat"], seat, "{owner}: {}", answer.text());
     }
     buyer.seat().await
+}
+
+async fn staff_get_seats_of_other_regions_without_seat_choice(servers: &TestCluster) {
+    let map = hall_with_rows(&[2; 50]);
+    create_in_cluster(servers, "staff", &map, one_tier_definition(&map)).await;
+    let mut holds = Vec::new();
+    for region in [EAST, WEST] {
+        let (buyer, id) = join(servers, region, "staff", "A", 1).await;
+        holds.push(SeatedHold::wait_for(buyer, id).await);
+    }
+    let (SeatedHold { buyer, id }, held) = (&holds[EAST], holds[WEST].seat().await);
+    tests::buyer::pay(servers.http(), &servers.sandbox_url, &buyer.payment(id).await).await;
+    buyer.until(id, &["sold"]).await;
+    let run = async |line: String| {
+        let output = run_ops(servers, &Vec::from_iter(line.split(' '))).await;
+        (output.status.success(), String::from_utf8(output.stderr).unwrap())
+    };
+    let succeeds = async |line: String| {
+        wait_until(&line, async || run(line.clone()).await.0).await;
+    };
+    let number = OrderNumber::of(&ReservationId::parse_unverified(id).unwrap());
+
+    let mut seats = vec![held];
+    for (is_blocked, is_closed) in [(false, false), (true, false), (false, true)] {
+        let seat = seat_in(servers, "staff", "/slices/west").await;
+        if is_blocked {
+            let (_, said) = run(format!("seats block staff --numbers {held},{}", seats[1])).await;
+            assert!(said.contains(". Sold: row") && said.contains(". On hold: row"), "{said}");
+            succeeds(format!("seats block staff --numbers {seat}")).await;
+        }
+        if is_closed {
+            succeeds("concert close staff".to_owned()).await;
+        }
+        succeeds(format!("order reseat staff {number} --numbers {seat}")).await;
+        assert_eq!(buyer.until(id, &["sold"]).await["first_seat"], seat);
+        seats.push(seat);
+    }
 }
 
 async fn one_of_many_gets_the_seat(holds: &[SeatedHold], wanted: u32) {

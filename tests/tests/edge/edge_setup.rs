@@ -141,6 +141,7 @@ impl EdgeWithRegions {
             operator_certificate: None,
             arbiter_token_file: None,
             arbiter_ca_file: None,
+            console_url: None,
             regions,
             edges: self.edges.iter().map(|node| node.edge.clone()).collect(),
             sandbox: Some(sandbox),

@@ -5,7 +5,7 @@ use harness::TestCluster;
 use harness::mail_server::MailServer;
 use serde_json::json;
 use std::path::Path;
-use tests::buyer::{Buyer, pay, reservation};
+use tests::buyer::{Buyer, change_payment, pay, reservation};
 use tests::{wait_until, wait_until_stocked};
 use uuid::Uuid;
 
@@ -37,6 +37,62 @@ pub(super) async fn run(cluster: &TestCluster, mail: &MailServer, browser: &mut 
     let is_refunded = async || provider_cents(cluster).await - earlier_cents == 24_750;
     wait_until("the provider has refunded the ticket", is_refunded).await;
     read_money(browser, "€247.50").await;
+    undo_a_sale(browser).await;
+    Box::pin(refund_an_amount_and_erase(cluster, browser)).await;
+}
+
+async fn undo_a_sale(browser: &mut WebPhone) {
+    go_to(browser, ".tabs", "Box office").await;
+    browser.fill("#count-1", "2").await;
+    browser.tap("button", "Issue tickets").await;
+    browser.find(".notice", "Nothing is issued yet").await;
+    browser.inspect_wide("box-office-total").await;
+    browser.tap("button", "Issue tickets: €99.00 in cash").await;
+    browser.tap(".done a", "Undo").await;
+    browser.tap("button", "Undo the sale and pay back €99.00").await;
+    browser.find(".done", "pay it back yourself").await;
+
+    go_to(browser, ".side", "Box office").await;
+    browser.tap("a", TITLE).await;
+    browser.tap("a", "Count the till").await;
+    browser.find("td", "€99.00").await;
+    browser.inspect_wide("till").await;
+}
+
+async fn refund_an_amount_and_erase(cluster: &TestCluster, browser: &mut WebPhone) {
+    go_to(browser, ".side", "Orders").await;
+    browser.tap(".row-link", BUYERS[2].0).await;
+    browser.tap("a", "Refund an amount").await;
+    fill_all(browser, &[("amount", "10,-"), ("reason", "Restricted view")]).await;
+    browser.inspect_wide("refund-amount").await;
+    browser.tap("button", "Refund an amount").await;
+    browser.find(".events", "Restricted view · €10.00").await;
+
+    let sql = cluster.sql(2).await.unwrap();
+    let sent = "SELECT intent FROM refund WHERE reason = 'amount' AND done_at IS NOT NULL";
+    wait_until("the amount is sent", async || !sql.query(sent, &[]).await.unwrap().is_empty())
+        .await;
+    let intent: String = sql.query_one(sent, &[]).await.unwrap().get(0);
+    change_payment(cluster.http(), &cluster.cluster_file(), &intent, "refund-failed").await;
+    go_to(browser, ".side", "Orders").await;
+    browser.tap("a", "Failed refunds").await;
+    browser.wait_for_heading("Failed refunds").await;
+    reload_until(browser, "Send €10.00 again").await;
+    browser.inspect_wide("failed-refunds").await;
+    browser.tap("button", "Find the order").await;
+    browser.tap("tr:only-child .row-link", BUYERS[2].0).await;
+    browser.find("a", "failed refunds").await;
+    let order = browser.address().await;
+    browser.tap("a", "failed refunds").await;
+    browser.tap("button", "Send €10.00 again").await;
+    browser.find(".done", "being sent again").await;
+
+    browser.open(order.as_str()).await;
+    browser.tap("button", "Erase buyer").await;
+    browser.find("h2", "This is kept").await;
+    browser.inspect_wide("erase").await;
+    browser.tap("button", "Erase this buyer").await;
+    browser.find(".done", "erased in all regions").await;
 }
 
 /// Follows a link of the navigation or of a concert's tabs.
@@ -46,7 +102,7 @@ async fn go_to(browser: &WebPhone, menu: &str, name: &str) {
 }
 
 /// For figures that the regions add up in the background.
-async fn reload_until(browser: &WebPhone, text: &str) {
+pub(super) async fn reload_until(browser: &WebPhone, text: &str) {
     wait_until(text, async || {
         browser.reload().await;
         browser.text().await.contains(text)
@@ -62,11 +118,15 @@ async fn store_hall(browser: &mut WebPhone) {
 
     go_to(browser, ".side", "Halls").await;
     browser.inspect_wide("halls").await;
+    browser.fill("#name", "Lantern, seated").await;
     browser.choose_file("#hall", &file).await;
     browser.tap("button", "Preview the hall").await;
     browser.wait_for_picture("main img").await;
     browser.inspect_wide("hall").await;
     browser.tap("button", "Store this hall").await;
+    browser.find("button", "Save the name").await;
+    browser.find("h1", "Lantern, seated").await;
+    browser.inspect_wide("stored-hall").await;
 }
 
 async fn draft_and_publish(browser: &mut WebPhone) {
@@ -77,13 +137,17 @@ async fn draft_and_publish(browser: &mut WebPhone) {
         ("starts_at", "2047-03-20T20:00"),
         ("sale_opens_at", "2020-01-10T10:00"),
         ("vat_rate", "9"),
-        ("tier-0-price", "49.50"),
+        ("tier-0-price", "49.505"),
     ];
     fill_all(browser, &fields).await;
     let poster = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../ops/starter/src/concert/demo_posters/demo-seoul.png");
     browser.choose_file("#picture", &poster).await;
+    browser.tap("summary", "Rules").await;
     browser.tap("label", "Door staff may search").await;
+    browser.tap("button", "Save").await;
+    browser.find("#tier-0-price[aria-invalid]", "").await;
+    browser.fill("#tier-0-price", "49.50").await;
     browser.tap("button", "Save").await;
     browser.find("h1 .tag", "Draft").await;
     browser.wait_for_picture("img[src*=pictures]").await;
@@ -94,9 +158,7 @@ async fn draft_and_publish(browser: &mut WebPhone) {
     browser.wait_for_picture(".upload img[src*=pictures]").await;
     browser.illustrate("selling/form", "html").await;
     browser.open(overview.as_str()).await;
-    browser.tap("a", "Preview").await;
-    browser.find(".notice", "This is a preview").await;
-    browser.wait_for_heading(TITLE).await;
+    try_preview(browser).await;
     browser.open(overview.as_str()).await;
     browser.tap("a", "Delete").await;
     browser.wait_for_heading("Delete Moonlight Strings?").await;
@@ -104,6 +166,21 @@ async fn draft_and_publish(browser: &mut WebPhone) {
     browser.tap("a", "Go back").await;
     browser.tap("button", "Publish").await;
     browser.find("h1 .tag", "On sale").await;
+}
+
+/// The preview has the buyers' map and steppers, which need scripts.
+async fn try_preview(browser: &mut WebPhone) {
+    browser.allow_scripts(true).await;
+    browser.tap("a", "Preview").await;
+    browser.find(".notice", "This is a preview").await;
+    browser.wait_for_heading(TITLE).await;
+    // The map moves the steppers when it appears.
+    browser.find("seat-picker [role=option][class^=tier-]", "").await;
+    browser.tap("button", "More: Stalls").await;
+    // The page begins with two tickets.
+    browser.find("#total", "€148.50").await;
+    browser.find("#join:disabled", "").await;
+    browser.inspect_wide("preview").await;
 }
 
 async fn sell(cluster: &TestCluster) {

@@ -14,6 +14,7 @@ use tests::{wait_until, wait_until_stocked};
 use uuid::Uuid;
 
 use super::shop::{LONG_TITLE, concert_definition};
+use super::team;
 use super::web_phone::WebPhone;
 
 const CONCERT: &str = "night-ferries";
@@ -30,14 +31,17 @@ async fn overview(cluster: &TestCluster) -> SalesOverview {
     cluster.operator().unwrap().get("/v1/overview").await.unwrap()
 }
 
+fn operator_token(cluster: &TestCluster) -> String {
+    read_secret(&cluster.cluster_file().arbiter_token_file.unwrap()).unwrap()
+}
+
 /// Logs in at the only arbiter. Returns the browser and the console's address.
 pub(super) async fn log_in(cluster: &TestCluster, photos: &'static str) -> (WebPhone, String) {
     let console = format!("{}/console", cluster.members()[0].operator_url);
     let mut browser = WebPhone::for_operators(photos).await;
     browser.open(&console).await;
     browser.inspect_wide("login").await;
-    let token = read_secret(&cluster.cluster_file().arbiter_token_file.unwrap()).unwrap();
-    browser.fill("#token", &token).await;
+    browser.fill("#token", &operator_token(cluster)).await;
     browser.tap("button", "Log in").await;
     browser.find("button", "Log out").await;
     (browser, console)
@@ -63,15 +67,17 @@ async fn buy(cluster: &TestCluster, region: usize, email: &str) -> [String; 4] {
 
 async fn go_through_readiness(cluster: &TestCluster, browser: &mut WebPhone, console: &str) {
     browser.open(&format!("{console}/concerts/{CONCERT}/readiness")).await;
-    browser.find(".failed-checks h2", "Books, not known").await;
-    browser.find(".failed-checks details", "cargo ops backup create").await;
+    browser.tap("summary", "Checks for your engineer").await;
+    browser.find("#technical h3", "Books, not known").await;
+    browser.find("#technical code", "cargo ops backup create").await;
     // The page makes the regions call the provider, and shows the result by itself.
-    browser.find(".failed h2", "but in test mode").await;
-    browser.find(".failed h2", "has \u{50000} (U+50000)").await;
+    browser.find("#failed-checks h3", "but in test mode").await;
+    browser.find("#failed-checks h3", "has \u{50000} (U+50000)").await;
     let mut verify = Command::new(program("ops").unwrap());
     verify.arg("--home").arg(cluster.write_cluster_file().unwrap()).arg("verify");
     let verified = tokio::task::spawn_blocking(move || verify.output().unwrap()).await.unwrap();
     assert!(verified.status.success(), "{verified:?}");
+    browser.tap("#passed summary", "").await;
     for passed in ["Times", "Tickets", "Regions", "Clocks", "Certificates", "Books"] {
         browser.find(".passed-checks dt", passed).await;
     }
@@ -132,7 +138,12 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     let order = buy(&cluster, 1, "ann@example.org").await;
     browser.find(".legend .sold", "2 sold").await;
     browser.inspect_wide("selling").await;
+    // It also outlasts the session.
+    browser.command("Network.clearBrowserCookies", json!({})).await;
+    browser.find("#offline", "").await;
     browser.tap("button", "Show the message").await;
+    browser.fill("dialog [name=token]", &operator_token(&cluster)).await;
+    browser.tap("dialog button", "Log in and send").await;
     browser.find("p", "Buyers now see: “Doors open late”").await;
     browser.tap("button", "Pause the sale").await;
     browser.find(".headline", "The sale is paused").await;
@@ -208,7 +219,9 @@ async fn the_overview_agrees_with_the_books_also_at_another_leader_and_names_a_l
     wait_until("the overview agrees with the books", async || agrees(&cluster).await).await;
 
     let leader = cluster.leader().await.unwrap();
+    let mut owner = team::found_team(&cluster, leader, CONCERT).await;
     cluster.arbiters.iter_mut().find(|arbiter| arbiter.member.id == leader).unwrap().kill();
+    team::save_open_form_and_remove_colleague(&mut owner).await;
     wait_until("another leader shows the same", async || agrees(&cluster).await).await;
 
     // A region without its database sends no heartbeat. Its node says why.
@@ -238,7 +251,7 @@ async fn an_operator_watches_a_draw_and_changes_a_total_only_after_it() {
     cluster.create_concert(CONCERT, definition).await.unwrap();
 
     browser.open(&format!("{console}/concerts/{CONCERT}/readiness")).await;
-    browser.find("h2", "One person can enter many times").await;
+    browser.find("h3", "One person can enter many times").await;
     browser.inspect_wide("draw-readiness").await;
     browser.open(&format!("{console}/concerts")).await;
     browser.inspect_wide("draw-concerts").await;
@@ -259,5 +272,6 @@ async fn an_operator_watches_a_draw_and_changes_a_total_only_after_it() {
 
     browser.find("#draws", "The draw is over").await;
     browser.open(&format!("{console}/concerts/{CONCERT}/readiness")).await;
+    browser.tap("#passed summary", "").await;
     browser.find("dd", "A test beacon, for test payments, answers in all regions").await;
 }

@@ -7,7 +7,10 @@ use super::web_phone::WebPhone;
 /// Begins on the overview of a concert with a presale.
 pub(super) async fn run(browser: &mut WebPhone, concert: &str) {
     browser.tap(".head a", "Edit").await;
+    browser.tap("summary", "Personal codes").await;
     browser.tap("button", "Add personal codes").await;
+    browser.find("#series-0-name", "").await;
+    browser.tap("summary", "Codes").await;
     let texts = [
         ("series-0-name", "fans"),
         ("series-0-count", "20"),

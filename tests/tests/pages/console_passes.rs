@@ -41,9 +41,21 @@ async fn draft_train(browser: &mut WebPhone) {
     browser.find("h2", "By leg").await;
 
     browser.tap(".head a", "Edit").await;
+    browser.tap("summary", "Tickets and prices · 3 stops").await;
     browser.find("summary", "Halle – Erfurt, Second: 300 at 12.00").await;
     browser.inspect_wide("train-form").await;
     browser.illustrate("selling/train", "fieldset:has(#stops)").await;
+
+    open(browser, "/console/concerts/express/overview").await;
+    let overview = browser.address().await;
+    browser.tap("a", "Preview").await;
+    browser.find("label", "€20.00").await;
+    let choose = "const to = document.querySelector('#trip [name=to]'); to.selectedIndex = 0;
+                  to.dispatchEvent(new Event('change', { bubbles: true }))";
+    browser.find("#trip:has(#show-trip[hidden])", "").await;
+    browser.evaluate(choose, vec![]).await;
+    browser.find("label", "€12.00").await;
+    browser.open(overview.as_str()).await;
 
     open(browser, "/console/concerts/express/box-office").await;
     browser.find("td", "€20.00").await;
@@ -71,4 +83,9 @@ async fn draft_festival(browser: &mut WebPhone) {
     browser.tap("button", "Save").await;
     browser.find("th", "Weekend").await;
     browser.inspect_wide("festival-overview").await;
+    browser.tap("button", "Publish").await;
+    browser.find(".lead", "It has no venue.").await;
+    browser.inspect_wide("publish-question").await;
+    browser.tap("a", "Go back").await;
+    browser.find("h1 .tag", "Draft").await;
 }

@@ -68,16 +68,29 @@ async fn fill_form(browser: &WebPhone) {
     fill_all(browser, &child).await;
     browser.tap("summary", "Conditions, fee").await;
     browser.tap("label", "Only with a full-price ticket").await;
+    browser.tap("summary", "Other languages").await;
     browser.tap("button", "Add a language").await;
     fill_all(browser, &[("language-0-tag", "de"), ("language-0-title", "Nachtfähren")]).await;
     browser.find("label", "“Child”").await;
+    browser.tap("summary", "Codes").await;
     browser.tap("button", "Add a code").await;
     browser.fill("#code-0-text", " FANS-47 ").await;
     browser.tap("label", "Opens the presale").await;
+    browser.tap("summary", "Rules").await;
     browser.tap("label", "Buyers may give tickets").await;
     browser.tap("summary", "Limits").await;
     browser.fill("#hold_ms", "15").await;
-    browser.tap("summary", "Limits").await;
+    browser.tap("summary", "Rules").await;
+}
+
+/// With scripts, so only its beginning is sent.
+async fn choose_large_poster(browser: &WebPhone) {
+    let folder = WebPhone::shared_folder();
+    let file = folder.path().join("print.jpg");
+    std::fs::File::create(&file).unwrap().set_len(100 << 20).unwrap();
+    browser.choose_file("#picture", &file).await;
+    browser.tap("button", "Upload").await;
+    browser.find("#picture-notes .mistake", "larger than 10 MiB").await;
 }
 
 async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
@@ -85,6 +98,7 @@ async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
     browser.wait_for_heading("New concert").await;
     browser.inspect_wide("empty-form").await;
     fill_form(browser).await;
+    choose_large_poster(browser).await;
     browser.tap("button", "Save").await;
     browser.find("[role=alert] a", "Concert starts: Does not exist in Europe/Amsterdam").await;
     browser.find("#hold_ms[aria-invalid] + * .mistake", "with its unit").await;
@@ -98,6 +112,8 @@ async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
     browser.find("[role=status]", "The concert is saved").await;
     browser.tap("button", "Publish").await;
     browser.find("h1 .tag", "Presale until 12 Jan").await;
+    browser.find(&format!(".done #link[value$='/concerts/{CONCERT}']"), "").await;
+    browser.inspect_wide("published").await;
 
     let path = format!("/v1/concerts/{CONCERT}");
     let read = async || cluster.operator().unwrap().get::<Value>(&path).await.unwrap();
@@ -114,6 +130,7 @@ async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
 
     browser.tap(".head a", "Edit").await;
     browser.wait_for_heading("Edit <Night> Ferries").await;
+    browser.find("details:not([open]) summary", "Tickets and prices · 1 tier, 100 tickets").await;
     browser.inspect_wide("edit").await;
     browser.tap("button", "Save").await;
     browser.tap("a[href$=copy]", "").await;
@@ -233,7 +250,10 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
     }
     assert_eq!([sum_cents(&tickets["tax"]), sum_cents(&invoices["tax"])], [656, 656]);
 
+    Box::pin(super::console_shop::run(&cluster, &mut browser, CONCERT)).await;
+    browser.open(overview.as_str()).await;
     super::console_codes::run(&mut browser, CONCERT).await;
+    Box::pin(super::console_lists::run(&cluster, &mail, &mut browser)).await;
     super::back_office::run(&cluster, &mail, &mut browser).await;
     Box::pin(super::waiting_list::run(&cluster, &mail, &mut phone)).await;
     cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();

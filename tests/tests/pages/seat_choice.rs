@@ -17,7 +17,7 @@ fn seat(name: &str, state: &str) -> String {
     format!("[role=option][aria-label^='{name}:'][aria-{state}]")
 }
 
-async fn tap_seats(phone: &WebPhone, row: &str, numbers: [u32; 2]) {
+pub(super) async fn tap_seats(phone: &WebPhone, row: &str, numbers: [u32; 2]) {
     for number in numbers {
         let name = format!("{row}, Seat {number}");
         phone.tap(&seat(&name, "disabled=false"), "").await;
@@ -112,6 +112,7 @@ pub(super) async fn the_box_office_chooses_on_the_map(browser: &mut WebPhone, co
     browser.open(&format!("{console}/concerts/theatre/box-office")).await;
     browser.find(&seat("Stalls, Row E, Seat 1", "disabled=true"), "").await;
     tap_seats(browser, "Balcony, Row C", [2, 3]).await;
+    browser.find("button", "in cash").await;
     browser.inspect_wide("box-office").await;
     browser.illustrate("selling/box-office", "html").await;
     wait_until("the box office gets its seats", async || {

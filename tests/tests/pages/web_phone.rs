@@ -183,7 +183,7 @@ impl WebPhone {
         self.send("goog/cdp/execute", json!({ "cmd": name, "params": parameters })).await
     }
 
-    async fn allow_scripts(&self, allowed: bool) {
+    pub(crate) async fn allow_scripts(&self, allowed: bool) {
         self.command("Emulation.setScriptExecutionDisabled", json!({ "value": !allowed })).await;
     }
 

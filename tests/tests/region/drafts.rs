@@ -27,6 +27,7 @@ async fn only_the_preview_shows(test_region: &TestRegion, buyer: &Buyer, concert
         "/concerts/{}/embed",
         "/draws/{}",
         "/v1/concerts/{}",
+        "/v1/concerts/{}/seats?preview=00000000000000000000000000000000",
         "/v1/draws/{}",
         "/v1/queues/east/{}",
     ];

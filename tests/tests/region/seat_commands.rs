@@ -37,6 +37,10 @@ async fn an_imported_hall_is_sold_without_the_seats_that_were_moved() {
     let listed = json!({"seat_map": checked["seat_map"], "seats": 16, "concerts": 1, "venue": "",
         "sections": ["Stalls", "Balcony"]});
     assert_eq!(run(region, "seats list").await["seat_maps"], json!([listed]));
+    assert_eq!(run_ops(region, &[&import[..5], &["--name", " Town Hall"]].concat()).await, checked);
+    assert_eq!(run(region, "seats list").await["seat_maps"][0]["name"], "Town Hall");
+    let unknown = format!("seats name {} Dome", "0".repeat(64));
+    assert!(refusal(region, &unknown).await.contains("seat map"));
 
     let best = "seats move demo --section stalls --row A --seat 1-3";
     run(region, &format!("{best} --to house --price 0EUR --hidden")).await;

@@ -5,6 +5,7 @@ use harness::cluster::secrets::write_once;
 use harness::local::testing::temporary_folder;
 use harness::mail_server::MailServer;
 use harness::webhook_receiver::WebhookReceiver;
+use region_api::{OrderNumber, ReservationId};
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, reservation};
 use tests::raw_http::call;
@@ -19,6 +20,7 @@ use super::forwarding::east_and_west_with;
 use super::mails::{ADDRESS, give_address, mail_config};
 use super::refunds::refund;
 
+const FRIEND: &str = "kim@example.org";
 const BALCONY_HTML: &str = "&lt;b&gt;Balcony&lt;/b&gt; &amp; Co";
 
 fn seat(section: &str, row: &str, seat: &str) -> Value {
@@ -96,6 +98,58 @@ async fn assert_seller_sees_seats(east: &TestRegion, sold: &Value) {
     assert!(history.contains(&format!("{BALCONY}, row 1, seat 1 to 3")), "{history}");
 }
 
+/// Of the order's tickets, the second is refunded, and the third belongs to [`FRIEND`].
+async fn staff_change_seats(east: &TestRegion, buyer: &Buyer, sold: &Value, mails: &MailServer) {
+    let id = sold["reservation"].as_str().unwrap();
+    let number = OrderNumber::of(&ReservationId::parse_unverified(id).unwrap());
+    let run = async |line: &str| {
+        let output = try_ops(east, &Vec::from_iter(line.split(' '))).await;
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+    };
+    let printed = codes(buyer, sold).await.remove(0);
+    let reseat = format!("order reseat play {number} --numbers");
+    run("seats block play --numbers 47").await;
+    for (seats, expected) in [
+        ("7-8", "at another price (€50.00)"),
+        ("38", "must be 2, one for each ticket"),
+        ("38 --ticket 2", "ticket 2 is refunded, void"),
+        ("38 --ticket 4", "no ticket 4"),
+        ("29 --ticket 1", "row 1, seat 3: sold or on hold"),
+        ("28,47", "row 2, seat 10"),
+        ("28,47", "false"),
+    ] {
+        let said = run(&format!("{reseat} {seats}")).await;
+        assert!(said.contains(expected), "{seats}: {said}");
+    }
+    let (path, token) =
+        (format!("/v1/concerts/play/orders/{number}/seats"), east.admin().unwrap().token);
+    let used = "SELECT details ->> 'request_id' FROM operator_action WHERE action = 'change seats'";
+    let used: String = east.sql().await.unwrap().query_one(used, &[]).await.unwrap().get(0);
+    for (seats, status) in [("28,47", 200), ("38-39", 409)] {
+        let body = json!({ "seats": seats, "request_id": used });
+        assert_eq!(call(east.nodes[0].admin, &token, "PUT", &path, &body).await.status, status);
+    }
+    let said = run("seats block play --numbers 27-28").await;
+    assert!(said.contains("row 1, seat 2"), "{said}");
+
+    let now = [seat(BALCONY, "1", "2"), seat(BALCONY, "1", "2"), seat(BALCONY, "2", "10")];
+    assert_eq!(get_json(buyer, &format!("/v1/reservations/{id}")).await["seats"], json!(now));
+    assert!(get(buyer, "/me").await.contains("Row 1, Seat 2<"));
+    for to in [ADDRESS, FRIEND] {
+        let find = || mails.mails_to(to).into_iter().find(|it| it.text.starts_with("Your seats"));
+        wait_until("the owner gets the ticket", async || find().is_some()).await;
+        find().unwrap().save_for_review(&format!("other-seats-{}", &to[..3])).unwrap();
+        assert!(find().unwrap().content.contains("tickets.pdf"));
+    }
+    let last = format!("{BALCONY}, row 2, seat 10");
+    assert!(export(east, "play").await.iter().any(|line| line["seat"] == last));
+
+    assert_eq!(decided(east, &printed).await["seat"], now[0]);
+    assert!(run(&format!("{reseat} 38 --ticket 1")).await.contains("was used at the door"));
+    let free = "SELECT count(*) FROM quota WHERE free_seats = '{[27,28),[29,37),[38,47)}'";
+    assert_eq!(query_number(east, free).await, 1);
+}
+
 /// The backup region names the seats of a lost region's tickets.
 async fn assert_copies_have_seats(east: &mut TestRegion, west: &TestRegion, owner: &Buyer) {
     let sold = get_json(owner, "/v1/me").await["reservations"][0].clone();
@@ -144,7 +198,9 @@ async fn a_seat_is_named_from_its_hold_to_the_door() {
     assert_eq!(receiver.wait_for(2).await.unwrap()[1].body["data"]["seats"], json!([seats[1]]));
     wait_for_mail(&mails, &format!("Returned: {BALCONY}, Row 1, Seat 2")).await;
     let given = sold["tickets"][2].as_str().unwrap();
-    buyer.give(given, &friend).await;
+    let link = buyer.call("POST", &format!("/v1/tickets/{given}/transfer"), &Value::Null).await;
+    let body = json!({ "key": link.json()["key"], "email": FRIEND });
+    friend.call("POST", &format!("/v1/tickets/{given}/accept"), &body).await;
     assert_eq!(get_json(&friend, &format!("/v1/tickets/{given}")).await["seat"], seats[2]);
     assert!(get(&friend, "/me").await.contains("Row 1, Seat 3<"));
     assert!(get(&buyer, "/me").await.contains("Row 1, Seat 1<"));
@@ -152,5 +208,8 @@ async fn a_seat_is_named_from_its_hold_to_the_door() {
     let owner = Buyer::new(&east).await;
     buy(&owner, &west, "W", &[wheelchair_space()]).await;
     assert_seller_sees_seats(&east, &sold).await;
+    Box::pin(staff_change_seats(&east, &buyer, &sold, &mails)).await;
+    let copied = "SELECT count(*) FROM ticket_copy WHERE seat = 47";
+    wait_until("the copy has the new seat", async || query_number(&west, copied).await == 1).await;
     assert_copies_have_seats(&mut east, &west, &owner).await;
 }

@@ -114,6 +114,9 @@ fn print_next_steps(bundle: &Path, cluster: &ClusterFile, lacks_arbiter: bool) -
     if bundle.join("node").exists() {
         output::note("Next, give the shop its certificate");
     }
+    if cluster.console_url.is_some() && bundle.join("arbiter").exists() {
+        output::note("The console needs its certificate too. Passkeys stay valid");
+    }
     if bundle.join("postgres").exists() {
         let region = &cluster.region(None)?.region;
         output::note(format_args!("Then run `cargo ops region continue {region} --fenced TEXT`"));

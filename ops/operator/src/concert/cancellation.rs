@@ -4,6 +4,7 @@
 //! The regions do the work, also if this command is interrupted. For a concert that is cancelled
 //! already, it only follows and prints.
 
+use super::messages::{MailedConcert, describe_cancellation};
 use crate::confirmation::Confirmation;
 use crate::{CommandContext, CommandFailure, living_regions, output};
 use anyhow::Result;
@@ -134,7 +135,9 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: CancelAr
     let before = ClusterAccount::read(&regions, &subject).await;
     if before.regions.iter().all(|account| account.cancelled_at.is_none()) {
         let what = format!("{title} will be cancelled for good: {effect}. This cannot be undone.");
-        args.confirmation.ask(&what, name.as_str())?;
+        let concert = MailedConcert { name: name.clone(), region: args.region.clone() };
+        let mails = describe_cancellation(cluster, concert, args.tier.clone()).await;
+        args.confirmation.ask(format!("{what}\n{mails}").trim_end(), name.as_str())?;
     }
     let path = format!("{subject}/cancel");
     if cluster.arbiters.is_empty() {

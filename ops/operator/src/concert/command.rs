@@ -103,7 +103,7 @@ enum ConcertSubcommand {
         #[arg(long, conflicts_with = "text")]
         remove: bool,
     },
-    /// Send a mail to all buyers, one for each address
+    /// Send a mail to all buyers, one tier or the waiting list, one for each address
     Message(MessageArgs),
     /// List the messages and reminders to buyers, and count their mails
     Messages(MailedConcert),
@@ -114,11 +114,9 @@ enum ConcertSubcommand {
     Export(ExportArgs),
     /// Show what buyers have paid and got back, by tier, category, code or day
     Revenue(RevenueArgs),
-    /// Count the buyers on the waiting list, and the tickets that they want, by tier
-    WaitingList {
-        /// Name of the concert
-        name: ConcertName,
-    },
+    /// Count the buyers on the waiting list, and the tickets that they want, by tier. Or list, find
+    /// or remove its entries
+    WaitingList(waiting_list::WaitingListArgs),
     /// Compare the books of ended sales with the payment provider, print the account, and forbid
     /// further changes. Tickets stay valid
     Settle(settle::SettleArgs),
@@ -258,9 +256,7 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::Messages(args) => messages::list(context, &cluster, args).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
         ConcertSubcommand::Revenue(args) => revenue::run(context, &cluster, args).await,
-        ConcertSubcommand::WaitingList { name } => {
-            waiting_list::run(context, &cluster, &name).await
-        }
+        ConcertSubcommand::WaitingList(args) => waiting_list::run(context, &cluster, args).await,
         ConcertSubcommand::Export(args) => export::run(context, &cluster, args).await,
         ConcertSubcommand::Settle(args) => settle::run(context, &cluster, args).await,
         ConcertSubcommand::Archive(args) => archive::run(context, &cluster, args).await,

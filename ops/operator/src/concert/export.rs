@@ -132,7 +132,7 @@ pub(crate) fn note_due_invoices(region: &RegionName, page: &ExportPage) {
     if page.has_due_invoices && page.next.is_none() {
         output::note(format_args!(
             "note: {region} has not issued all invoices and credit notes yet. If this stays so, \
-             check `name` and `address` in `[seller]`"
+             check the seller's `name` and `address`"
         ));
     }
 }

@@ -28,7 +28,7 @@ mod pass_fields;
 mod pass_flags;
 #[cfg(test)]
 mod pass_tests;
-mod picture_upload;
+pub(crate) mod picture_upload;
 mod revenue;
 mod seat_fields;
 #[cfg(test)]

@@ -27,15 +27,26 @@ pub(super) async fn upload_picture(
     }
 
     let prefix = format!("--picture {typed}");
-    let file = read_file(typed).map_err(|why| CommandFailure::Usage(format!("{prefix}: {why}")))?;
+    let file = match typed.contains("://") {
+        true => Err(anyhow!("is an address; name a file, or use --picture-url")),
+        false => read_file(typed),
+    };
+    let file = file.map_err(|why| CommandFailure::Usage(format!("{prefix}: {why}")))?;
+    *typed = store_file(cluster, &regions, &file, prefix).await?.1.to_string();
+    Ok(())
+}
 
+/// Uploads to the first region that takes the file. Errors begin with `prefix`.
+pub(crate) async fn store_file<'a>(
+    cluster: &ClusterFile,
+    regions: &[&'a RegionAccess],
+    file: &[u8],
+    prefix: String,
+) -> Result<(&'a RegionAccess, PictureId)> {
     let mut failure = anyhow!("no region can store it");
     for region in regions {
-        failure = match send_picture(cluster, region, file.clone()).await {
-            Ok(stored) => {
-                *typed = stored.picture.to_string();
-                return Ok(());
-            }
+        failure = match send_picture(cluster, region, file.to_vec()).await {
+            Ok(stored) => return Ok((region, stored.picture)),
             Err(error) => error,
         };
         if failure.downcast_ref::<ErrorAnswer>().is_some_and(|answer| answer.status == 400) {
@@ -67,8 +78,7 @@ async fn check_is_stored(
     Err(CommandFailure::Usage(format!("--picture: no region has {id}; name its file")).into())
 }
 
-fn read_file(path: &str) -> Result<Vec<u8>> {
-    anyhow::ensure!(!path.contains("://"), "is an address; name a file, or use --picture-url");
+pub(crate) fn read_file(path: &str) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     std::fs::File::open(path)?.take(PICTURE_UPLOAD_MAX_BYTES as u64 + 1).read_to_end(&mut bytes)?;
     anyhow::ensure!(

@@ -14,7 +14,7 @@ use serde_json::json;
 pub(super) struct RevenueArgs {
     /// Name of the concert, which may be archived
     name: ConcertName,
-    /// One row for each tier, category, code or day
+    /// One row for each tier, category, code, day or payment
     #[arg(long, value_name = "KEY", default_value = "tier")]
     by: RevenueGrouping,
 }

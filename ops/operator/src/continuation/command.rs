@@ -4,7 +4,7 @@
 //! Invariant: the region sells nothing until the arbiters have accepted the last step, so the
 //! command can begin again after any interruption.
 
-use super::{later_payments, losses, paused_sales};
+use super::{later_payments, losses, paused_sales, seat_history};
 use crate::concert::list::fetch_orders;
 use crate::confirmation::Confirmation;
 use crate::ticket_copies::{admin_of, fetch_copies, import};
@@ -305,10 +305,11 @@ impl ContinuationRun<'_> {
 
     async fn restore_copies(&mut self, backup: &AdminClient, of: &RegionOverview) -> Result<()> {
         let mut batches: Vec<Vec<SoldTicket>> = Vec::new();
-        for copy in read_copies(backup, of).await? {
+        for copy in seat_history::in_order_of_events(&read_copies(backup, of).await?) {
             let has_room = |batch: &[SoldTicket]| {
                 batch[0].concert == copy.concert
                     && (batch.len() < TICKETS_PER_IMPORT_MAX || copy.number > 1)
+                    && batch.iter().all(|it| it.ticket_id != copy.ticket_id)
             };
             match batches.last_mut() {
                 Some(batch) if has_room(batch) => batch.push(copy),

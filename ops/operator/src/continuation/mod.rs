@@ -4,5 +4,6 @@ mod command;
 mod later_payments;
 mod losses;
 mod paused_sales;
+mod seat_history;
 
 pub(crate) use command::{ContinueArgs, run};

@@ -2,6 +2,7 @@
 
 use super::changes::{self, ChangeAddressArgs};
 use super::list::{self, OrderListArgs};
+use super::other_seats::{self, ReseatArgs};
 use super::show::{self, NamedOrder, OrderPdfArgs};
 use crate::CommandContext;
 use anyhow::Result;
@@ -23,6 +24,8 @@ enum OrderSubcommand {
     Resend(NamedOrder),
     /// Mail the tickets to another address, and end the former links and codes
     ChangeAddress(ChangeAddressArgs),
+    /// Give tickets other seats at the same price, and mail them to their owners
+    Reseat(Box<ReseatArgs>),
     /// Write the tickets of an order to a PDF file
     Pdf(OrderPdfArgs),
 }
@@ -34,6 +37,7 @@ pub(crate) async fn run(context: &CommandContext, args: OrderArgs) -> Result<()>
         OrderSubcommand::Show(named) => show::run(context, &named).await,
         OrderSubcommand::Resend(named) => changes::resend(context, &named).await,
         OrderSubcommand::ChangeAddress(args) => changes::change_address(context, args).await,
+        OrderSubcommand::Reseat(args) => other_seats::run(context, *args).await,
         OrderSubcommand::Pdf(args) => show::write_pdf(context, args).await,
     }
 }

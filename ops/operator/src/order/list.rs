@@ -18,7 +18,7 @@ pub(super) struct OrderListArgs {
     /// Name of the concert [default: all]
     concert: Option<ConcertName>,
     /// An order or invoice number, an e-mail address, a ticket's id or code, a payment's id, or the
-    /// beginnings of the words of a name
+    /// beginnings of the words of a name, an address or an invoice's recipient
     #[arg(long, value_name = "TEXT")]
     search: Option<String>,
     /// List only these orders of the concert
@@ -65,8 +65,12 @@ pub(super) async fn run(context: &CommandContext, args: OrderListArgs) -> Result
 }
 
 fn print_list(list: OrderList) {
-    let mut table =
-        output::table(&["concert", "order", "name", "e-mail", "tickets", "total", "state", "sold"]);
+    if list.is_similar {
+        output::note("No order has this address. These have the words before its @.");
+    }
+    let headings =
+        ["concert", "order", "name", "e-mail", "tickets", "total", "state", "sold", "paid by"];
+    let mut table = output::table(&headings);
     for order in list.orders {
         table.add_row([
             order.concert.to_string(),
@@ -77,6 +81,7 @@ fn print_list(list: OrderList) {
             order.total.to_string(),
             output::state_text(order.state),
             venue_time_text(order.time_zone.as_ref(), order.sold_at),
+            order.paid_by,
         ]);
     }
     if table.is_empty() {

@@ -3,6 +3,7 @@
 mod changes;
 mod command;
 mod list;
+mod other_seats;
 mod show;
 
 pub(crate) use changes::{VoidTicketArgs, void_tickets};

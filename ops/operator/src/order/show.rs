@@ -66,7 +66,10 @@ pub(super) async fn run(context: &CommandContext, named: &NamedOrder) -> Result<
     events.extend(order.mails.iter().map(|it| (it.at, format!("mail {}: {}", it.event, it.state))));
     for it in &order.actions {
         let reason = it.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
-        events.push((it.at, format!("{}, by {}{reason}", it.action, it.operator)));
+        let mut text = format!("{}, by {}{reason}", it.action, it.operator);
+        text.extend(it.amount.map(|amount| format!(" ({amount})")));
+        text.extend(it.change.as_ref().map(|it| format!(" (from “{}” to “{}”)", it.from, it.to)));
+        events.push((it.at, text));
     }
     events.sort_by_key(|(at, _)| *at);
     for (at, text) in events {

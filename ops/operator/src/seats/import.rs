@@ -7,7 +7,7 @@ use crate::seat_maps::SeatMapStore;
 use crate::{CommandContext, output};
 use anyhow::{Context as _, Result};
 use cluster::ClusterFile;
-use region_api::RegionName;
+use region_api::{RegionName, TitleText};
 use serde::Serialize;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -33,6 +33,9 @@ The file of --access is a table with one line for each wheelchair space; see ops
 pub(super) struct SeatImportArgs {
     /// pretix seating plan (JSON), CSV or .xlsx file of up to 45 MiB
     file: PathBuf,
+    /// Name of the hall in lists and in the console
+    #[arg(long)]
+    name: Option<TitleText>,
     /// Position of the stage in the file's coordinates [default: the shape labelled "Stage"]
     #[arg(long, value_name = "X,Y", allow_hyphen_values = true, value_parser = parse_point)]
     stage: Option<FilePoint>,
@@ -85,7 +88,12 @@ pub(super) async fn run(context: &CommandContext, args: SeatImportArgs) -> Resul
     }
     if !args.dry_run {
         let cluster = &ClusterFile::read(&context.home)?;
-        SeatMapStore { cluster, region: args.region.as_ref() }.put(&map).await?;
+        let maps = SeatMapStore { cluster, region: args.region.as_ref() };
+        maps.put(&map).await?;
+        if let Some(name) = args.name {
+            let failed = || format!("the map {} is stored, but not its name", map.id());
+            maps.rename(map.id(), name.into()).await.with_context(failed)?;
+        }
     }
 
     let overview = MapOverview { rows, ..MapOverview::of(map.id(), &map) };

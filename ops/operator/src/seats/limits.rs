@@ -6,7 +6,3 @@ use std::time::Duration;
 pub(super) const FILE_MAX_BYTES: u64 = 45 << 20;
 /// Time for which a dry run looks for a stored map. The cluster need not run.
 pub(super) const DRY_RUN_LOOKUP: Duration = Duration::from_secs(3);
-/// Time for regions to return their seats: several heartbeats, and short enough for a running sale.
-pub(super) const RECALLED_WITHIN: Duration = Duration::from_secs(15);
-/// Pause between two looks at the pools meanwhile.
-pub(super) const RECALL_POLL: Duration = Duration::from_millis(200);

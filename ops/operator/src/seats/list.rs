@@ -25,7 +25,8 @@ pub(super) async fn run(context: &CommandContext, args: SeatListArgs) -> Result<
         return Ok(());
     }
 
-    let mut table = output::table(&["seat map", "seats", "concerts", "venue", "best sections"]);
+    let columns = ["seat map", "seats", "concerts", "venue", "best sections", "name"];
+    let mut table = output::table(&columns);
     for map in list.seat_maps {
         let (seats, concerts) = (map.seats.to_string(), map.concerts.to_string());
         table.add_row([
@@ -34,6 +35,7 @@ pub(super) async fn run(context: &CommandContext, args: SeatListArgs) -> Result<
             concerts,
             map.venue,
             map.sections.join(", "),
+            map.name,
         ]);
     }
     output::line(table);

@@ -1,11 +1,10 @@
 //! `ops seats move`: moves unsold seats between tiers, and in and out of sale.
 
 use super::command::fetch_seated_concert;
-use super::recall::SeatRecall;
 use super::selection::SeatSelection;
 use crate::concert::save::{save_concert, wait_until_saved};
 use crate::confirmation::Confirmation;
-use crate::seat_maps::{SeatMapStore, count_text, seats_in, short_names};
+use crate::seat_maps::{SeatMapStore, count_text, short_names};
 use crate::typed_price::TypedPrice;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result};
@@ -46,10 +45,9 @@ pub(super) struct SeatMoveArgs {
     /// Sell wheelchair spaces in the new tier
     #[arg(long, requires = "price")]
     wheelchair: bool,
-    /// First take the tier's unsold seats back from the regions that have some of these. No region
-    /// gets tickets of the concert meanwhile, for up to 15 s
-    #[arg(long)]
-    recall: bool,
+    /// Has no effect: the arbiters always take unsold seats back from the regions
+    #[arg(long = "recall")]
+    _recall: bool,
     /// Show the seats, but move nothing
     #[arg(long)]
     dry_run: bool,
@@ -63,6 +61,8 @@ pub(super) struct SeatMoveArgs {
 /// A move that the definition and the map allow.
 #[derive(Debug)]
 pub(super) struct PlannedSeatMove {
+    map: SeatMap,
+    before: ConcertDefinition,
     /// The definition with the new tier, which has no seats yet.
     with_new_tier: Option<ConcertDefinition>,
     moved: SeatMove,
@@ -81,10 +81,7 @@ impl SeatMoveArgs {
             let tiers = before.tiers.iter().cloned().chain([tier]).collect();
             ConcertDefinition { tiers, ..before.clone() }
         });
-        let after = with_new_tier.as_ref().unwrap_or(before).with_seats_moved(map, &moved);
-        let after = after.map_err(|error| error.message)?;
-        after.check().map_err(|error| error.to_string())?;
-        Ok(PlannedSeatMove { with_new_tier, moved, after })
+        PlannedSeatMove::new(before, with_new_tier, moved, map)
     }
 
     /// A tier that exists as described is accepted, so that the command can be repeated.
@@ -122,92 +119,87 @@ pub(super) async fn run(context: &CommandContext, args: SeatMoveArgs) -> Result<
     let planned = args.plan(&before, &map).map_err(CommandFailure::Usage)?;
     let warning = args.price.and_then(|price| price.warning("--price"));
     args.confirmation.unless(args.dry_run).ask_or_warn(warning.as_slice())?;
-
-    let is_changed = planned.after != before;
-    if is_changed && !args.dry_run {
-        match cluster.arbiters.is_empty() {
-            true => move_in_region(cluster, &args, &planned).await?,
-            false => move_at_arbiters(cluster, &args, &before, &planned, &map).await?,
-        }
-    }
-
-    let SeatMove { seats, to } = &planned.moved;
-    if context.json {
-        let (count, changed) = (seats.count(), is_changed && !args.dry_run);
-        return output::json(
-            &json!({"seats": count, "numbers": seats, "to": to, "changed": changed}),
-        );
-    }
-    output::line(format_args!(
-        "{}: {}",
-        count_text(seats.count(), "seat"),
-        short_names(&map, seats)
-    ));
-    for tier in &planned.after.tiers {
-        let former = before.tiers.iter().find(|it| it.tier == tier.tier).map_or(0, |it| it.total);
-        if former != tier.total {
-            output::line(format_args!("tier {}: {former} → {}", tier.tier, tier.total));
-        }
-    }
-    if !is_changed {
-        output::note("nothing to change: they are there already");
-    } else if args.dry_run {
-        output::note("dry run, nothing was moved");
-    }
-    Ok(())
-}
-
-async fn move_in_region(
-    cluster: &ClusterFile,
-    args: &SeatMoveArgs,
-    planned: &PlannedSeatMove,
-) -> Result<()> {
-    let (name, region) = (&args.concert, args.region.as_ref());
-    if let Some(definition) = &planned.with_new_tier {
-        save_concert(cluster, region, name, definition).await?;
-    }
-    let (node, path) =
-        (AdminClient::of(cluster.region(region)?)?, format!("/v1/concerts/{name}/seat-moves"));
-    node.post::<Value>(&path, &planned.moved).await.map(drop).context(planned.failure())
-}
-
-async fn move_at_arbiters(
-    cluster: &ClusterFile,
-    args: &SeatMoveArgs,
-    before: &ConcertDefinition,
-    planned: &PlannedSeatMove,
-    map: &SeatMap,
-) -> Result<()> {
-    let (arbiters, concert) = (&ArbiterClient::of(cluster)?, &args.concert);
-    let save = async {
-        if let Some(to) = planned.with_new_tier.clone() {
-            let change = ChangeConcertRequest { from: before.clone(), to };
-            let _: CommandReply =
-                arbiters.post(&format!("/v1/concerts/{concert}/change"), &change).await?;
-        }
-        arbiters.move_seats(concert, &planned.moved).await.map(drop).context(planned.failure())
-    };
-
-    let lost = |(old, new): (&TierDefinition, &TierDefinition)| {
-        seats_in([old]).difference(&seats_in([new]))
-    };
-    let leaving = before.tiers.iter().zip(&planned.after.tiers).map(lost);
-    let leaving = leaving.fold(SeatSet::EMPTY, |all, seats| all.union(&seats));
-    SeatRecall { arbiters, concert, map, leaving }
-        .run_with_seats_in_pool(args.recall, save)
-        .await?;
-
-    if planned.with_new_tier.is_some() {
-        wait_until_saved(cluster, cluster.region(None)?, concert, &planned.after).await?;
-    }
-    Ok(())
+    planned.carry_out(context, maps, &args.concert, args.dry_run).await
 }
 
 impl PlannedSeatMove {
-    fn failure(&self) -> &'static str {
-        match self.with_new_tier {
-            Some(_) => "the new tier exists, but the move failed",
-            None => "the move failed",
-        }
+    pub(super) fn new(
+        before: &ConcertDefinition,
+        with_new_tier: Option<ConcertDefinition>,
+        moved: SeatMove,
+        map: &SeatMap,
+    ) -> Result<Self, String> {
+        let after = with_new_tier.as_ref().unwrap_or(before).with_seats_moved(map, &moved);
+        let after = after.map_err(|error| error.message)?;
+        after.check().map_err(|error| error.to_string())?;
+        Ok(Self { map: map.clone(), before: before.clone(), with_new_tier, moved, after })
     }
+
+    /// Moves the seats, and prints the result.
+    pub(super) async fn carry_out(
+        &self,
+        context: &CommandContext,
+        maps: SeatMapStore<'_>,
+        concert: &ConcertName,
+        dry_run: bool,
+    ) -> Result<()> {
+        let Self { map, before, moved: SeatMove { seats, to }, after, .. } = self;
+        let is_changed = after != before;
+        if is_changed && !dry_run {
+            self.save(maps, concert).await?;
+        }
+
+        if context.json {
+            let (count, changed) = (seats.count(), is_changed && !dry_run);
+            return output::json(
+                &json!({"seats": count, "numbers": seats, "to": to, "changed": changed}),
+            );
+        }
+        let count = count_text(seats.count(), "seat");
+        output::line(format_args!("{count}: {}", short_names(map, seats)));
+        for tier in &after.tiers {
+            let former = before.tiers.iter().find(|it| it.tier == tier.tier);
+            let former = former.map_or(0, |it| it.total);
+            if former != tier.total {
+                output::line(format_args!("tier {}: {former} → {}", tier.tier, tier.total));
+            }
+        }
+        if !is_changed {
+            output::note("nothing to change: they are there already");
+        } else if dry_run {
+            output::note("dry run, nothing was moved");
+        }
+        Ok(())
+    }
+
+    async fn save(&self, maps: SeatMapStore<'_>, concert: &ConcertName) -> Result<()> {
+        let SeatMapStore { cluster, region } = maps;
+        let Some(to) = self.with_new_tier.clone() else {
+            return send_move(maps, concert, &self.moved).await.context("the move failed");
+        };
+        let failure = "the new tier exists, but the move failed";
+        if cluster.arbiters.is_empty() {
+            save_concert(cluster, region, concert, &to).await?;
+            return send_move(maps, concert, &self.moved).await.context(failure);
+        }
+
+        let change = ChangeConcertRequest { from: self.before.clone(), to };
+        let path = format!("/v1/concerts/{concert}/change");
+        let _: CommandReply = ArbiterClient::of(cluster)?.post(&path, &change).await?;
+        send_move(maps, concert, &self.moved).await.context(failure)?;
+        wait_until_saved(cluster, cluster.region(None)?, concert, &self.after).await.map(drop)
+    }
+}
+
+/// Sends a move to the arbiters, or to the standalone region.
+pub(crate) async fn send_move(
+    SeatMapStore { cluster, region }: SeatMapStore<'_>,
+    concert: &ConcertName,
+    moved: &SeatMove,
+) -> Result<()> {
+    if !cluster.arbiters.is_empty() {
+        return ArbiterClient::of(cluster)?.move_seats(concert, moved).await.map(drop);
+    }
+    let path = format!("/v1/concerts/{concert}/seat-moves");
+    AdminClient::of(cluster.region(region)?)?.post::<Value>(&path, moved).await.map(drop)
 }

@@ -8,7 +8,7 @@ use table_files::seats::selection::{check_one_section, in_blocks, in_rows, pick}
 /// Seats that match all flags.
 #[derive(Debug, clap::Args)]
 #[group(required = true)]
-pub(super) struct SeatSelection {
+pub(crate) struct SeatSelection {
     /// Section; needed with --row if several have that row. May be repeated
     #[arg(long = "section", value_name = "NAME")]
     sections: Vec<String>,
@@ -31,7 +31,7 @@ pub(super) struct SeatSelection {
 
 impl SeatSelection {
     /// The seats; never none.
-    pub(super) fn find(&self, map: &SeatMap, tiers: &[TierDefinition]) -> Result<SeatSet, String> {
+    pub(crate) fn find(&self, map: &SeatMap, tiers: &[TierDefinition]) -> Result<SeatSet, String> {
         let blocks = in_rows(map.blocks().collect(), &self.sections, &self.rows)?;
         let mut found = in_blocks(&blocks, &self.seats)?;
 

@@ -8,7 +8,7 @@ use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
 use super::concert_archive::{
     CATALOGUE_FORMAT_VERSION, CORRECTION_FORMAT_VERSION, ConcertArchive, DRAW_FORMAT_VERSION,
     FORMAT_VERSION, GATE_FORMAT_VERSION, LIST_FORMAT_VERSION, PARTS_FORMAT_VERSION,
-    SEAT_FORMAT_VERSION, has_refunded_parts, needs_latest_format,
+    RESEAT_FORMAT_VERSION, SEAT_FORMAT_VERSION, has_refunded_parts, needs_latest_format,
 };
 use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
@@ -22,6 +22,7 @@ use cluster::ClusterFile;
 use common::files::replace_durably;
 use region_api::archive_file::{seal_archive, sha256_hex};
 use region_api::limits::SALTS_PER_REQUEST_MAX;
+use region_api::wire::ledger::LedgerKind;
 use region_api::wire::people::PersonSalts;
 use region_api::wire::settlement::{SettlementStage, SettlementStatus};
 use region_api::{ConcertName, MasterKeys, SeatMap, SeatMapId};
@@ -179,6 +180,9 @@ fn new_archive(
     });
     let listed = listed.map(|_| LIST_FORMAT_VERSION);
     let parts = records.books.iter().any(has_refunded_parts).then_some(PARTS_FORMAT_VERSION);
+    let mut ledger = records.books.iter().flat_map(|books| &books.ledger);
+    let reseated = ledger.any(|row| row.kind == LedgerKind::Reseat);
+    let formats = formats.chain(reseated.then_some(RESEAT_FORMAT_VERSION));
     let format =
         formats.chain(corrections).chain(voided).chain(listed).chain(parts).max().unwrap_or(1);
     ConcertArchive {

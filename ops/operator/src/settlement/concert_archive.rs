@@ -42,6 +42,8 @@ pub(super) const CORRECTION_FORMAT_VERSION: u32 = 7;
 pub(super) const LIST_FORMAT_VERSION: u32 = 10;
 /// The version for books with refunded parts of prices, which earlier readers would overlook.
 pub(super) const PARTS_FORMAT_VERSION: u32 = 12;
+/// Version of an archive in which sold tickets have got other seats.
+pub(super) const RESEAT_FORMAT_VERSION: u32 = 13;
 
 /// Whether a line of the books has a refunded part.
 pub(super) fn has_refunded_parts(books: &ConcertBooks) -> bool {

@@ -3,23 +3,33 @@
 use super::servers::{self, ClusterSetup, step};
 use crate::server_programs::ARBITER;
 use anyhow::{Context as _, Result};
+use arbiter_api::team::InvitationReply;
 use arbiter_api::{CommandReply, RegionsView};
+use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::certificates::CertificateFiles;
 use cluster::home::ClusterHome;
 use cluster::layout::{ArbiterLayout, RegionLayout};
 use local::cluster_plan::{ArbiterPlan, ClusterPlan};
+use local::servers::process::{self, ProcessRecord};
+use nix::sys::signal::Signal;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Name of the local operator in certificates and in the arbiters' audit.
 const OPERATOR: &str = "local";
 
+/// The first link waits until all regions have reported to the leader.
+const LINK_WITHIN: Duration = Duration::from_secs(10);
+const LINK_PAUSE: Duration = Duration::from_millis(500);
+
 /// Adds the arbiters and their operator to the plan.
 pub(super) fn add_to(plan: &mut ClusterPlan) -> Result<Vec<ArbiterPlan>> {
     plan.add_operator(OPERATOR)?;
-    let add = |it: ArbiterLayout| {
-        plan.add_arbiter(it.id, it.peer_address(), it.peer_address(), it.operator_address())
+    plan.settings.accepts_members = true;
+    let add = |it: ArbiterLayout| ArbiterPlan {
+        console_listen: Some(it.console_address()),
+        ..plan.add_arbiter(it.id, it.peer_address(), it.peer_address(), it.operator_address())
     };
     Ok(ArbiterLayout::all().into_iter().map(add).collect())
 }
@@ -43,8 +53,16 @@ pub(super) async fn start(setup: &ClusterSetup<'_>, operator: &CertificateFiles)
 
 fn launch(setup: &ClusterSetup<'_>, arbiter: &ArbiterPlan) -> Result<servers::RunningProgram> {
     let folder = setup.plan.home.subfolder(&arbiter.name);
+    // An arbiter of release 0.1.3 may still run, which has no port for the console.
+    let former = std::fs::read_to_string(folder.join("arbiter.toml")).unwrap_or_default();
+    let running = ProcessRecord::read(&process::record_file(&folder, "arbiter"));
+    if let Some(record) = running.filter(|it| it.alive() && !former.contains("[console]")) {
+        record.stop(Signal::SIGTERM, Duration::from_secs(30));
+    }
+
     let (program, args) = ARBITER.command(setup.plan.write_arbiter(arbiter)?)?;
-    let addresses = [arbiter.peer_listen, arbiter.operator_listen];
+    let mut addresses = vec![arbiter.peer_listen, arbiter.operator_listen];
+    addresses.extend(arbiter.console_listen);
     servers::launch_program(&folder, "arbiter", &program, args, &addresses)
 }
 
@@ -59,6 +77,17 @@ async fn register_regions(arbiters: &ArbiterClient, regions: &[RegionLayout]) ->
         }
     }
     Ok(())
+}
+
+/// Returns a link that signs in to the console as an admin, once.
+pub(super) async fn fetch_console_link(cluster: &ClusterFile) -> Result<String> {
+    let (arbiters, began) = (ArbiterClient::of(cluster)?, Instant::now());
+    loop {
+        match arbiters.post::<InvitationReply>("/v1/local-link", &serde_json::json!({})).await {
+            Err(_) if began.elapsed() < LINK_WITHIN => tokio::time::sleep(LINK_PAUSE).await,
+            reply => return Ok(reply?.link),
+        }
+    }
 }
 
 /// Returns whether the region in this folder was configured with arbiters. `None` if there is no

@@ -36,14 +36,16 @@ pub(super) fn print_addresses(cluster: &ClusterFile) {
         listing.add_row(["sandbox payments", &sandbox.url, "no rate limits"]);
     }
     output::line(listing);
-    if let (Some(arbiter), Some(token_file)) =
-        (cluster.arbiters.first(), &cluster.arbiter_token_file)
-    {
-        output::line(format_args!(
-            "\nOperators' console: {}/console   (log in with the token in {})",
-            arbiter.operator_url,
-            token_file.display()
-        ));
+}
+
+/// Prints the link to the console, or why there is none.
+pub(super) fn print_console_link(link: anyhow::Result<String>) {
+    let program = common::program_name::name();
+    match link {
+        Ok(link) => output::line(format_args!(
+            "\nConsole: {link}\n         (signs you in once; `{program} up` prints a new link)"
+        )),
+        Err(error) => output::note(format_args!("no link to the console: {error:#}")),
     }
 }
 

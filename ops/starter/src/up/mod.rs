@@ -1,8 +1,8 @@
 //! `ops up`: starts a local cluster and creates a demo concert.
 //!
 //! Idempotent: running servers are kept, missing ones are started. Returns when all servers are
-//! ready and leaves them running. Secrets are never printed, and nothing listens outside
-//! 127.0.0.0/8.
+//! ready and leaves them running. The only printed secret is the link to the console, and nothing
+//! listens outside 127.0.0.0/8.
 
 mod arbiters;
 mod edges;
@@ -18,7 +18,7 @@ use anyhow::{Context as _, Result};
 use cluster::home::ClusterHome;
 use cluster::layout::{EdgeLayout, MAIL_SMTP, REGION_CAPACITY, RegionLayout, SANDBOX};
 use cluster::{ClusterFile, client};
-use local::cluster_plan::ClusterPlan;
+use local::cluster_plan::{ArbiterPlan, ClusterPlan};
 use servers::ClusterSetup;
 use std::path::PathBuf;
 
@@ -140,7 +140,8 @@ async fn start(setup: &ClusterSetup<'_>) -> Result<ClusterFile> {
     let cluster = setup.plan.cluster_file(regions);
     std::fs::create_dir_all(&cluster.records_folder)
         .with_context(|| format!("creating {}", cluster.records_folder.display()))?;
-    Ok(ClusterFile { edges, mail_viewer: Some(mail_viewer), ..cluster })
+    let console_url = setup.arbiters.first().and_then(ArbiterPlan::console_url);
+    Ok(ClusterFile { edges, console_url, mail_viewer: Some(mail_viewer), ..cluster })
 }
 
 async fn report(
@@ -161,6 +162,9 @@ async fn report(
         "the cluster is running"
     });
     hints::print_addresses(cluster);
+    if cluster.console_url.is_some() {
+        hints::print_console_link(arbiters::fetch_console_link(cluster).await);
+    }
     let open_draw = concert::fetch_open_demo_draw(cluster).await;
     hints::print_next_steps(&context.home, !no_demo, open_draw.as_ref());
     Ok(())

@@ -2,7 +2,7 @@
 
 use super::{
     layout::{count_text, duration_text},
-    readiness::{CheckOutcome, ReadinessFacts, failed},
+    readiness::{CheckOutcome, FixPlace, ReadinessFacts, failed},
 };
 
 impl ReadinessFacts<'_> {
@@ -17,7 +17,8 @@ impl ReadinessFacts<'_> {
     fn list(&self, hold_ms: u64) -> CheckOutcome {
         if let Some((region, node)) = self.nodes().find(|(_, node)| !node.sends_mails) {
             let fix = "Nobody can enter the list there. Configure [mail] at all nodes.";
-            return failed(format!("{} in {region} has no mail server", node.node), fix, None);
+            return failed(format!("{} in {region} has no mail server", node.node), fix, None)
+                .stopping_buyers();
         }
         self.lacking("mails", |_| true).unwrap_or_else(|| {
             CheckOutcome::Passed(format!("Offers by mail, with {} to pay", duration_text(hold_ms)))
@@ -29,7 +30,8 @@ impl ReadinessFacts<'_> {
         let all: u64 = definition.personal_codes.iter().map(|it| u64::from(it.count)).sum();
         let valid = all.saturating_sub(definition.revoked_code_count());
         if valid == 0 {
-            return failed("All are revoked".to_owned(), "Edit the concert, and add codes.", None);
+            return failed("All are revoked".to_owned(), "Add codes.", None)
+                .at(FixPlace::ConcertForm(""));
         }
         let (codes, tickets) = (count_text(valid, "code"), count_text(limit.into(), "ticket"));
         let has_shared = definition.codes.iter().any(|it| it.presale || !it.tiers.is_empty());

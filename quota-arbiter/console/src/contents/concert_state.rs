@@ -25,7 +25,12 @@ impl SoldTickets {
         if let Some(archived) = order.archived_tickets {
             return Self { sold: archived.sold, total: archived.total };
         }
-        let tiers = pools_of(state, order).map(|(_, pool)| Self::in_pool(&pool));
+        let tiers = pools_of(state, order).map(|(id, pool)| {
+            // House seats count only once they are issued.
+            let tickets = Self::in_pool(&pool);
+            let is_house = order.definition.is_house_tier(id.tier.as_str());
+            if is_house { Self { total: tickets.sold, ..tickets } } else { tickets }
+        });
         tiers.fold(Self::default(), Self::plus)
     }
 

@@ -6,11 +6,12 @@ use region_api::wire::{DrawPer, DrawSettings};
 
 use super::{
     layout::duration_text,
-    readiness::{CheckOutcome, ReadinessFacts, failed},
+    readiness::{CheckOutcome, FixPlace, ReadinessFacts, failed},
 };
 use crate::limits::{BALLOT_ENTRY_MS, BALLOT_HOLD_MS_MIN, DRAW_STEP_MS_MIN};
 
 const CHANGE: Option<&str> = Some(advice::CONCERT_CHANGE);
+const FORM: FixPlace = FixPlace::ConcertForm("");
 
 impl ReadinessFacts<'_> {
     /// None for a concert without a draw.
@@ -32,17 +33,17 @@ impl ReadinessFacts<'_> {
         let (finding, fix) = if entry_ms < DRAW_STEP_MS_MIN {
             (
                 format!("The entry lasts only {}", duration_text(entry_ms)),
-                "That is a race again, which slow connections lose. Open it earlier:",
+                "That is a race again, which slow connections lose. Open it earlier.",
             )
         } else if seal_ms < DRAW_STEP_MS_MIN {
             (
                 format!("Regions have only {} to seal their lists", duration_text(seal_ms)),
-                "A list that is sealed after the draw proves nothing. Leave a minute or more:",
+                "A list that is sealed after the draw proves nothing. Leave a minute or more.",
             )
         } else if draw.wait_ms < DRAW_STEP_MS_MIN && self.sale.regions.len() > 1 {
             (
                 format!("Regions wait only {} for each other", duration_text(draw.wait_ms)),
-                "After a short fault, they would draw without a list. Wait a minute or more:",
+                "After a short fault, they would draw without a list. Wait a minute or more.",
             )
         } else if entry_ms >= BALLOT_ENTRY_MS
             && definition.hold_ms < BALLOT_HOLD_MS_MIN
@@ -51,22 +52,22 @@ impl ReadinessFacts<'_> {
             (
                 format!("Winners have only {} to pay", duration_text(definition.hold_ms)),
                 "After so long an entry, most learn of their win by mail. Hold their tickets for \
-                 hours, or save their cards:",
+                 hours, or save their cards.",
             )
         } else {
             let [opens, closes, at] = [draw.entry_opens_at, draw.entry_closes_at, draw.draw_at]
                 .map(|at| definition.time_text(at));
             return CheckOutcome::Passed(format!("Entry from {opens} to {closes}, draw {at}"));
         };
-        failed(finding, fix, CHANGE)
+        failed(finding, fix, CHANGE).at(FORM)
     }
 
     fn entrants(&self, draw: &DrawSettings) -> CheckOutcome {
         let unit = match draw.per {
             DrawPer::User if self.order.definition.guests => {
                 let fix = "Every new guest gets a number of their own, at no cost. Before the \
-                           entry opens, demand accounts (--no-guests) or cards (--draw-per card):";
-                return failed("One person can enter many times".to_owned(), fix, CHANGE);
+                           entry opens, demand accounts, or draw one number per card.";
+                return failed("One person can enter many times".to_owned(), fix, CHANGE).at(FORM);
             }
             DrawPer::User => "account",
             DrawPer::Card => "card",
@@ -79,7 +80,8 @@ impl ReadinessFacts<'_> {
     fn beacon(&self) -> CheckOutcome {
         if let Some((region, node)) = self.nodes().find(|(_, node)| node.beacon.is_none()) {
             let fix = "It understands no answer of the arbiters. Upgrade it.";
-            return failed(format!("{} in {region} knows no draws", node.node), fix, None);
+            return failed(format!("{} in {region} knows no draws", node.node), fix, None)
+                .stopping_buyers();
         }
         let beacons = || {
             self.nodes().filter_map(|(region, node)| Some((region, node, node.beacon.as_ref()?)))
@@ -91,7 +93,7 @@ impl ReadinessFacts<'_> {
                        beacon.public_key, or none for quicknet.";
             let finding =
                 format!("{} in {region} has another key than a node in {first}", node.node);
-            return failed(finding, fix, None);
+            return failed(finding, fix, None).stopping_buyers();
         }
 
         let is_quicknet = beacons().all(|(.., beacon)| beacon.is_quicknet);
@@ -104,7 +106,8 @@ impl ReadinessFacts<'_> {
         }
         if let Some((region, node, _)) = beacons().find(|(.., it)| it.answers == Some(false)) {
             let fix = "The draw waits for it. Check beacon.urls, and whether nodes may call them.";
-            return failed(format!("{} in {region} gets no valid round", node.node), fix, None);
+            return failed(format!("{} in {region} gets no valid round", node.node), fix, None)
+                .stopping_buyers();
         }
 
         let lacking = self.lacking("the beacon", |node| {

@@ -12,7 +12,7 @@ use region_api::{SeatMap, seat_map::SeatNames};
 
 use super::{
     layout::list_text,
-    readiness::{CheckOutcome, ReadinessFacts, failed, not_known},
+    readiness::{CheckOutcome, FixPlace, ReadinessFacts, failed, not_known},
 };
 use crate::limits::{READINESS_WATCH_TIME, WATCHED_CHARACTERS_MAX};
 
@@ -60,9 +60,10 @@ impl ReadinessFacts<'_> {
                 return failed(
                     format!("No font of {} in {region} has {named}", node.node),
                     "PDF tickets leave such symbols out, and show boxes for such letters. Change \
-                     the text, or install a font and restart the node. For letters:",
+                     the text, or ask your engineer to install a font and restart the node.",
                     Some("sudo apt-get install fonts-noto-core fonts-noto-cjk"),
-                );
+                )
+                .at(FixPlace::ConcertForm(""));
             }
         }
 

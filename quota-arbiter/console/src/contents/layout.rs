@@ -15,7 +15,8 @@ use region_api::{Timestamp, VenueZone, venue_zone::venue_time};
 
 /// Nothing from other sites, and no scripts inside a page.
 const POLICY: &str = "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self'; \
-                      img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+                      img-src 'self'; frame-src 'self'; form-action 'self'; base-uri 'none'; \
+                      frame-ancestors 'none'";
 
 /// Names in a list. Further ones are only counted.
 const LISTED_NAMES_MAX: usize = 10;
@@ -80,6 +81,11 @@ pub(crate) fn grouped(number: u64) -> String {
 /// A number with a noun whose plural ends in "s": `1 order`, `1,200 orders`.
 pub(crate) fn count_text(count: u64, noun: &str) -> String {
     format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
+}
+
+/// One role or several, in words: `finance and box office`.
+pub(crate) fn role_text(roles: &impl ToString) -> String {
+    roles.to_string().replace('_', " ")
 }
 
 /// The day at a venue: `Sat 20 Mar 2027`.

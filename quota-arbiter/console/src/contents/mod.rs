@@ -16,6 +16,7 @@ pub(crate) mod gate_facts;
 pub(crate) mod layout;
 pub(crate) mod memory;
 pub(crate) mod plan_check;
+mod promoter_checks;
 pub(crate) mod readiness;
 mod region_facts;
 pub(crate) mod reported_checks;

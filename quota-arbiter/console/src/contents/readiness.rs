@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, time::Duration};
 use arbiter_api::{
     ConcertOrder, advice,
     checks::{CheckReport, OperatorCheck},
-    overview::RegionCondition,
+    overview::RegionCondition::{Draining, Healthy},
     plans::PlanReport,
     vitals::{FindingEffect, NodeVitals},
 };
@@ -28,6 +28,8 @@ use crate::limits::{
     CERTIFICATE_RESERVE_MS, CLOCK_OFFSET_MAX_MS, DAILY_CHECK_VALID, HOURLY_CHECK_VALID,
     PROVIDER_CALL_VALID_MS,
 };
+
+use FixPlace::{ConcertForm, ConcertOverview, Shop};
 
 /// Checks that a gate does not need, because it sells nothing.
 const CHECKS_OF_TICKETS: [&str; 4] = ["Tickets", "Fonts", "Payments", "Provider's limit"];
@@ -59,20 +61,60 @@ pub(crate) struct ReadinessFix {
     pub(crate) finding: String,
     pub(crate) fix: &'static str,
     pub(crate) command: Option<String>,
+    pub(crate) owner: FixOwner,
+}
+
+/// Who mends an open check. Decides where the list shows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FixOwner {
+    /// The promoter, on a page of the console.
+    Promoter(FixPlace),
+    /// An operator, and buyers get no tickets until then.
+    OperatorAtOnce,
+    Operator,
+}
+
+/// A page of the console, with the id of a field or a section.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FixPlace {
+    ConcertForm(&'static str),
+    ConcertOverview,
+    Shop(&'static str),
+}
+
+impl CheckOutcome {
+    /// Marks an open check as one that the promoter mends at this place.
+    pub(crate) fn at(self, place: FixPlace) -> Self {
+        self.owned_by(FixOwner::Promoter(place))
+    }
+
+    /// Marks an open check as a fault that stops buyers.
+    pub(crate) fn stopping_buyers(self) -> Self {
+        self.owned_by(FixOwner::OperatorAtOnce)
+    }
+
+    fn owned_by(self, owner: FixOwner) -> Self {
+        match self {
+            Self::Open(fix) => Self::Open(ReadinessFix { owner, ..fix }),
+            passed => passed,
+        }
+    }
 }
 
 pub(crate) fn failed(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
     let command = command.map(common::program_name::in_command);
-    CheckOutcome::Open(ReadinessFix { is_known: true, finding, fix, command })
+    let owner = FixOwner::Operator;
+    CheckOutcome::Open(ReadinessFix { is_known: true, finding, fix, command, owner })
 }
 
 pub(crate) fn not_known(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
     let command = command.map(common::program_name::in_command);
-    CheckOutcome::Open(ReadinessFix { is_known: false, finding, fix, command })
+    let owner = FixOwner::Operator;
+    CheckOutcome::Open(ReadinessFix { is_known: false, finding, fix, command, owner })
 }
 
 impl ReadinessFacts<'_> {
-    /// All checks with their names.
+    /// The checks of the sale and its servers, with their names.
     pub(crate) fn checks(&self) -> Vec<(&'static str, CheckOutcome)> {
         let mut checks = vec![
             ("Times", self.times()),
@@ -127,18 +169,18 @@ impl ReadinessFacts<'_> {
     }
 
     fn times(&self) -> CheckOutcome {
-        const CHANGE: &str = "Define the concert again with other times:";
+        const CHANGE: &str = "Give it other times.";
         let (name, definition) = (self.order.concert, &self.order.definition);
         let opens = definition.time_text(definition.sale_opens_at);
-        let define = advice::CONCERT_CREATE;
+        let (define, form) = (Some(advice::CONCERT_CREATE), ConcertForm("sale_opens_at"));
         if self.order.has_ended(self.sale.meta.as_of) {
-            failed("The sale is over".to_owned(), CHANGE, Some(define))
+            failed("The sale is over".to_owned(), CHANGE, define).at(form)
         } else if definition.starts_at.is_some_and(|at| at <= definition.sale_opens_at) {
-            failed("The concert starts before its sale opens".to_owned(), CHANGE, Some(define))
+            failed("The concert starts before its sale opens".to_owned(), CHANGE, define).at(form)
         } else if self.order.paused {
-            let fix = "Buyers will get no tickets until you resume it:";
+            let fix = "Buyers will get no tickets until you resume it.";
             let resume = advice::about(advice::CONCERT_RESUME, name);
-            failed("The sale is paused".to_owned(), fix, Some(&resume))
+            failed("The sale is paused".to_owned(), fix, Some(&resume)).at(ConcertOverview)
         } else {
             let closes = definition
                 .sale_closes_at
@@ -156,13 +198,15 @@ impl ReadinessFacts<'_> {
         let (shares, show) = (list_text(shares), advice::about(advice::QUOTA_SHOW, name));
         if total == 0 || self.sale.is_sold_out() {
             let (fix, command) = match self.order.definition.seat_map {
-                Some(_) => ("Put more seats on sale:", advice::SEATS_MOVE),
-                None => ("Raise the total of a tier:", advice::QUOTA_TOTAL),
+                Some(_) => ("Put more seats on sale.", advice::SEATS_MOVE),
+                None => ("Raise the total of a tier.", advice::QUOTA_TOTAL),
             };
             failed("There are no tickets to sell".to_owned(), fix, Some(command))
+                .at(ConcertForm(""))
         } else if !self.sale.frozen.is_empty() {
             let thaw = advice::about(advice::QUOTA_THAW, name);
             failed("Its tickets do not move".to_owned(), "Allow grants again:", Some(&thaw))
+                .stopping_buyers()
         } else if shares.is_empty() {
             let fix = "Regions get them a day before the sale opens. Look again then:";
             not_known(format!("No region has any of the {} yet", grouped(total)), fix, Some(&show))
@@ -174,7 +218,8 @@ impl ReadinessFacts<'_> {
     fn gate(&self, gate: &GateDefinition) -> CheckOutcome {
         if !self.sale.frozen.is_empty() {
             let thaw = advice::about(advice::QUOTA_THAW, self.order.concert);
-            return failed("Its places do not move".to_owned(), "Allow grants again:", Some(&thaw));
+            return failed("Its places do not move".to_owned(), "Allow grants again:", Some(&thaw))
+                .stopping_buyers();
         }
         CheckOutcome::Passed(format!(
             "{} visitors at once and {} a minute, to {}",
@@ -190,15 +235,16 @@ impl ReadinessFacts<'_> {
         }
         if let Some((region, node)) = self.nodes().find(|(_, node)| node.provider.is_absent) {
             let fix = "It refuses joins for this concert. Configure [payments] at all nodes.";
-            return failed(format!("{} in {region} has no provider", node.node), fix, None);
+            return failed(format!("{} in {region} has no provider", node.node), fix, None)
+                .stopping_buyers();
         }
 
         for tier in &self.order.definition.tiers {
             if let Err(error) = check_chargeable(tier.price)
                 && tier.total > 0
             {
-                let (finding, fix) = (format!("Tier {}: {error}", tier.tier), "Correct its price:");
-                return failed(finding, fix, Some(advice::CONCERT_CHANGE));
+                let (finding, fix) = (format!("Tier {}: {error}", tier.tier), "Correct its price.");
+                return failed(finding, fix, Some(advice::CONCERT_CHANGE)).at(ConcertForm(""));
             }
         }
 
@@ -208,7 +254,8 @@ impl ReadinessFacts<'_> {
         };
         if let Some((region, _)) = calls().find(|(_, call)| !call.succeeded) {
             let fix = "Check the nodes' payments.api_url and key, and the provider's status page.";
-            return failed(format!("A call to the provider failed in {region}"), fix, None);
+            return failed(format!("A call to the provider failed in {region}"), fix, None)
+                .stopping_buyers();
         }
         let has_called = |node: &NodeVitals| {
             node.provider.last_call.is_some_and(|call| call.age_ms < PROVIDER_CALL_VALID_MS)
@@ -220,30 +267,34 @@ impl ReadinessFacts<'_> {
         match self.nodes().find(|(_, node)| !node.provider.is_live) {
             Some((region, _)) => failed(
                 format!("The provider answers in {slowest_ms} ms, but in test mode in {region}"),
-                "Buyers would pay no real money. Give all nodes the provider's live key.",
+                "Buyers would pay no real money. Ask your engineer to give all nodes the \
+                 provider's live key.",
                 None,
-            ),
+            )
+            .at(Shop("services")),
             None => CheckOutcome::Passed(format!("Live, answers within {slowest_ms} ms")),
         }
     }
 
     fn invoices(&self, rate: VatRate) -> CheckOutcome {
-        if let Some((region, node)) = self.nodes().find(|(_, node)| !node.names_seller) {
+        if let Some((region, _)) = self.nodes().find(|(_, node)| !node.names_seller) {
             return failed(
-                format!("{} in {region} lacks the seller's name or address", node.node),
-                "Invoices need both. Set seller.name and seller.address at all nodes, and restart \
-                 them.",
+                format!("The seller's name or postal address is missing in {region}"),
+                "Buyers get no invoices until the shop has both.",
                 None,
-            );
+            )
+            .at(Shop("address"));
         }
         let definition = &self.order.definition;
         if definition.vat_id.is_empty() && self.nodes().any(|(_, node)| node.lacks_vat_id) {
-            let fix = "Set seller.vat_id at all nodes, or give the concert a VAT number.";
-            return failed("Invoices lack the seller's VAT number".to_owned(), fix, None);
+            let fix = "Enter the shop's VAT id, or give the concert one.";
+            return failed("Invoices lack the seller's VAT number".to_owned(), fix, None)
+                .at(Shop("vat_id"));
         }
         if rate.thousandths() == 0 && definition.vat_exemption.is_empty() {
-            let fix = "Edit the concert, and name the exemption.";
-            return failed("Invoices lack the reason for 0 % VAT".to_owned(), fix, None);
+            let fix = "Name the exemption.";
+            return failed("Invoices lack the reason for 0 % VAT".to_owned(), fix, None)
+                .at(ConcertForm("vat_exemption"));
         }
         self.lacking("the seller", |_| true)
             .unwrap_or_else(|| CheckOutcome::Passed(format!("With {rate} % VAT")))
@@ -267,12 +318,17 @@ impl ReadinessFacts<'_> {
     fn regions(&self) -> CheckOutcome {
         let unwell = self.selling_regions().filter_map(|region| {
             let (condition, text) = health(region);
-            (condition != RegionCondition::Healthy).then(|| format!("{} ({text})", region.region))
+            (condition != Healthy).then(|| format!("{} ({text})", region.region))
         });
         let (unwell, count) = (list_text(unwell), self.selling_regions().count());
         if !unwell.is_empty() {
             let fix = "See what they lack:";
-            return failed(format!("Not ready: {unwell}"), fix, Some(advice::STATUS));
+            let open = failed(format!("Not ready: {unwell}"), fix, Some(advice::STATUS));
+            // Healthy regions take the buyers of one that drains.
+            let conditions = Vec::from_iter(self.selling_regions().map(|it| health(it).0));
+            let is_served = conditions.contains(&Healthy)
+                && conditions.iter().all(|it| matches!(it, Healthy | Draining));
+            return if is_served { open } else { open.stopping_buyers() };
         }
         self.lacking("servers", |_| true).unwrap_or_else(|| {
             let nodes = self.nodes().count();
@@ -306,7 +362,7 @@ impl ReadinessFacts<'_> {
     fn arbiters(&self) -> CheckOutcome {
         let (count, status) = (self.sale.arbiters.len(), Some(advice::ARBITER_STATUS));
         if self.sale.awaited.is_some() || self.sale.forgotten.is_some() {
-            failed("The arbiters grant no tickets".to_owned(), "See why:", status)
+            failed("The arbiters grant no tickets".to_owned(), "See why:", status).stopping_buyers()
         } else if let Some(alarm) = silent_arbiters(self.sale) {
             failed(alarm.heading, "Start what is down:", status)
         } else if count == 1 && self.selling_regions().count() == 1 {

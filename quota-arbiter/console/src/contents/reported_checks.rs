@@ -37,6 +37,12 @@ impl ReportedChecks {
             .collect()
     }
 
+    /// The latest report of a backup, with its age.
+    pub(crate) fn last_backup(&self) -> Option<(Duration, CheckReport)> {
+        let results = self.results.lock();
+        results.get(&OperatorCheck::Backup).map(|(at, report)| (at.elapsed(), report.clone()))
+    }
+
     /// The findings that `alerts watch` has reported lately.
     pub(crate) fn watched(&self) -> Vec<ConsoleAlarm> {
         match self.results.lock().get(&OperatorCheck::Watch) {

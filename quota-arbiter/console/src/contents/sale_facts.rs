@@ -74,6 +74,8 @@ pub(crate) struct SaleFacts {
     pub(crate) gates: GateFacts,
     /// Tickets that channels have. They are not part of `total`.
     pub(crate) in_channels: u64,
+    /// House seats that are not issued. They are part of `total`.
+    pub(crate) blocked: u64,
     /// After a restore of the arbiters: the channels whose counters are not confirmed.
     pub(crate) awaited_channels: BTreeSet<ChannelId>,
     /// The voters, and whether each answers the leader.
@@ -153,6 +155,7 @@ impl SaleFacts {
             draws,
             gates: GateFacts::among(&tallies),
             in_channels: 0,
+            blocked: 0,
             awaited_channels: view.state().channels().awaited.clone(),
             arbiters: voters.map(|id| (id, view.is_in_contact(id))).collect(),
             watched: Vec::new(),
@@ -183,6 +186,10 @@ impl SaleFacts {
                 }
                 self.in_channels += state.channels().kept(&id).get();
                 tally.total += pool.total.get();
+                if tally.order.definition.is_house_tier(id.tier.as_str()) {
+                    let issued = pool.slices.values().map(|it| it.floor.sold_net().get()).sum();
+                    self.blocked += pool.total.get().saturating_sub(issued);
+                }
                 self.unallocated += pool.unallocated.get();
                 // Slices and regions are sorted alike, so one pass finds them all.
                 let mut regions = self.regions.iter_mut();
@@ -304,7 +311,7 @@ impl SaleFacts {
 
     /// Whether every ticket is sold.
     pub(crate) fn is_sold_out(&self) -> bool {
-        self.total > 0 && self.sold() >= self.total
+        self.total > 0 && self.sold() + self.blocked >= self.total
     }
 }
 

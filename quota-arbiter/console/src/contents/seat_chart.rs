@@ -21,30 +21,32 @@ pub(crate) enum SeatState {
     Sold,
     Held,
     Free,
+    /// Blocked for the house.
+    Blocked,
     /// In a region that has not answered.
     NotKnown,
     NotForSale,
 }
 
 impl SeatState {
-    pub(crate) const ALL: [Self; 5] =
-        [Self::Sold, Self::Held, Self::Free, Self::NotKnown, Self::NotForSale];
+    pub(crate) const ALL: [Self; 6] =
+        [Self::Sold, Self::Held, Self::Free, Self::Blocked, Self::NotKnown, Self::NotForSale];
 
     pub(crate) fn class(self) -> &'static str {
-        ["sold", "held", "free", "not-known", "not-for-sale"][self as usize]
+        ["sold", "held", "free", "blocked", "not-known", "not-for-sale"][self as usize]
     }
 
     pub(crate) fn words(self) -> &'static str {
-        ["sold", "on hold", "free", "not known", "not for sale"][self as usize]
+        ["sold", "on hold", "free", "blocked", "not known", "not for sale"][self as usize]
     }
 
-    pub(crate) fn count_in(self, counts: &[u64; 5]) -> String {
+    pub(crate) fn count_in(self, counts: &[u64; 6]) -> String {
         super::layout::grouped(counts[self as usize])
     }
 }
 
 /// The seats in each [`SeatState`], in that order.
-pub(crate) struct SeatStates([SeatSet; 5]);
+pub(crate) struct SeatStates([SeatSet; 6]);
 
 /// What the arbiters' log says about a region's seats.
 pub(crate) struct RegionSeats {
@@ -73,17 +75,26 @@ impl SeatStates {
         }
 
         // Companion seats are in no tier, and have the state of their space.
-        let seats = definition.tiers.iter().filter_map(|tier| tier.seats.as_ref());
-        let on_sale = seats.fold(SeatSet::EMPTY, |all, seats| all.union(seats));
+        let (mut of_house, mut on_sale) = (SeatSet::EMPTY, SeatSet::EMPTY);
+        for tier in &definition.tiers {
+            let all =
+                if definition.house_origin(tier).is_some() { &mut of_house } else { &mut on_sale };
+            *all = all.union(tier.seats.as_ref().unwrap_or(&SeatSet::EMPTY));
+        }
         let spaces = definition.spaces_on_sale();
         let mut rest = map.seats().clone();
-        let [sold, held, unknown, free] = [sold, held, unknown, on_sale].map(|seats| {
-            let companions = map.companions_of(&seats.intersection(&spaces));
-            let seats = seats.union(&companions).intersection(&rest);
-            rest = rest.difference(&seats);
-            seats
-        });
-        Self([sold, held, free, unknown, rest])
+        let [sold, held, unknown, blocked, free] =
+            [sold, held, unknown, of_house, on_sale].map(|seats| {
+                let companions = map.companions_of(&seats.intersection(&spaces));
+                let seats = seats.union(&companions).intersection(&rest);
+                rest = rest.difference(&seats);
+                seats
+            });
+        Self([sold, held, free, blocked, unknown, rest])
+    }
+
+    pub(crate) fn unsold(&self) -> SeatSet {
+        self.0[SeatState::Free as usize].union(&self.0[SeatState::Blocked as usize])
     }
 
     fn of(&self, seat: u32) -> SeatState {
@@ -95,9 +106,9 @@ impl SeatStates {
 /// The drawing and the table. Arrays are in the order of [`SeatState::ALL`].
 pub(crate) struct SeatChart {
     pub(crate) picture: HallPicture,
-    pub(crate) counts: [u64; 5],
+    pub(crate) counts: [u64; 6],
     /// The section with the best seat is the first.
-    pub(crate) sections: Vec<(String, [u64; 5])>,
+    pub(crate) sections: Vec<(String, [u64; 6])>,
 }
 
 /// The parts of an SVG.
@@ -107,7 +118,7 @@ pub(crate) struct HallPicture {
     pub(crate) height: u32,
     pub(crate) dot_width: u32,
     /// A path for each state.
-    pub(crate) dots: [String; 5],
+    pub(crate) dots: [String; 6],
     pub(crate) stage: Option<PictureArea>,
     /// Names over the sections of a hall without coordinates.
     pub(crate) headings: Vec<(u32, u32, String)>,
@@ -238,11 +249,11 @@ mod tests {
 
         let definition = serde_json::from_value(definition).unwrap();
         let states = SeatStates::new(&definition, &map, &slices.into(), &[east].into());
-        assert_eq!(states.0, ["0,4,7-8", "1-2", "3,5,13-14", "11-12", "9"].map(set));
+        assert_eq!(states.0, ["0,4,7-8", "1-2", "3,5,13-14", "", "11-12", "9"].map(set));
         let chart = SeatChart::new(&map, &states);
         let dots = chart.picture.dots.map(|path| path.matches("h0").count() as u64);
         assert_eq!(dots, chart.counts);
-        let sections = [("Stalls".into(), [2, 2, 4, 2, 0]), ("Box".into(), [2, 0, 0, 0, 1])];
+        let sections = [("Stalls".into(), [2, 2, 4, 0, 2, 0]), ("Box".into(), [2, 0, 0, 0, 0, 1])];
         assert_eq!(chart.sections, sections);
     }
 }

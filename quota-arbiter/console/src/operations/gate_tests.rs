@@ -114,10 +114,13 @@ fn a_gate_has_visitors_instead_of_sales_and_its_queue_raises_no_alarm() {
 
         for (concert, words) in [("door", "100 <span>visits"), ("demo", "these</dt><dd>500")] {
             let order = view.state().concert(&concert.parse().unwrap()).unwrap();
-            let report =
-                ReportPage::new(ReportFigures::of(view, order, ConsoleRole(Default::default())))
-                    .render()
-                    .unwrap();
+            let report = ReportPage::new(ReportFigures::of(
+                view,
+                order,
+                ConsoleRole::of(Default::default()),
+            ))
+            .render()
+            .unwrap();
             assert!(report.contains(words), "{report}");
         }
     });

@@ -171,7 +171,7 @@ impl<'a> OverviewPage<'a> {
         Self {
             overview,
             head: None,
-            role: ConsoleRole(OperatorRole::Admin),
+            role: ConsoleRole::of(OperatorRole::Admin),
             is_updating,
             controls,
             title: format!("{warning}{rate} – {}", overview.subject),

@@ -14,7 +14,7 @@ use arbiter_api::{
 use region_api::{Timestamp, wire::CodeSeries};
 use serde_json::json;
 
-use super::render_tests::selling;
+use super::{readiness_page::ReadinessList, render_tests::selling};
 use crate::contents::{
     readiness::{CheckOutcome, ReadinessFacts},
     sale_facts::SaleFacts,
@@ -50,6 +50,18 @@ pub(crate) fn open_checks(
     change_sale: impl Fn(&mut SaleFacts, &mut ConcertOrder),
     change_facts: impl Fn(&mut ReadinessFacts<'_>),
 ) -> Vec<&'static str> {
+    let checks = read_ready_cluster(change_sale, |facts| {
+        change_facts(facts);
+        facts.checks()
+    });
+    let open = checks.into_iter().filter(|(_, one)| matches!(one, CheckOutcome::Open(_)));
+    open.map(|(name, _)| name).collect()
+}
+
+fn read_ready_cluster<T>(
+    change_sale: impl Fn(&mut SaleFacts, &mut ConcertOrder),
+    read: impl Fn(&mut ReadinessFacts<'_>) -> T,
+) -> T {
     let (mut sale, mut order) = (selling(), order("ferries", "2027-01-15T10:00:00Z"));
     for region in &mut sale.regions {
         region.vitals.0 = vec![ready_node()];
@@ -67,9 +79,35 @@ pub(crate) fn open_checks(
         reported: reported.into(),
         plan: None,
     };
-    change_facts(&mut facts);
-    let checks = facts.checks().into_iter();
-    checks.filter(|(_, one)| matches!(one, CheckOutcome::Open(_))).map(|(name, _)| name).collect()
+    read(&mut facts)
+}
+
+#[test]
+fn the_list_shows_what_stops_buyers_then_the_promoter_s_part_and_folds_the_rest() {
+    let list = |change: fn(&mut NodeVitals), description: &str| {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            order.definition.picture_url = Some("https://cdn.example/a.jpg".to_owned());
+            order.definition.description = description.to_owned();
+            let keys = ["name", "contact", "terms_url", "privacy_url"].map(str::to_owned);
+            for region in &mut sale.regions {
+                region.vitals.0[0].shop_keys = Some(keys.to_vec());
+            }
+            change(&mut sale.regions[1].vitals.0[0]);
+        };
+        let list = read_ready_cluster(change, |facts| ReadinessList::of(facts));
+        let [shown, folded] = [&list.shown, &list.folded]
+            .map(|checks| Vec::from_iter(checks.iter().map(|(name, _)| *name)).join(", "));
+        format!("{}: {shown} ({folded})", list.heading())
+    };
+    assert_eq!(list(|_| {}, "Songs"), "Ready:  ()");
+    let unsafe_setting = list(|node| node.settings = fsync_off(FindingEffect::Warning), "Songs");
+    assert_eq!(unsafe_setting, "Nothing for you to fix:  (Databases)");
+    let no_sales = list(|node| node.settings = fsync_off(FindingEffect::StopsSales), "");
+    assert_eq!(no_sales, "2 things to fix: Regions, Description (Databases)");
+    assert_eq!(list(|node| node.provider.is_live = false, "Songs"), "1 thing to fix: Payments ()");
+    let no_privacy = list(|node| node.shop_keys.as_mut().unwrap().truncate(3), "Songs");
+    assert_eq!(no_privacy, "1 thing to fix: Privacy notice ()");
+    assert!(list(|node| node.shop_keys = None, "Songs").contains("(Seller's name, Contact"));
 }
 
 #[test]

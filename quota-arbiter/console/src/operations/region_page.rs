@@ -172,13 +172,25 @@ pub(crate) async fn write_off_region(
     form: ConsoleForm,
 ) -> Result<Response, Refusal> {
     let region: RegionId = path.get(0, "region")?;
-    let request = match write_off_request(&region, &form) {
-        Ok(request) => request,
-        Err(refusal) => return Ok(result_page(Err(refusal))),
+    let writing_off = async {
+        let request = write_off_request(&region, &form)?;
+        let id = parse_id("request_id", &request.request_id)?;
+        context
+            .arbiter
+            .clone()
+            .propose(operator, ConsoleCommand::WriteOff(id, region, request))
+            .await
     };
-    let id = parse_id("request_id", &request.request_id)?;
-    let command = ConsoleCommand::WriteOff(id, region, request);
-    Ok(result_page(context.arbiter.clone().propose(operator, command).await))
+    let label_of = |field: &str| match field {
+        "request_id" => None,
+        "fenced" => Some("How was the database stopped for ever?".to_owned()),
+        "region" => Some(format!("Type {region} to write it off for ever")),
+        counted => Some(format!("Counted: {counted}")),
+    };
+    Ok(match writing_off.await {
+        Ok(reply) => result_page(Ok(reply)),
+        Err(refusal) => crate::parts::refused_form::show_again(refusal, &form, label_of),
+    })
 }
 
 /// Reads the form of a write-off.

@@ -59,6 +59,7 @@ pub(crate) fn selling() -> SaleFacts {
             as_of: "2027-01-15T09:09:31Z".parse().unwrap(),
         },
         is_whole_sale: true,
+        blocked: 0,
         selected: 1,
         on_sale: 1,
         busiest: vec![concert],

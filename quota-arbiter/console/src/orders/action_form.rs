@@ -5,7 +5,7 @@ use std::str::FromStr;
 use common::http::Refusal;
 use region_api::{
     export::ExportedState,
-    wire::{Invoice, OrderDetails, OrderedTicket},
+    wire::{Invoice, OrderDetails, OrderedTicket, RefundPreview},
 };
 use uuid::Uuid;
 
@@ -18,6 +18,9 @@ pub(super) enum OrderAction {
     Resend,
     ChangeAddress,
     Refund,
+    RefundAmount,
+    /// The box office takes its own last sale back.
+    Undo,
     Void,
     CorrectInvoice,
 }
@@ -30,6 +33,8 @@ impl FromStr for OrderAction {
             "resend" => Ok(Self::Resend),
             "contact" => Ok(Self::ChangeAddress),
             "refund" => Ok(Self::Refund),
+            "refund-amount" => Ok(Self::RefundAmount),
+            "undo" => Ok(Self::Undo),
             "void" => Ok(Self::Void),
             "correct-invoice" => Ok(Self::CorrectInvoice),
             _ => Err(()),
@@ -43,7 +48,7 @@ impl OrderAction {
         use ExportedState::{Refunded, Used, Valid, Void};
         match self {
             Self::Resend => !ticket.transferred && matches!(ticket.state, Valid | Used),
-            Self::Refund => ticket.state != Refunded,
+            Self::Refund | Self::RefundAmount | Self::Undo => ticket.state != Refunded,
             Self::Void => !matches!(ticket.state, Refunded | Void),
             Self::ChangeAddress | Self::CorrectInvoice => false,
         }
@@ -56,17 +61,26 @@ impl OrderAction {
             Self::Resend => has_tickets && order.can_mail && order.email.is_some(),
             Self::ChangeAddress => !order.inherited,
             Self::Refund => has_tickets,
+            Self::RefundAmount => has_tickets && !order.inherited && order.total.amount > 0,
+            Self::Undo => has_tickets && order.may_undo,
             Self::Void => has_tickets && !order.inherited,
             Self::CorrectInvoice => !order.invoices.is_empty(),
         }
     }
 
-    /// The heading of the form, and its button.
+    /// Whether its button names a sum that follows from the chosen tickets.
+    pub(super) fn has_sum(self) -> bool {
+        matches!(self, Self::Refund | Self::Undo | Self::Void)
+    }
+
+    /// The heading of the form, and its button unless that names a sum.
     fn title(self) -> &'static str {
         match self {
             Self::Resend => "Resend tickets",
             Self::ChangeAddress => "Change address",
             Self::Refund => "Refund tickets",
+            Self::RefundAmount => "Refund an amount",
+            Self::Undo => "Undo the sale",
             Self::Void => "Void tickets",
             Self::CorrectInvoice => "Correct invoice",
         }
@@ -75,7 +89,8 @@ impl OrderAction {
     /// Name and label of each field.
     fn fields(self) -> &'static [(&'static str, &'static str)] {
         match self {
-            Self::Resend => &[],
+            Self::Resend | Self::Undo => &[],
+            Self::RefundAmount => &[("amount", "Amount"), ("reason", "Reason")],
             Self::ChangeAddress => &[("email", "E-mail address"), ("name", "Name")],
             Self::Refund | Self::Void => &[("reason", "Reason")],
             Self::CorrectInvoice => &[
@@ -104,13 +119,20 @@ impl OrderAction {
                  and so do the former codes of unused tickets, unless they need an identity \
                  document. Make sure that you are talking to the buyer."
             }
-            Self::Refund if order.paid_by.is_some() && order.total.amount > 0 => {
+            Self::Refund | Self::Undo if is_paid_by_hand(order) => {
                 "The tickets stop working at once. The box office sold them, so no money is sent: \
-                 pay their price back yourself. This cannot be undone."
+                 pay it back yourself. This cannot be undone."
             }
-            Self::Refund => {
-                "The tickets stop working at once, and their price goes back to the buyer. This \
-                 cannot be undone."
+            Self::Refund | Self::Undo => {
+                "The tickets stop working at once, and are for sale again. This cannot be undone."
+            }
+            Self::RefundAmount if is_paid_by_hand(order) => {
+                "The tickets stay valid, and share the amount. The box office sold them, so no \
+                 money is sent: pay it back yourself."
+            }
+            Self::RefundAmount => {
+                "The amount goes back to the buyer. The tickets stay valid and share it, so a \
+                 later refund gives only the rest of their price. This cannot be undone."
             }
             Self::Void => {
                 "The tickets stop working for good. No money goes back, and they are not sold \
@@ -122,15 +144,24 @@ impl OrderAction {
         };
         let content = match self {
             Self::Resend => Some("the tickets"),
-            Self::Refund => Some("the numbers of these tickets, and the amount that goes back"),
+            Self::Refund | Self::RefundAmount | Self::Undo => {
+                Some("the numbers of these tickets, and the amount that goes back")
+            }
             Self::CorrectInvoice => Some("both documents"),
             Self::Void => Some("the numbers of these tickets, but not the reason"),
             Self::ChangeAddress => None,
         };
         let mail = order.email.as_ref().filter(|_| order.can_mail).zip(content);
         let mail = mail.map(|(to, content)| format!("This sends 1 mail to {to}, with {content}."));
-        [effect.to_owned()].into_iter().chain(mail).collect()
+        let unreached = (content.is_some() && mail.is_none())
+            .then(|| "The buyer gets no mail about this, so tell them yourself.".to_owned());
+        [effect.to_owned()].into_iter().chain(mail).chain(unreached).collect()
     }
+}
+
+/// Whether staff have to pay refunds back, because the box office took the money.
+pub(super) fn is_paid_by_hand(order: &OrderDetails) -> bool {
+    order.paid_by.is_some() && order.total.amount > 0
 }
 
 /// The form of one action.
@@ -145,6 +176,9 @@ pub(super) struct OrderActionForm {
     fields: Vec<OrderFormField>,
     failure: Option<String>,
     request_id: String,
+    button: String,
+    /// The sum on the button in minor units, and the sentences that explain it.
+    sum: Option<(i64, String)>,
 }
 
 struct TicketCheckbox {
@@ -184,18 +218,18 @@ pub(super) fn present_value(action: OrderAction, order: &OrderDetails, field: &s
 }
 
 impl OrderActionForm {
-    /// A form with one ticket checked, or all. `order` is `None` if its region does not answer.
+    /// A form with these tickets checked, or all. `order` is `None` if its region does not answer.
     pub(super) fn new(
         action: OrderAction,
         back: String,
         order: Option<&OrderDetails>,
-        only_ticket: Option<u16>,
+        chosen: Option<&[u16]>,
     ) -> Self {
         let fields = action.fields().iter().map(|&(name, label)| OrderFormField {
             name,
             label,
             value: order.map(|order| present_value(action, order, name)).unwrap_or_default(),
-            is_required: name == "reason",
+            is_required: matches!(name, "reason" | "amount"),
             has_lines: name == "address",
             is_wrong: false,
         });
@@ -207,13 +241,15 @@ impl OrderActionForm {
             fields: fields.collect(),
             failure: None,
             request_id: Uuid::new_v4().to_string(),
+            button: action.title().to_owned(),
+            sum: None,
         };
         let Some(order) = order else { return form };
 
         let buyer = order.name.as_ref().map(|name| format!(" · {name}")).unwrap_or_default();
         form.lines.push(format!("Order {} · {}{buyer}", order.order, order.concert_title));
         form.lines.extend(action.explain(order));
-        let has_choice = action != OrderAction::Resend;
+        let has_choice = !matches!(action, OrderAction::Resend | OrderAction::Undo);
         for ticket in order.tickets.iter().filter(|it| has_choice && action.applies_to(it)) {
             form.tickets.push(TicketCheckbox {
                 number: ticket.number,
@@ -222,10 +258,23 @@ impl OrderActionForm {
                     ticket_title(order, ticket),
                     ticket_facts(order, ticket)
                 ),
-                is_checked: only_ticket.is_none_or(|only| only == ticket.number),
+                is_checked: chosen.is_none_or(|all| all.contains(&ticket.number)),
             });
         }
         form
+    }
+
+    /// Names the money of the chosen tickets. A node of an earlier release gives no preview.
+    pub(super) fn with_sum(mut self, action: OrderAction, preview: Option<RefundPreview>) -> Self {
+        let Some(preview) = preview else { return self };
+        let amount = preview.amount;
+        self.button = match action {
+            _ if preview.price.amount == 0 => self.button,
+            OrderAction::Undo => format!("Undo the sale and pay back {amount}"),
+            OrderAction::Void => format!("Void tickets and keep {amount}"),
+            _ => format!("Refund {amount}"),
+        };
+        Self { sum: Some((amount.amount, preview.explain().join(" "))), ..self }
     }
 
     /// The form as it was sent, with the reason why it failed.
@@ -254,6 +303,13 @@ impl OrderActionForm {
         }
         for ticket in &mut self.tickets {
             ticket.is_checked = checked.contains(&ticket.number);
+        }
+        // The form was sent again with another amount, after the browser's "Back".
+        if wrong == "request_id" {
+            let earlier = problem.split(';').next().unwrap_or_default();
+            let text =
+                format!("Nothing was done: this form {earlier}. Send it again to refund more.");
+            return Self { failure: Some(text), ..self };
         }
         Self { request_id: sent.text("request_id").to_owned(), ..self }
     }

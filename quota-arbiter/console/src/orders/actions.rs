@@ -1,25 +1,59 @@
 //! Shows the forms of an order, and sends them to its region.
 //!
-//! A repeated form changes nothing: it names its tickets, its new values or a `request_id`.
+//! A repeated form changes nothing: it names its tickets, its new values or a `request_id`. Nor
+//! does a form whose button named another sum than the real one.
 
 use arbiter_common::body::PathSegments;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use common::http::Refusal;
-use http::{StatusCode, Uri};
+use http::{
+    StatusCode, Uri,
+    header::{CACHE_CONTROL, CONTENT_TYPE},
+};
 use region_api::{
-    Code, RegionName,
+    Code, Money, RegionName,
     wire::{
         AddressChange, CorrectedInvoice, InvoiceCorrection, OrderChanged, OrderDetails,
-        RefundOrderAnswer, RefundOrderRequest, ResendRequest, VatRate, VoidRequest,
+        RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest, RefundPreview,
+        RefundPreviewRequest, ResendRequest, VatRate, VoidRequest,
         ticket_copies::{CopyRefundAnswer, CopyRefundRequest},
     },
 };
 
 use super::{
-    action_form::{OrderAction, OrderActionForm, checked_tickets, present_value},
+    action_form::{OrderAction, OrderActionForm, checked_tickets, is_paid_by_hand, present_value},
     order_page::OrderInPath,
 };
 use crate::{contents::layout::page, relay::RegionCall, sessions::ConsoleForm};
+
+/// `GET /console/sum.js`
+pub(crate) async fn get_sum_script() -> Response {
+    let headers =
+        [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
+    (headers, include_str!("../../web/sum.js")).into_response()
+}
+
+/// The tickets of a link's `ticket=2`, or of the script's `ticket-2=yes`.
+fn tickets_in_query(query: &str) -> Vec<u16> {
+    let named = query.split('&').filter_map(|part| part.strip_prefix("ticket")?.get(1..));
+    named.filter_map(|rest| rest.split('=').next()?.parse().ok()).collect()
+}
+
+/// Asks the order's region for the money of these tickets, or of all on the form.
+async fn preview_sum(
+    named: &OrderInPath,
+    (region, order): (&RegionName, &OrderDetails),
+    action: OrderAction,
+    chosen: Option<&[u16]>,
+) -> Option<RefundPreview> {
+    let chosen = chosen.filter(|_| action != OrderAction::Undo);
+    let numbers = order.tickets.iter().filter(|it| action.applies_to(it)).map(|it| it.number);
+    let numbers = numbers.filter(|it| chosen.is_none_or(|all| all.contains(it))).collect();
+    let request = RefundPreviewRequest { ticket_numbers: Some(numbers) };
+    let call =
+        action.has_sum().then(|| RegionCall::post(named.route("refund-preview"), &request))?;
+    named.relay.ask(region, &call).await.ok()
+}
 
 /// `GET /console/concerts/{concert}/orders/{number}/{action}?ticket=`
 pub(crate) async fn show_action(
@@ -28,12 +62,20 @@ pub(crate) async fn show_action(
     uri: Uri,
 ) -> Result<Response, Refusal> {
     let action: OrderAction = path.get(2, "page")?;
-    let (_, order) = named.load().await?;
+    let (region, order) = named.load().await?;
+    if action == OrderAction::Undo && !order.may_undo {
+        let detail = "you can undo only your own last sale, for a short time and before a ticket \
+                      is used; ask finance for a refund";
+        return Err(Refusal::new(Code::Conflict, detail));
+    }
     if !action.fits(&order) {
         return Ok(Redirect::to(&named.page_path()).into_response());
     }
-    let ticket = uri.query().and_then(|query| query.strip_prefix("ticket=")?.parse().ok());
-    Ok(page(StatusCode::OK, &OrderActionForm::new(action, named.page_path(), Some(&order), ticket)))
+    let query = uri.query().filter(|it| it.starts_with("ticket=") || it.starts_with("sum="));
+    let chosen = query.map(tickets_in_query);
+    let preview = preview_sum(&named, (&region, &order), action, chosen.as_deref()).await;
+    let form = OrderActionForm::new(action, named.page_path(), Some(&order), chosen.as_deref());
+    Ok(page(StatusCode::OK, &form.with_sum(action, preview)))
 }
 
 /// `POST /console/concerts/{concert}/orders/{number}/{action}`
@@ -43,9 +85,12 @@ pub(crate) async fn run_action(
     form: ConsoleForm,
 ) -> Result<Response, Refusal> {
     let action: OrderAction = path.get(2, "page")?;
+    let mut preview = None;
     let (result, order) = match named.load().await {
         Ok((region, order)) => {
-            let sent = SentOrderForm { named: &named, region, order, form: &form };
+            let chosen = checked_tickets(&form);
+            preview = preview_sum(&named, (&region, &order), action, Some(&chosen)).await;
+            let sent = SentOrderForm { named: &named, region, order, form: &form, preview };
             let result = sent.run(action).await;
             (result, Some(sent.order))
         }
@@ -58,7 +103,8 @@ pub(crate) async fn run_action(
             Redirect::to(&format!("{back}?done={}", done.unwrap_or("nothing"))).into_response()
         }
         Err(refusal) => {
-            let again = OrderActionForm::new(action, back, order.as_ref(), None);
+            let again =
+                OrderActionForm::new(action, back, order.as_ref(), None).with_sum(action, preview);
             let status = StatusCode::from_u16(refusal.code().status());
             page(status.unwrap_or(StatusCode::BAD_REQUEST), &again.refused(&form, &refusal))
         }
@@ -71,12 +117,16 @@ struct SentOrderForm<'a> {
     region: RegionName,
     order: OrderDetails,
     form: &'a ConsoleForm,
+    /// The money of the checked tickets now.
+    preview: Option<RefundPreview>,
 }
 
 impl SentOrderForm<'_> {
     /// Returns the word by which the order's page says what was done; `None` if nothing changed.
     async fn run(&self, action: OrderAction) -> Result<Option<&'static str>, Refusal> {
         let (named, request_id) = (self.named, self.form.text("request_id").parse().ok());
+        self.check_sum()?;
+        let by_hand = is_paid_by_hand(&self.order);
         match action {
             OrderAction::Resend => {
                 let call = RegionCall::post(named.route("resend"), &ResendRequest { request_id });
@@ -98,12 +148,49 @@ impl SentOrderForm<'_> {
                 Ok(self.change(&call).await?.changed.then_some("void"))
             }
             OrderAction::Refund => {
-                let by_hand = self.order.paid_by.is_some() && self.order.total.amount > 0;
                 let done = if by_hand { "refund-by-hand" } else { "refund" };
                 Ok(self.refund().await?.then_some(done))
             }
+            OrderAction::RefundAmount => {
+                let done = if by_hand { "amount-by-hand" } else { "amount" };
+                Ok(self.refund_amount().await?.then_some(done))
+            }
+            OrderAction::Undo => {
+                let call = RegionCall::post(named.route("undo"), &());
+                let answer: RefundOrderAnswer = named.relay.ask(&self.region, &call).await?;
+                Ok(answer.refunded.then_some(if by_hand { "refund-by-hand" } else { "refund" }))
+            }
             OrderAction::CorrectInvoice => Ok(self.correct_invoice().await?.then_some("invoice")),
         }
+    }
+
+    /// The tickets of a repeated form have no price left, so it passes and changes nothing.
+    fn check_sum(&self) -> Result<(), Refusal> {
+        let Ok(shown) = self.form.text("shown_sum").parse::<i64>() else { return Ok(()) };
+        match self.preview {
+            Some(now) if now.amount.amount == shown || now.price.amount == 0 => Ok(()),
+            Some(RefundPreview { amount, .. }) => {
+                let detail =
+                    format!("the sum for these tickets is {amount}; press again to confirm");
+                Err(Refusal::new(Code::Conflict, detail))
+            }
+            None => Err(Refusal::new(Code::Unavailable, "the region did not confirm the sum")),
+        }
+    }
+
+    async fn refund_amount(&self) -> Result<bool, Refusal> {
+        let (order, request_id) = (&self.order, self.form.text("request_id").parse());
+        let amount = Money::parse_price(self.form.text("amount"), Some(order.total.currency));
+        let request = RefundAmountRequest {
+            amount: amount.map_err(|why| Refusal::invalid("amount", why))?,
+            request_id: request_id.map_err(|_| Refusal::invalid("form", "open it again"))?,
+            entry: order.entry,
+            ticket_numbers: Some(self.tickets()?),
+            reason: self.text("reason"),
+        };
+        let route = format!("/v1/concerts/{}/refund-amount", order.concert);
+        let call = RegionCall::post(route, &request);
+        Ok(self.named.relay.ask::<RefundOrderAnswer>(&self.region, &call).await?.refunded)
     }
 
     fn text(&self, field: &str) -> String {

@@ -3,7 +3,10 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use arbiter_common::{body::PathSegments, seat_reads::read_map};
-use axum::{extract::State, response::Response};
+use axum::{
+    extract::{RawQuery, State},
+    response::Response,
+};
 use common::http::Refusal;
 use http::StatusCode;
 use region_api::{
@@ -21,7 +24,10 @@ use table_files::seats::selection::find_order_run;
 use uuid::Uuid;
 
 use crate::{
-    contents::layout::{count_text, page},
+    contents::{
+        concert_state::SoldTickets,
+        layout::{count_text, grouped, page},
+    },
     context::ConsoleContext,
     parts::concert_head::ConcertHead,
     relay::{RegionCall, Relay},
@@ -36,6 +42,8 @@ const KEPT_FIELDS: [&str; 5] = ["paid_by", "region", "language", "from", "to"];
 #[template(path = "box_office.html")]
 struct BoxOfficePage {
     head: ConcertHead,
+    /// By tier.
+    stock: Vec<SoldTickets>,
     regions: Vec<RegionName>,
     /// The labels of a train's stops.
     stops: Vec<String>,
@@ -45,6 +53,8 @@ struct BoxOfficePage {
     /// The previous sale, and the sentence about it.
     sold: Option<(IssueReceipt, String)>,
     problem: Option<String>,
+    /// Whether the form came back, because its button named another total.
+    is_unconfirmed: bool,
 }
 
 /// The fields of the form.
@@ -62,15 +72,19 @@ struct BoxOfficePrice<'a> {
     field: String,
 }
 
-/// `GET /console/concerts/{concert}/box-office`
+/// `GET /console/concerts/{concert}/box-office`. The script for the total puts fields in the query.
 pub(crate) async fn show_box_office(
     State(context): State<Arc<ConsoleContext>>,
     role: ConsoleRole,
     relay: Relay,
     path: PathSegments,
+    RawQuery(query): RawQuery,
 ) -> Result<Response, Refusal> {
-    let head = ConcertHead::read(&context, path.get(0, "concert")?, role, "box-office").await?;
-    let mut shown = BoxOfficePage::new(head, &relay, TypedSale::default());
+    let concert = path.get(0, "concert")?;
+    let (head, stock) = ConcertHead::read_with_tiers(&context, concert, role, "box-office").await?;
+    let typed =
+        url::form_urlencoded::parse(query.unwrap_or_default().as_bytes()).into_owned().collect();
+    let mut shown = BoxOfficePage::new(head, stock, &relay, TypedSale(typed));
     shown.typed.begin_request();
     // The first region is preselected, so silent ones come last.
     let reporting: Vec<_> = context.arbiter.vitals().into_keys().collect();
@@ -86,11 +100,16 @@ pub(crate) async fn sell_at_box_office(
     path: PathSegments,
     form: ConsoleForm,
 ) -> Result<Response, Refusal> {
-    let head = ConcertHead::read(&context, path.get(0, "concert")?, role, "box-office").await?;
+    let concert = path.get(0, "concert")?;
+    let (head, stock) = ConcertHead::read_with_tiers(&context, concert, role, "box-office").await?;
     let typed = form.names().map(|name| (name.to_owned(), form.text(name).to_owned())).collect();
-    let mut shown = BoxOfficePage::new(head, &relay, TypedSale(typed));
+    let mut shown = BoxOfficePage::new(head, stock, &relay, TypedSale(typed));
     if shown.typed.0.remove("show_prices").is_some() {
         return Ok(page(StatusCode::OK, &shown));
+    }
+    let (on_button, total) = (shown.typed.0.remove("shown_sum"), shown.total());
+    if on_button.is_some_and(|it| it != total) && !total.is_empty() {
+        return Ok(page(StatusCode::OK, &BoxOfficePage { is_unconfirmed: true, ..shown }));
     }
 
     let Err(refusal) = shown.sell(&context, &relay).await else {
@@ -111,7 +130,12 @@ pub(crate) async fn sell_at_box_office(
 }
 
 impl BoxOfficePage {
-    fn new(head: ConcertHead, relay: &Relay, mut typed: TypedSale) -> Self {
+    fn new(
+        head: ConcertHead,
+        stock: Vec<SoldTickets>,
+        relay: &Relay,
+        mut typed: TypedSale,
+    ) -> Self {
         let definition = &head.order.definition;
         let stops =
             Vec::from_iter((0..definition.stops.len()).map(|at| definition.train().stop_label(at)));
@@ -123,6 +147,8 @@ impl BoxOfficePage {
         let offers = typed.offers(definition);
         Self {
             head,
+            stock,
+            is_unconfirmed: false,
             regions: relay.regions().to_vec(),
             stops,
             typed,
@@ -134,6 +160,33 @@ impl BoxOfficePage {
 
     fn prices(&self) -> Vec<BoxOfficePrice<'_>> {
         list_prices(&self.offers)
+    }
+
+    /// The positions in `stock` from which a tier, pass or trip takes its tickets.
+    fn pools_of(&self, tier: &str) -> Vec<usize> {
+        let product = self.head.order.definition.product_named(tier);
+        product.into_iter().flat_map(|it| it.pools).map(usize::from).collect()
+    }
+
+    /// The unsold tickets of all regions, with those on hold.
+    fn left(&self, tier: &TierDefinition) -> String {
+        let pools = self.pools_of(tier.tier.as_str()).into_iter();
+        let left = pools.filter_map(|pool| self.stock.get(pool)).map(SoldTickets::left).min();
+        grouped(left.filter(|_| tier.cancelled_at.is_none()).unwrap_or_default())
+    }
+
+    /// Such as "€99.00 in cash". Empty for a guest, and for a form that has a mistake.
+    fn total(&self) -> String {
+        let way = match self.typed.text("paid_by") {
+            "cash" | "" => "in cash",
+            "terminal" => "at the terminal",
+            _ => return String::new(),
+        };
+        let Ok((tier, categories)) = self.typed.tickets(&self.offers) else { return String::new() };
+        let prices = list_prices(std::slice::from_ref(tier));
+        let price_of = |name: &CategoryName| prices.iter().find(|it| it.category == name.as_str());
+        let amount = categories.iter().filter_map(price_of).map(|it| it.price.amount).sum();
+        format!("{} {way}", Money { amount, ..tier.price })
     }
 
     /// Issues the typed tickets, and empties the form for the next sale.
@@ -159,7 +212,14 @@ impl BoxOfficePage {
             PaidBy::Terminal => format!("Issued {tickets}. Charge {amount} at the terminal."),
         };
         self.sold = Some((receipt, text));
+        // The regions report the sale only later.
+        for pool in self.pools_of(request.tier.as_str()) {
+            if let Some(tickets) = self.stock.get_mut(pool) {
+                tickets.sold += u64::from(request.quantity);
+            }
+        }
         self.typed.0.retain(|name, _| KEPT_FIELDS.contains(&name.as_str()));
+        self.typed.0.retain(|name, text| name != "paid_by" || text != PaidBy::Guest.as_str());
         self.typed.begin_request();
         Ok(())
     }

@@ -18,7 +18,10 @@ use super::words::OrderTag;
 use crate::{
     contents::layout::{moment_text, page},
     context::ConsoleContext,
-    parts::concert_head::{ConcertHead, poster_path},
+    parts::{
+        concert_head::{ConcertHead, poster_path},
+        takings::payment_text,
+    },
     relay::{RegionCall, Relay},
     roles::ConsoleRole,
     sessions::ConsoleForm,
@@ -36,6 +39,10 @@ struct OrderListPage {
     mistake: Option<String>,
     missing: Vec<String>,
     is_behind: bool,
+    /// Whether the orders only have words of the searched address.
+    is_similar: bool,
+    /// The pages for rarer tasks that the role may open, with their names.
+    tasks: Vec<(&'static str, &'static str)>,
     /// Whether some orders have no name, because their region was written off.
     has_write_off: bool,
     rows: Vec<OrderListRow>,
@@ -46,7 +53,8 @@ impl OrderListPage {
     /// Each filter's value and name, and whether it is the present one.
     fn filters(&self) -> Vec<(&'static str, &'static str, bool)> {
         let kinds = [""].into_iter().chain(OrderSearch::KINDS);
-        let named = kinds.zip(["All", "Guests", "Cash and terminal", "Refunded", "Disputed"]);
+        let named =
+            kinds.zip(["All", "Guests", "Cash and terminal", "Refunded", "Disputed", "No address"]);
         named
             .map(|(kind, name)| (kind, name, self.search.is_empty() && self.only == kind))
             .collect()
@@ -60,6 +68,7 @@ struct OrderListRow {
     below: String,
     poster: String,
     tag: OrderTag,
+    payment: &'static str,
     time: String,
 }
 
@@ -70,7 +79,7 @@ impl OrderListRow {
         let below = names.collect::<Vec<_>>().join(" · ");
         let tag = OrderTag::of(order.state, order.total.amount == 0);
         let time = moment_text(order.time_zone.as_ref(), order.sold_at);
-        Self { order, heading, below, poster, tag, time }
+        Self { payment: payment_text(&order.paid_by), order, heading, below, poster, tag, time }
     }
 }
 
@@ -111,7 +120,9 @@ async fn list(
     path: &PathSegments,
     mut asked: OrderSearch,
 ) -> Result<Response, Refusal> {
+    let tasks = [("/console/refunds", "Failed refunds"), ("/console/erase", "Erase a buyer…")];
     let mut shown = OrderListPage {
+        tasks: tasks.into_iter().filter(|(path, _)| role.may(&format!("GET {path}"))).collect(),
         path: "/console/orders".to_owned(),
         search: asked.search.clone(),
         only: asked.only.clone().unwrap_or_default(),
@@ -132,11 +143,13 @@ async fn list(
     let answers = relay.ask_all::<OrderList>(&RegionCall::post(OrderSearch::PATH, &asked)).await;
     shown.missing = answers.notices("orders");
     let pages = answers.answers.into_iter().map(|(_, part)| part).collect();
-    let OrderList { orders, next, is_behind } = OrderList::merge(pages, asked.page_size());
+    let OrderList { orders, next, is_behind, is_similar } =
+        OrderList::merge(pages, asked.page_size());
 
     let posters = read_posters(context, &orders).await?;
     let rows = orders.into_iter().zip(posters).map(|(it, poster)| OrderListRow::new(it, poster));
-    Ok(page(StatusCode::OK, &OrderListPage { rows: rows.collect(), next, is_behind, ..shown }))
+    let shown = OrderListPage { rows: rows.collect(), next, is_behind, is_similar, ..shown };
+    Ok(page(StatusCode::OK, &shown))
 }
 
 /// One address for each order; empty if the arbiters lack its concert.

@@ -121,6 +121,11 @@ impl PaidOrderPage {
             && self.role.may(&format!("POST {ORDER_ROUTE}/{name}"))
     }
 
+    fn offers_seats(&self) -> bool {
+        self.order.tickets.iter().any(|it| super::other_seats::may_change_seat(&self.order, it))
+            && self.role.may(&format!("POST {ORDER_ROUTE}/seats"))
+    }
+
     fn has_pdf(&self) -> bool {
         let is_sent = |ticket: &OrderedTicket| OrderAction::Resend.applies_to(ticket);
         !self.order.inherited && self.order.tickets.iter().any(is_sent)
@@ -193,7 +198,13 @@ fn done_text(query: &str) -> Option<&'static str> {
         "contact" => "Name and address are saved. No mail was sent.",
         "refund" => "The tickets are refunded.",
         "refund-by-hand" => "The tickets are refunded. No money is sent: pay it back yourself.",
+        "amount" => "The amount is refunded. The tickets stay valid.",
+        "amount-by-hand" => "The refund is recorded. No money is sent: pay it back yourself.",
         "void" => "The tickets are void. No money goes back.",
+        "seats" => "The seats are changed, and the tickets are being sent.",
+        "seats-unmailed" => {
+            "The seats are changed. Not every owner gets a mail: tell them yourself."
+        }
         "invoice" => "The invoice is corrected.",
         "nothing" => "Nothing was changed: this was done already.",
         _ => return None,

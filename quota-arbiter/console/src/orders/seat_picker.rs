@@ -1,21 +1,14 @@
-//! The map on which the box office chooses seats: the shop's script, and the documents that it
-//! reads.
+//! The map on which staff choose seats: the shop's script, and the plan that it reads.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
-use arbiter_common::{
-    body::PathSegments,
-    seat_reads::{read_free_seats, read_map},
-};
+use arbiter_common::{body::PathSegments, seat_reads::read_map};
 use axum::{
-    Json,
     extract::State,
     response::{IntoResponse as _, Response},
 };
 use common::http::Refusal;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
-use region_api::wire::TierSeats;
-use serde_json::json;
 
 use crate::{context::ConsoleContext, sessions::ConsoleOperator};
 
@@ -50,18 +43,4 @@ pub(crate) async fn get_plan(
     let map = read_map(&*context.arbiter, path.get(0, "seat map")?).await?;
     let headers = [(CONTENT_TYPE, "application/json"), (CACHE_CONTROL, "private, max-age=86400")];
     Ok((headers, map.json().to_owned()).into_response())
-}
-
-/// `GET /console/concerts/{concert}/free-seats`, with hidden tiers.
-pub(crate) async fn get_free_seats(
-    State(context): State<Arc<ConsoleContext>>,
-    _: ConsoleOperator,
-    path: PathSegments,
-) -> Result<Response, Refusal> {
-    let seats = read_free_seats(&*context.arbiter, path.get(0, "concert")?).await?;
-    let tiers = seats.tiers.into_iter().map(|(name, tier)| {
-        (name.to_string(), TierSeats { open: !tier.awaits_winners, free: tier.free })
-    });
-    let body = json!({ "tiers": BTreeMap::from_iter(tiers) });
-    Ok(([(CACHE_CONTROL, "private, no-store")], Json(body)).into_response())
 }

@@ -2,7 +2,7 @@
 
 use region_api::{
     export::ExportedState,
-    wire::{OrderDetails, OrderMail, OrderedTicket, PaidOrderState, StaffAction},
+    wire::{OrderDetails, OrderMail, OrderedTicket, PaidOrderState, RecordedChange, StaffAction},
 };
 
 use crate::contents::layout::moment_text;
@@ -58,9 +58,21 @@ pub(super) fn mail_text(mail: &OrderMail) -> String {
         "access.requested" => "Code for another browser",
         "link.requested" => "Link from “Find my tickets”",
         "concert.moved" => "New date or venue",
+        "concert.message" => "Message or reminder",
+        "refund.failed" => "The refund has failed",
+        "order.lost" => "The order was lost and is refunded",
+        "draw.lost" => "No tickets in the draw",
+        "draw.reserve" => "On the draw’s reserve list",
+        "card.refused" => "The saved card was refused",
+        "list.entered" => "On the waiting list",
+        "list.cancelled" => "Waiting list: the concert is cancelled",
+        "list.passed" => "Waiting list: the offer has passed",
+        "list.moved" => "Waiting list: new date or venue",
         "order.refunded" | "tickets.refunded" | "payment.returned" => "Refund",
         "amount.refunded" => "Refund of a part of the price",
         "owner.day_cancelled" => "To the new owner: a day is cancelled",
+        "tickets.reseated" => "The tickets with other seats",
+        "owner.reseated" => "To the new owner: the ticket with another seat",
         "tickets.voided" => "Tickets voided",
         "ticket.given" | "owner.gave" => "To the giver: the ticket was accepted",
         "owner.received" => "To the new owner: the ticket",
@@ -85,10 +97,27 @@ pub(super) fn action_text(action: &StaffAction) -> String {
         "print tickets" => "PDF downloaded",
         "change contact" => "Name or address changed",
         "refund order" => "Tickets refunded",
+        "refund amount" => "Amount refunded",
+        "retry refund" => "Failed refund sent again",
+        "record paid refund" => "Failed refund recorded as paid",
         "correct invoice" => "Invoice corrected",
+        "change seats" => "Seats changed",
         "void tickets" => "Tickets voided",
         other => other,
     };
     let reason = action.reason.as_ref().map(|reason| format!(": {reason}"));
-    format!("{done} by {}{}", action.operator, reason.unwrap_or_default())
+    let numbers = Vec::from_iter(action.ticket_numbers.iter().map(u16::to_string)).join(", ");
+    let parts = [
+        Some(format!("{done} by {}{}", action.operator, reason.unwrap_or_default())),
+        (!numbers.is_empty()).then(|| format!("Ticket {numbers}")),
+        action.amount.map(|amount| amount.to_string()),
+        action.change.as_ref().map(|RecordedChange { from, to }| {
+            match (from.as_str(), to.as_str()) {
+                ("", to) => format!("Added “{to}”"),
+                (from, "") => format!("Removed “{from}”"),
+                (from, to) => format!("From “{from}” to “{to}”"),
+            }
+        }),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }

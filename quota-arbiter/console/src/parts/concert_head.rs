@@ -10,19 +10,21 @@ use crate::{
     contents::{
         concert_state::{ConcertBadge, SoldTickets},
         layout::moment_text,
+        sale_facts::all_pools_of,
     },
     context::ConsoleContext,
     roles::ConsoleRole,
 };
 
 /// Each tab's path below the concert, and its name.
-const TABS: [(&str, &str); 11] = [
+const TABS: [(&str, &str); 12] = [
     ("/overview", "Overview"),
     ("/orders", "Orders"),
     ("/box-office", "Box office"),
     ("/revenue", "Revenue"),
     ("/seats", "Seats"),
     ("/codes", "Codes"),
+    ("/waiting-list", "Waiting list"),
     ("/messages", "Messages"),
     ("/door", "Door"),
     ("/report", "Report"),
@@ -77,6 +79,21 @@ impl ConcertHead {
         read.await?.ok_or_else(|| Refusal::not_found("concert"))
     }
 
+    /// The same with the tickets of each tier, in one read. Raft's thread only copies them.
+    pub(crate) async fn read_with_tiers(
+        context: &ConsoleContext,
+        concert: ConcertId,
+        role: ConsoleRole,
+        tab: &'static str,
+    ) -> Result<(Self, Vec<SoldTickets>), Refusal> {
+        let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
+            let order = view.state().concert(&concert).filter(|order| !order.is_deleted())?;
+            let sold = all_pools_of(view.state(), order).map(|(_, it)| SoldTickets::in_pool(&it));
+            Some((Self::of(view, order, role, tab), Vec::from_iter(sold)))
+        });
+        read.await?.ok_or_else(|| Refusal::not_found("concert"))
+    }
+
     fn state(&self) -> ConcertBadge {
         ConcertBadge::new(&self.order, self.tickets, self.now)
     }
@@ -112,6 +129,7 @@ impl ConcertHead {
             "/revenue" => definition.gate.is_none(),
             _ if self.order.archived_at.is_some() => false,
             "/box-office" if definition.draft || self.order.cancelled_at.is_some() => false,
+            "/waiting-list" => definition.waiting_list_hold_ms.is_some(),
             "/codes" => !definition.personal_codes.is_empty(),
             "/seats" => definition.seat_map.is_some(),
             _ => definition.gate.is_none(),

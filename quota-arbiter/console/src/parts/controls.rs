@@ -89,14 +89,23 @@ pub(crate) async fn run_control(
         Ok(command) => context.execute(operator, new_id(), command).await,
         Err(refusal) => Err(refusal),
     };
+    let label_of = |field: &str| match field {
+        "notice" => Some("Message to everybody who waits".to_owned()),
+        "closes" => Some(format!("New end (time zone {})", form.text("zone"))),
+        _ => None,
+    };
+    let reply = match result {
+        Ok(reply) => reply,
+        Err(refusal) => return Ok(super::refused_form::show_again(refusal, &form, label_of)),
+    };
     // A form may name the page that shows its effect.
     let next = match form.text("then") {
-        "watch" if result.is_ok() => String::new(),
-        tab @ ("overview" | "cancellation") if result.is_ok() => format!("/{tab}"),
-        "tier" if result.is_ok() && path.text(1) == "cancel-tier" => {
+        "watch" => String::new(),
+        tab @ ("overview" | "cancellation") => format!("/{tab}"),
+        "tier" if path.text(1) == "cancel-tier" => {
             format!("/cancellation?tier={}", form.text("tier"))
         }
-        _ => return Ok(result_page(result)),
+        _ => return Ok(result_page(Ok(reply))),
     };
     Ok(Redirect::to(&format!("/console/concerts/{concert}{next}")).into_response())
 }

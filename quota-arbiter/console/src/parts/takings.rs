@@ -12,6 +12,16 @@ use crate::{
     roles::ConsoleRole,
 };
 
+/// A way of payment, as lists of orders and reports of revenue have it.
+pub(crate) fn payment_text(paid_by: &str) -> &'static str {
+    match paid_by {
+        "cash" => "Cash",
+        "terminal" => "Card terminal",
+        "guest" => "Guest",
+        _ => "Online",
+    }
+}
+
 /// The sum of the regions' reports.
 #[derive(Default)]
 pub(crate) struct ConcertTakings {

@@ -13,7 +13,7 @@ use http::StatusCode;
 use quota_protocol::ConcertId;
 use region_api::{
     Money, TierName, Timestamp,
-    revenue::RevenueGrouping,
+    revenue::{RevenueGrouping, RevenueSums},
     wire::{CancelTierRefused, ConcertDefinition, TierDefinition, messages::MailedChange},
 };
 use serde::Deserialize;
@@ -37,8 +37,11 @@ struct CancellationPage {
     head: ConcertHead,
     /// `None` if no region has answered.
     account: Option<String>,
-    /// `None` once it is cancelled.
-    mails: Option<MailNotice>,
+    /// The money that goes back, if all of it is counted.
+    sum: Option<String>,
+    /// The part that the box office took, if there is one.
+    by_hand: Option<String>,
+    mails: MailNotice,
     missing: Vec<String>,
     /// The tiers that are cancelled, or can be cancelled alone.
     days: Vec<TierDefinition>,
@@ -51,6 +54,7 @@ struct DayCancellationPage {
     day: TierDefinition,
     /// A sentence for the tier, and for each pass that takes it. Empty if no region has answered.
     accounts: Vec<String>,
+    mails: MailNotice,
     missing: Vec<String>,
 }
 
@@ -76,8 +80,12 @@ fn day_accounts(
             format!("{title}: {}", account_text(&sums))
         } else if after.days_to_refund(&product).contains(&day) {
             let share = Money { amount: after.share_of_day(&product, day, price), ..price };
+            // Each ticket's share is rounded by itself, and earlier refunds of parts count less.
+            let kept = Money { amount: sums.count(|it| it.kept()).cast_signed(), ..price };
+            let all = Money { amount: after.share_of_day(&product, day, kept), ..price };
             format!(
-                "{title}: {}, valid for the other days. One for {price} gets {share} back.",
+                "{title}: {}, valid for the other days. One for {price} gets {share} back, and \
+                 all together about {all}.",
                 count_text(sums.tickets(), "ticket")
             )
         } else {
@@ -113,6 +121,7 @@ fn show_day(
     head: ConcertHead,
     tier: &TierName,
     takings: &ConcertTakings,
+    mails: MailNotice,
 ) -> Result<Response, Refusal> {
     let definition = &head.order.definition;
     let after = with_cancelled(definition, tier);
@@ -121,7 +130,12 @@ fn show_day(
     let day = day.ok_or_else(|| Refusal::not_found("tier"))?;
     let accounts = takings.report.as_ref().map(|_| day_accounts(&after, tier, takings));
     let (accounts, missing) = (accounts.unwrap_or_default(), list_missing(takings));
-    Ok(page(StatusCode::OK, &DayCancellationPage { head, day, accounts, missing }))
+    Ok(page(StatusCode::OK, &DayCancellationPage { head, day, accounts, mails, missing }))
+}
+
+/// The money that a cancellation gives back.
+fn open_amount(sums: &RevenueSums) -> i64 {
+    sums.paid - sums.refunded - sums.disputed
 }
 
 fn account_text(sums: &CurrencySums) -> String {
@@ -129,7 +143,7 @@ fn account_text(sums: &CurrencySums) -> String {
     if orders == 0 {
         return "No orders, so no money goes back.".to_owned();
     }
-    let open = sums.money(|it| it.paid - it.refunded - it.disputed);
+    let open = sums.money(open_amount);
     let mut text = format!("{}, {open} goes back.", count_text(orders, "order"));
     if sums.count(|it| it.refunded) > 0 {
         text += &format!(" Refunded so far: {}.", sums.money(|it| it.refunded));
@@ -154,20 +168,23 @@ pub(crate) async fn show_cancellation(
         query.map_err(|error| Refusal::invalid("tier", error))?;
     let head = ConcertHead::read(&context, concert, role, "cancellation").await?;
     let tier = tier.filter(|_| head.order.cancelled_at.is_none());
-    let mails = async {
-        match head.order.cancelled_at.is_some() || tier.is_some() {
-            true => None,
-            false => Some(MailNotice::ask(&relay, concert, MailedChange::Cancellation).await),
-        }
-    };
+    let change = tier.clone().map_or(MailedChange::Cancellation, MailedChange::DayCancellation);
+    let mails = async { MailNotice::ask(&relay, concert, change).await.linked_for(role) };
     let names = [concert.as_str()];
     let takings = ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names);
-    let (mails, takings) = tokio::join!(mails, takings);
+    let by_payment = ConcertTakings::ask(&relay, role, RevenueGrouping::Payment, &names);
+    let (mails, takings, by_payment) = tokio::join!(mails, takings, by_payment);
     if let Some(tier) = tier {
-        return show_day(head, &tier, &takings);
+        return show_day(head, &tier, &takings, mails);
     }
 
     let account = takings.report.is_some().then(|| account_text(&takings.sum(|_| true)));
     let (missing, days) = (list_missing(&takings), list_days(&head.order.definition));
-    Ok(page(StatusCode::OK, &CancellationPage { head, account, mails, missing, days }))
+    let open = |sums: CurrencySums| (sums.count(open_amount) > 0).then(|| sums.money(open_amount));
+    let sum = open(takings.sum(|_| true)).filter(|_| missing.is_empty());
+    let by_hand = open(by_payment.sum(|row| row.key != "online"));
+    Ok(page(
+        StatusCode::OK,
+        &CancellationPage { head, account, sum, by_hand, mails, missing, days },
+    ))
 }

@@ -109,15 +109,19 @@ pub(crate) async fn revoke_codes(
         ["codes", "series", "numbers"].map(|field| form.text(field).to_owned());
     let typed = TypedRevocation { codes, series, numbers };
 
-    let changed = match typed.apply(&head.order.definition) {
-        Ok(changed) => changed,
-        Err(reason) => {
-            let shown = CodesPage { head, typed, mistake: Some(reason), is_revoked: false };
-            return Ok(page(StatusCode::BAD_REQUEST, &shown));
-        }
+    let revoking = async {
+        let before = &head.order.definition;
+        let changed = typed.apply(before).map_err(|why| Refusal::new(Code::InvalidRequest, why))?;
+        context.execute(operator, new_id(), change_command(concert, before.clone(), changed)?).await
     };
-    let command = change_command(concert, head.order.definition, changed)?;
-    context.execute(operator, new_id(), command).await?;
+    if let Err(refusal) = revoking.await {
+        let mistake = Some(match refusal.has_unknown_side_effects() {
+            true => format!("This may not have been done, so try again: {}", refusal.detail()),
+            false => format!("Nothing was revoked: {}", refusal.detail()),
+        });
+        let status = StatusCode::from_u16(refusal.code().status()).map_err(Refusal::internal)?;
+        return Ok(page(status, &CodesPage { head, typed, mistake, is_revoked: false }));
+    }
     Ok(Redirect::to(&format!("/console/concerts/{concert}/codes?revoked")).into_response())
 }
 

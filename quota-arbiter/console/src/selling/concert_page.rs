@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use arbiter_common::{body::PathSegments, view::ReadConsistency};
+use arbiter_common::body::PathSegments;
 use axum::{extract::State, response::Response};
 use common::http::Refusal;
 use http::{StatusCode, Uri};
@@ -16,11 +16,11 @@ use region_api::{
 };
 
 use super::waiting_list::WaitingListSection;
+use super::{concert_form::gaps_before_publishing, drafts::fetch_links};
 use crate::{
     contents::{
         concert_state::SoldTickets,
         layout::{count_text, grouped, moment_text, page},
-        sale_facts::all_pools_of,
     },
     context::ConsoleContext,
     parts::{
@@ -42,10 +42,16 @@ struct ConcertSummaryPage {
     controls: ConcertControls,
     /// Whether the form for a concert has led here.
     is_saved: bool,
+    /// Whether publishing it has led here.
+    is_published: bool,
+    /// Whether publishing must ask first.
+    has_gaps: bool,
     takings: ConcertTakings,
     tickets: SoldTickets,
     all: CurrencySums,
     today: CurrencySums,
+    /// Free tickets of the box office.
+    guests: u64,
     chart: Option<DayChart>,
     tiers: Vec<TierSummary>,
     /// The passes, and the trips of which tickets were sold.
@@ -147,22 +153,12 @@ impl ConcertSummaryPage {
     }
 }
 
-/// The heading and the tickets of each tier, in one read. Raft's thread only copies them.
-async fn read_concert(
-    context: &ConsoleContext,
-    concert: ConcertId,
-    role: ConsoleRole,
-) -> Result<(ConcertHead, Vec<SoldTickets>), Refusal> {
-    let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
-        let order = view.state().concert(&concert).filter(|order| !order.is_deleted())?;
-        let sold = all_pools_of(view.state(), order).map(|(_, pool)| SoldTickets::in_pool(&pool));
-        Some((ConcertHead::of(view, order, role, "overview"), Vec::from_iter(sold)))
-    });
-    read.await?.ok_or_else(|| Refusal::not_found("concert"))
-}
-
 /// Only regions know the shop's address. All are asked, so that silent ones take no extra time.
-async fn fetch_shop_url(relay: &Relay, concert: ConcertId) -> Option<String> {
+/// A concert that `is_new` may still be on its way to them.
+async fn fetch_shop_url(relay: &Relay, concert: ConcertId, is_new: bool) -> Option<String> {
+    if is_new {
+        return fetch_links(relay, concert).await.ok().map(|links| links.public_url);
+    }
     let call = RegionCall::get(format!("/v1/concerts/{concert}/preview"));
     let answers = relay.ask_all::<ShopLinks>(&call).await.answers;
     answers.into_iter().next().map(|(_, links)| links.public_url)
@@ -178,20 +174,22 @@ pub(crate) async fn show_summary(
     uri: Uri,
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
-    let (head, sold) = read_concert(&context, concert, role).await?;
+    let (head, sold) = ConcertHead::read_with_tiers(&context, concert, role, "overview").await?;
     let tiers = head.order.definition.tiers.iter().zip(sold.iter().copied());
     let tiers = tiers.filter(|(tier, _)| !tier.is_code_limit());
     let mut tiers = Vec::from_iter(tiers.map(|(tier, sold)| TierSummary::new(tier, sold)));
 
     let definition = &head.order.definition;
+    let is_published = uri.query() == Some("published") && !definition.draft;
     let has_books = definition.gate.is_none() && !definition.draft;
     let names = if has_books { vec![concert.as_str()] } else { Vec::new() };
-    let (shop_url, waiting_list, mut takings, by_tier, by_day) = tokio::join!(
-        fetch_shop_url(&relay, concert),
+    let (shop_url, waiting_list, mut takings, by_tier, by_day, by_payment) = tokio::join!(
+        fetch_shop_url(&relay, concert, is_published),
         WaitingListSection::ask(&relay, &head.order),
         ConcertTakings::ask(&relay, role, RevenueGrouping::Today, &names),
         ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names),
         ConcertTakings::ask(&relay, role, RevenueGrouping::Day, &names),
+        ConcertTakings::ask(&relay, role, RevenueGrouping::Payment, &names),
     );
     for tier in &mut tiers {
         tier.revenue = by_tier.sum(|row| row.key == tier.name).revenue();
@@ -205,8 +203,11 @@ pub(crate) async fn show_summary(
         role,
         controls: ConcertControls::new(&head.order, head.now),
         is_saved: uri.query() == Some("saved"),
+        is_published,
+        has_gaps: !gaps_before_publishing(definition, head.now).is_empty(),
         tickets: head.tickets,
         all: takings.sum(|_| true),
+        guests: by_payment.sum(|row| row.key == "guest").tickets(),
         today: takings.sum(|row| row.key == "today"),
         chart: by_day.report.and_then(|report| DayChart::of(&report, definition, head.now)),
         takings,

@@ -17,6 +17,7 @@ use http::{HeaderValue, StatusCode, header::LOCATION};
 use quota_protocol::ConcertId;
 use region_api::{Code, preview::ShopLinks, wire::ConcertDefinition};
 
+use super::concert_form::gaps_before_publishing;
 use crate::{
     contents::layout::{ConfirmPage, page},
     context::ConsoleContext,
@@ -58,6 +59,32 @@ pub(crate) async fn fetch_links(relay: &Relay, concert: ConcertId) -> Result<Sho
     relay.ask_any(&call).await
 }
 
+/// `GET /console/concerts/{concert}/publish`: the question for a concert that has gaps.
+pub(crate) async fn ask_to_publish(
+    State(context): State<Arc<ConsoleContext>>,
+    role: ConsoleRole,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let concert: ConcertId = path.get(0, "concert")?;
+    let head = ConcertHead::read(&context, concert, role, "").await?;
+    let back = format!("/console/concerts/{concert}/overview");
+    if !head.order.definition.draft {
+        return Ok(Redirect::to(&back).into_response());
+    }
+    let mut lines = gaps_before_publishing(&head.order.definition, head.now);
+    lines.push("You can still edit a published concert, but not rename or remove its tiers.");
+    let question = ConfirmPage {
+        heading: format!("Publish {}?", head.order.definition.title),
+        lines: lines.into_iter().map(str::to_owned).collect(),
+        mail: None,
+        action: format!("/console/concerts/{concert}/publish"),
+        fields: Vec::new(),
+        button: "Publish now".to_owned(),
+        back,
+    };
+    Ok(page(StatusCode::OK, &question))
+}
+
 /// `POST /console/concerts/{concert}/publish`
 pub(crate) async fn publish(
     State(context): State<Arc<ConsoleContext>>,
@@ -71,7 +98,7 @@ pub(crate) async fn publish(
     let to = ConcertDefinition { draft: false, ..from.clone() };
     let command = change_command(concert, from, to)?;
     context.execute(operator, new_id(), command).await?;
-    Ok(Redirect::to(&format!("/console/concerts/{concert}/overview")))
+    Ok(Redirect::to(&format!("/console/concerts/{concert}/overview?published")))
 }
 
 /// `GET /console/concerts/{concert}/delete`

@@ -7,6 +7,7 @@ pub(crate) mod concert_page;
 pub(crate) mod concerts_page;
 pub(crate) mod drafts;
 pub(crate) mod halls_page;
+pub(crate) mod house_seats;
 pub(crate) mod messages_page;
 pub(crate) mod pictures;
 pub(crate) mod report_page;

@@ -27,7 +27,7 @@ pub(crate) async fn show_picture(relay: Relay, path: PathSegments) -> Result<Res
 pub(crate) async fn upload(relay: &Relay, file: Bytes) -> Result<PictureId, String> {
     if file.len() > PICTURE_UPLOAD_MAX_BYTES {
         let most = PICTURE_UPLOAD_MAX_BYTES >> 20;
-        return Err(format!("the file is larger than {most} MiB; save it in a smaller size"));
+        return Err(format!("the file is larger than {most} MiB; save it as JPEG at 100 dpi"));
     }
     let call = RegionCall::upload("/v1/pictures", file).slow();
     match relay.ask_any::<StoredPicture>(&call).await {

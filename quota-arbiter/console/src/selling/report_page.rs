@@ -274,7 +274,7 @@ mod tests {
         let (driver, leader) = (driver.unwrap(), QuotaLeader::new(Default::default()));
         let (sales, heard_at) = (SalesHistory::default(), BTreeMap::new());
         let view = NodeView::of(&driver, &leader, &sales, &heard_at, std::time::Instant::now());
-        ReportPage::new(ReportFigures::of(&view, order, ConsoleRole(Default::default())))
+        ReportPage::new(ReportFigures::of(&view, order, ConsoleRole::of(Default::default())))
             .render()
             .unwrap()
     }

@@ -20,7 +20,11 @@ use serde::Deserialize;
 use crate::{
     contents::layout::{grouped, page},
     context::ConsoleContext,
-    parts::{concert_head::ConcertHead, day_chart::DayChart, takings::ConcertTakings},
+    parts::{
+        concert_head::ConcertHead,
+        day_chart::DayChart,
+        takings::{ConcertTakings, payment_text},
+    },
     relay::Relay,
     roles::ConsoleRole,
 };
@@ -39,7 +43,7 @@ struct RevenuePage {
     is_behind: bool,
     by: &'static str,
     /// The name of each grouping, and whether it is the present one.
-    groupings: [(&'static str, bool); 4],
+    groupings: [(&'static str, bool); 5],
     chart: Option<DayChart>,
     /// The title and the cells of each row.
     rows: Vec<(String, Vec<String>)>,
@@ -55,7 +59,8 @@ pub(crate) async fn show_revenue(
     path: PathSegments,
     query: Result<Query<RevenuePageQuery>, QueryRejection>,
 ) -> Result<Response, Refusal> {
-    let by = query.map_err(|_| Refusal::invalid("by", "must be tier, category, code or day"))?.by;
+    let rule = "must be tier, category, payment, code or day";
+    let by = query.map_err(|_| Refusal::invalid("by", rule))?.by;
     let concert: ConcertId = path.get(0, "concert")?;
     let head = ConcertHead::read(&context, concert, role, "revenue").await?;
     let takings = ConcertTakings::ask(&relay, role, by, &[concert.as_str()]).await;
@@ -69,7 +74,8 @@ pub(crate) async fn show_revenue(
         missing: takings.missing,
         is_behind: report.is_behind,
         by: by.as_str(),
-        groupings: ["tier", "category", "code", "day"].map(|name| (name, name == by.as_str())),
+        groupings: ["tier", "category", "payment", "code", "day"]
+            .map(|name| (name, name == by.as_str())),
         chart: match by {
             RevenueGrouping::Day => DayChart::of(&report, definition, head.now),
             _ => None,
@@ -90,6 +96,7 @@ fn row_title(by: RevenueGrouping, key: &str, products: &Products) -> String {
         (RevenueGrouping::Category, _) => {
             tiers.flat_map(|it| &it.prices).find(|it| it.name.as_str() == key).map(|it| it.title())
         }
+        (RevenueGrouping::Payment, _) => Some(payment_text(key)),
         (RevenueGrouping::Code, "") => Some("Without a code"),
         (RevenueGrouping::Code, HIDDEN_CODE_KEY) => Some("With a code"),
         (RevenueGrouping::Day, _) => match key.parse::<Date>() {

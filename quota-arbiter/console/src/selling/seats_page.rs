@@ -3,15 +3,25 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use arbiter_api::taken_seats::TakenSeats;
 use arbiter_common::{
     body::PathSegments,
+    seat_reads::read_free_seats,
     view::{NodeView, ReadConsistency},
 };
-use axum::{extract::State, response::Response};
+use axum::{
+    Json,
+    extract::State,
+    response::{IntoResponse as _, Response},
+};
 use common::http::Refusal;
-use http::StatusCode;
+use http::{StatusCode, header::CACHE_CONTROL};
 use quota_protocol::{ConcertId, RegionId, issuer::RegionState};
-use region_api::{SeatMap, SeatSet, Timestamp, wire::ConcertDefinition};
+use region_api::{
+    Code, SeatMap, SeatSet, Timestamp,
+    wire::{ConcertDefinition, TierSeats},
+};
+use serde_json::json;
 
 use crate::{
     contents::{
@@ -62,6 +72,22 @@ impl SeatedConcert {
         slices.retain(|_, slice| !slice.seats.is_empty());
         Some(Self { definition, map, slices, as_of: view.meta().as_of })
     }
+
+    /// Reads the log, and asks the regions that have seats.
+    async fn read(
+        context: &ConsoleContext,
+        concert: ConcertId,
+    ) -> Result<(Self, BTreeMap<RegionId, TakenSeats>), Refusal> {
+        let read = context.arbiter.read(ReadConsistency::Leader, move |it| Self::of(it, concert));
+        let seated = read.await?.ok_or_else(|| Refusal::not_found("concert with seats"))?;
+
+        let reporting = context.arbiter.vitals();
+        let is_awaited = |(region, slice): &(&RegionId, &RegionSeats)| {
+            reporting.contains_key(region) && !slice.is_written_off
+        };
+        let awaited = seated.slices.iter().filter(is_awaited).map(|(region, _)| *region).collect();
+        Ok((seated, context.memory.taken_seats.ask(concert, &awaited, TAKEN_SEATS_TIMEOUT).await))
+    }
 }
 
 /// `GET /console/concerts/{concert}/seats`
@@ -73,17 +99,8 @@ pub(crate) async fn show_seats(
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let head = ConcertHead::read(&context, concert, role, "seats").await?;
-    let read =
-        context.arbiter.read(ReadConsistency::Leader, move |view| SeatedConcert::of(view, concert));
-    let SeatedConcert { definition, map, mut slices, as_of } =
-        read.await?.ok_or_else(|| Refusal::not_found("concert with seats"))?;
-
-    let reporting = context.arbiter.vitals();
-    let is_awaited = |(region, slice): &(&RegionId, &RegionSeats)| {
-        reporting.contains_key(region) && !slice.is_written_off
-    };
-    let awaited = slices.iter().filter(is_awaited).map(|(region, _)| *region).collect();
-    let answers = context.memory.taken_seats.ask(concert, &awaited, TAKEN_SEATS_TIMEOUT).await;
+    let (SeatedConcert { definition, map, mut slices, as_of }, answers) =
+        SeatedConcert::read(&context, concert).await?;
 
     // Drawing a stadium takes a tenth of a second.
     let draw = move || {
@@ -97,4 +114,30 @@ pub(crate) async fn show_seats(
         page(StatusCode::OK, &SeatsPage { head, as_of, missing, states, chart })
     };
     tokio::task::spawn_blocking(draw).await.map_err(Refusal::internal)
+}
+
+/// `GET /console/concerts/{concert}/free-seats`, for the seat picker. Has the hidden tiers.
+pub(crate) async fn get_free_seats(
+    State(context): State<Arc<ConsoleContext>>,
+    _: ConsoleOperator,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let (concert, mut tiers) = (path.get(0, "concert")?, BTreeMap::new());
+    match read_free_seats(&*context.arbiter, concert).await {
+        Ok(seats) => tiers.extend(seats.tiers.into_iter().map(|(name, tier)| {
+            (name.to_string(), TierSeats { open: !tier.awaits_winners, free: tier.free })
+        })),
+        // Without seat choice, the regions' reports lack the taken seats.
+        Err(refusal) if refusal.code() == Code::NotFound => {
+            let (SeatedConcert { definition, map, slices, .. }, answers) =
+                SeatedConcert::read(&context, concert).await?;
+            let unsold = SeatStates::new(&definition, &map, &slices, &answers).unsold();
+            for tier in definition.tiers {
+                let free = tier.seats.unwrap_or_default().intersection(&unsold);
+                tiers.insert(tier.tier.to_string(), TierSeats { open: true, free });
+            }
+        }
+        Err(refusal) => return Err(refusal),
+    }
+    Ok(([(CACHE_CONTROL, "private, no-store")], Json(json!({ "tiers": tiers }))).into_response())
 }

@@ -15,6 +15,7 @@ mod quota_leader;
 mod received_report;
 mod round;
 mod seat_choice;
+mod seat_claims;
 mod seat_grants;
 #[cfg(test)]
 mod seat_tests;

@@ -17,6 +17,7 @@ use super::{
     provider_calls,
     received_report::ReceivedReport,
     seat_choice::SeatRecalls,
+    seat_claims::SeatClaim,
     seat_grants::AwaitedGrants,
     seated_draws::DrawProgress,
 };
@@ -42,6 +43,7 @@ pub struct QuotaLeader {
     pub(super) requested_returns: BTreeMap<PoolId, BTreeMap<RegionId, Tickets>>,
     /// Seats that regions should return, because buyers in others wish for them.
     pub(super) recalls: BTreeMap<PoolId, SeatRecalls>,
+    pub(super) seat_claims: BTreeMap<quota_protocol::ConcertId, SeatClaim>,
     /// When the changed pools are planned next.
     pub(super) plan_at_ms: u64,
     /// Changed pools that were due then and have not had their turn.
@@ -73,6 +75,7 @@ impl QuotaLeader {
             planner_memory: BTreeMap::new(),
             requested_returns: BTreeMap::new(),
             recalls: BTreeMap::new(),
+            seat_claims: BTreeMap::new(),
             plan_at_ms: 0,
             due_pools: Vec::new(),
             urgent_pools: BTreeSet::new(),

@@ -120,9 +120,17 @@ impl QuotaLeader {
         if !has_wishes || !can_grant(pool) || self.awaits_draw(state, id, view.now_ms) {
             return SeatWishPlan::default();
         }
-        let free = view.regions.keys().filter_map(|region| {
+        // Without seat choice only staff wish, and regions do not report their taken seats. A
+        // recall of those has no effect.
+        let order = state.concert(&id.concert);
+        let is_unreported = order.is_some_and(|it| it.definition.seat_choice.is_none());
+        let free = view.regions.iter().filter_map(|(region, stock)| {
             let slice = pool.seats.as_ref()?.slice(region);
-            Some((*region, self.free_of_slice(state.issuer(), region, id, slice, view.now_ms)?))
+            let free = self.free_of_slice(state.issuer(), region, id, slice, view.now_ms);
+            Some((
+                *region,
+                free.or_else(|| (is_unreported && !stock.silent).then(|| slice.clone()))?,
+            ))
         });
         plan_seat_wishes(view, grantable, &free.collect())
     }

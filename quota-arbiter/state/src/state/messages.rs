@@ -1,4 +1,4 @@
-//! Messages to all buyers of a concert. They are part of its order, so a region that is away gets
+//! Messages to the buyers of a concert. They are part of its order, so a region that is away gets
 //! them when it returns. The regions send the mails.
 
 use quota_protocol::ConcertId;
@@ -20,6 +20,11 @@ impl ReplicatedState {
         self.concerts.values().any(|order| !order.messages.is_empty())
     }
 
+    pub(super) fn has_narrow_messages(&self) -> bool {
+        let mut messages = self.concerts.values().flat_map(|order| &order.messages);
+        messages.any(|message| !message.mail.to.is_all_buyers())
+    }
+
     pub(super) fn send_message(
         &mut self,
         concert: &ConcertId,
@@ -30,6 +35,7 @@ impl ReplicatedState {
         let kept_bytes = self.remove_old_messages(now);
         let order = self.concerts.get_mut(concert);
         let order = order.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        mail.to.check_for(&order.definition)?;
         let Some(message) = BuyerMessage::following(&order.messages, mail, now) else {
             return Ok(CommandEffect::unchanged("this message was sent a moment ago"));
         };
@@ -62,7 +68,7 @@ impl ReplicatedState {
 #[cfg(test)]
 mod tests {
     use arbiter_api::ConcertOrder;
-    use region_api::wire::ConcertDefinition;
+    use region_api::wire::{ConcertDefinition, messages::MessageAudience};
 
     use super::*;
     use crate::{format_version::read_version, log_entry::LogFeature};
@@ -78,7 +84,7 @@ mod tests {
         let orders = (0..50).map(|number| ConcertOrder::new(name(number), definition.clone()));
         let mut state = ReplicatedState::with(Default::default(), orders);
         let send = |state: &mut ReplicatedState, concert: usize, number: usize, now: Timestamp| {
-            let mail = MailText { subject: format!("{number:032}"), text: "x".repeat(4_000) };
+            let mail = MailText::new(format!("{number:032}"), "x".repeat(4_000));
             state.send_message(&name(concert), &mail, now, &mut ChangeSet::default()).is_ok()
         };
 
@@ -90,5 +96,12 @@ mod tests {
         assert!(send(&mut state, 0, 0, began.plus_ms(2 * MESSAGES_KEPT_MS)));
         assert_eq!(state.concerts(..).map(|order| order.messages.len()).sum::<usize>(), 1);
         assert_eq!(read_version(&state.to_json()).unwrap(), LogFeature::Message.version());
+
+        let tier = MessageAudience::Tier("A".parse().unwrap());
+        for (to, version) in [(tier, None), (MessageAudience::WaitingList, Some(13))] {
+            let mail = MailText { to, ..MailText::default() };
+            let sent = state.send_message(&name(1), &mail, began, &mut ChangeSet::default());
+            assert_eq!(sent.ok().map(|_| read_version(&state.to_json()).unwrap()), version);
+        }
     }
 }

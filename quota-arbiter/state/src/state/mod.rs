@@ -33,6 +33,9 @@ mod seats;
 mod setting_tests;
 mod settlement;
 mod sold_tickets;
+mod team_commands;
+#[cfg(test)]
+mod team_tests;
 #[cfg(test)]
 mod tests;
 

@@ -2,11 +2,11 @@
 //! it outlasts the compaction of the log, replaced arbiters and archived concerts, and is in
 //! backups.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use arbiter_api::audit::OperatorAction;
 use quota_protocol::ConcertId;
-use region_api::Timestamp;
+use region_api::{Timestamp, shop::ShopKey};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -14,6 +14,7 @@ use super::CommandResult;
 use crate::{
     limits::{ACTION_TEXT_MAX_BYTES, ACTIONS_KEPT_MIN, ACTIONS_KEPT_MS},
     log_entry::{OperatorCommand, OperatorRequest},
+    team::TeamCommand,
 };
 
 /// The actions, oldest first and numbered without gaps. No number of later actions removes one
@@ -37,6 +38,19 @@ impl OperatorActions {
                 json!({"import_concerts": {"definitions": names}})
             }
             OperatorCommand::PutSeatMap { map } => json!({"put_seat_map": {"map": map.id()}}),
+            // They would bury the changes. The team has each member's last sign-in.
+            OperatorCommand::Team(TeamCommand::SignIn { .. } | TeamCommand::SignOut { .. }) => {
+                return;
+            }
+            OperatorCommand::Team(command) => serde_json::to_value(command).unwrap_or_default(),
+            OperatorCommand::ChangeShop(change) => {
+                let describe = |key: &ShopKey| {
+                    let value = change.settings.get(key.name)?.as_deref();
+                    Some((key.name, value.map(|value| key.describe(value))))
+                };
+                let described = BTreeMap::from_iter(ShopKey::ALL.iter().filter_map(describe));
+                json!({"change_shop": described})
+            }
             other => serde_json::to_value(other).unwrap_or_default(),
         };
         for arguments in order.as_object_mut().into_iter().flat_map(|order| order.values_mut()) {
@@ -44,6 +58,9 @@ impl OperatorActions {
             if let Value::Object(arguments) = arguments {
                 let large = ["definition", "replaces", "archives"];
                 arguments.retain(|name, _| !large.contains(&name.as_str()));
+                // Digests and keys tell a reader nothing.
+                let opaque = ["invitation", "session", "passkey", "passkey_id", "keeps_admin"];
+                arguments.retain(|name, _| !opaque.contains(&name.as_str()));
             }
         }
         self.0.push_back(OperatorAction {

@@ -50,6 +50,10 @@ pub enum OperatorCommandRefused {
     /// The concert does not exist.
     #[error("there is no concert {0}")]
     NoSuchConcert(ConcertId),
+    /// The team has nobody of this name.
+    #[doc(hidden)]
+    #[error("the team has no member {0}")]
+    NoSuchMember(String),
     /// The issuer refuses a change of a pool.
     #[error("{pool}: {reason}")]
     Pool {
@@ -98,6 +102,7 @@ impl OperatorCommandRefused {
             | Self::Seats(SeatCommandRefused::Invalid(_))
             | Self::Total(TotalRefused::EmptyGate) => Code::InvalidRequest,
             Self::NoSuchConcert(_) | Self::Channel(ChannelRefused::NoSuchTier(_)) => Code::NotFound,
+            Self::NoSuchMember(_) => Code::NotFound,
             Self::Pool { reason, .. } => code_of(reason),
             Self::Tier(refused) => refused.code(),
             Self::Conflict(_) | Self::Channel(_) | Self::Total(_) | Self::Seats(_) => {
@@ -235,9 +240,12 @@ impl ReplicatedState {
             OperatorCommand::SetChannel(call) => self.set_channel(call, changes),
             OperatorCommand::ConfirmChannel { channel } => Ok(self.confirm_channel(channel)),
             OperatorCommand::PutSeatMap { map } => self.put_seat_map(map, now),
+            OperatorCommand::NameSeatMap { map, name } => self.name_seat_map(map, name),
             OperatorCommand::MoveSeats { concert, moved } => {
                 self.move_seats(concert, moved, changes)
             }
+            OperatorCommand::Team(command) => self.change_team(command, now),
+            OperatorCommand::ChangeShop(change) => self.change_shop(change),
             OperatorCommand::PutMember { id, address } => self.put_member(*id, address),
             OperatorCommand::RevokeKey { key, name } => Ok(self.revoke_key(*key, name, now)),
             OperatorCommand::SetHashKey { key } => Ok(self.set_hash_key(*key)),

@@ -3,6 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     ops::RangeBounds,
+    sync::Arc,
 };
 
 use arbiter_api::{
@@ -14,7 +15,7 @@ use quota_protocol::{
     CommandOutcome, ConcertId, Incarnation, Issuer, QuotaCommand, RegionId,
     command::CommandRefused, issuer::RegionState,
 };
-use region_api::{Code, Timestamp};
+use region_api::{Code, Timestamp, shop::ShopDocument};
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 use sha2::{Digest, Sha256};
 use thiserror::Error;
@@ -30,6 +31,7 @@ use crate::{
         ClusterBootstrap, EntryPayload, LogEntry, LogFeature, MemberAddress, OperatorRequest,
         OperatorRequestId, UnreadableEntry,
     },
+    team::Team,
 };
 
 /// Latest version of the snapshot format. Version 1 has no backup plan, and only concert
@@ -79,12 +81,20 @@ pub struct ReplicatedState {
     /// The keys that hash the buyers of new concerts; `None`: the first ones.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) hash_key: Option<region_api::keys::KeyId>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) team: Arc<Team>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) shop: Arc<ShopDocument>,
     pub(super) requests: BTreeMap<OperatorRequestId, AnsweredRequest>,
     /// The ids in `requests`, oldest first.
     #[serde(rename = "order")]
     request_order: VecDeque<OperatorRequestId>,
     #[serde(default)]
     operator_actions: OperatorActions,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 /// An operator's request that was carried out.
@@ -259,6 +269,7 @@ impl ReplicatedState {
     ) -> Result<Self, RestoreRefused> {
         let mut state = Self::default();
         state.restore(backup)?;
+        state.end_sessions_and_invitations();
         if common::fail_points::is_switched_off("quota.recovery") {
             return Ok(state);
         }
@@ -283,6 +294,9 @@ impl ReplicatedState {
     /// The state in the earliest version that can hold it, for arbiters that are not upgraded yet.
     fn versioned(&self) -> VersionedSnapshot<&Self> {
         let least = match self.kept_backup_plan {
+            _ if self.has_office_data() => LogFeature::Office.version(),
+            _ if self.seat_maps.has_names() => LogFeature::HallName.version(),
+            _ if self.has_narrow_messages() => LogFeature::NarrowMessage.version(),
             _ if self.has_messages() => LogFeature::Message.version(),
             _ if !self.issuer.accepted_losses().is_empty() => LogFeature::Continuation.version(),
             _ if self.has_seat_data() => LogFeature::SeatMap.version(),

@@ -320,6 +320,27 @@ fn a_map_stays_while_a_concert_uses_it_or_may_still_come() {
 }
 
 #[test]
+fn a_named_map_is_kept_with_its_name_and_needs_version_13() {
+    let (mut arbiters, map) = (SeatArbiters::with(OPENS_MS, &["0-3"]), hall("Stalls"));
+    let name = |map: &SeatMap, name| json!({"name_seat_map": {"map": map.id(), "name": name}});
+    let version = |json: &[u8]| crate::format_version::read_version(json).unwrap();
+    arbiters.refuse(name(&hall("Circle"), "Dome"), "there is no seat map");
+    assert_eq!(version(&encoded(0, request(name(&map, "Dome")))), 13);
+
+    arbiters.accept(name(&map, "Dome"));
+    arbiters.accept(put_map(&map));
+    arbiters.now_ms += UNUSED_MAP_KEPT_MS;
+    arbiters.archive("demo");
+    assert_eq!(arbiters.state.seat_maps().name_of(&map.id()), "Dome");
+    assert_eq!(version(&arbiters.state.to_json()), 13);
+
+    arbiters.accept(name(&map, ""));
+    assert_eq!(version(&arbiters.state.to_json()), 6);
+    arbiters.accept(put_map(&hall("Circle")));
+    assert!(!arbiters.has_map(&map));
+}
+
+#[test]
 fn all_maps_together_are_bounded_and_unused_ones_make_room() {
     let largest = |number: usize| {
         let mut json = hall(&number.to_string()).json().as_bytes().to_vec();

@@ -1,9 +1,9 @@
-//! Operators' commands that store a seat map and move seats. Their rules are in
+//! Operators' commands that store and name a seat map, and move seats. Their rules are in
 //! [`arbiter_api::seat_maps`].
 
 use arbiter_api::seat_maps::SeatMaps;
 use quota_protocol::ConcertId;
-use region_api::{SeatMap, Timestamp, wire::SeatMove};
+use region_api::{SeatMap, SeatMapId, Timestamp, wire::SeatMove};
 
 use super::{
     ChangeSet, CommandEffect, OperatorCommandRefused, ReplicatedState,
@@ -30,6 +30,15 @@ impl ReplicatedState {
             }
             false => CommandEffect::unchanged("the map was stored before"),
         })
+    }
+
+    pub(super) fn name_seat_map(&mut self, map: &SeatMapId, name: &str) -> EffectResult {
+        let missing = || OperatorCommandRefused::Conflict(format!("there is no seat map {map}"));
+        let former = self.seat_maps.rename(map, name).ok_or_else(missing)?;
+        if former == name {
+            return Ok(CommandEffect::unchanged("nothing to change"));
+        }
+        Ok(CommandEffect::Changed(format!("name of the hall: {former:?} to {name:?}")))
     }
 
     pub(super) fn move_seats(

@@ -15,7 +15,7 @@ mod ticket_seat;
 pub use drawing::SketchParts;
 pub use drawing::{HallSketch, MapProjection, PictureArea};
 pub use id::{SeatMapId, SeatMapIdError};
-pub use list::{ListedSeatMap, SeatMapList};
+pub use list::{HallName, ListedSeatMap, SeatMapList};
 pub use map::{Seat, SeatMap, SeatMapSummary};
 #[doc(hidden)]
 pub use name_words::SeatNamePart;

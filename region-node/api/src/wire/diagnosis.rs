@@ -49,6 +49,9 @@ pub struct NodeDiagnosis {
     /// Older nodes leave it out, and have no trials.
     #[doc(hidden)]
     pub trials: Option<TrialSettings>,
+    /// The shop's settings in file and document. Older nodes leave them out.
+    #[doc(hidden)]
+    pub shop: Option<crate::shop::NodeShop>,
 }
 
 /// The mail server's answer to the beginning of a mail.

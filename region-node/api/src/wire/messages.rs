@@ -1,10 +1,10 @@
-//! Messages to all buyers of a concert, reminders, and the preview of a change's mails.
+//! Messages to the buyers of a concert, reminders, and the preview of a change's mails.
 
 use super::{AdmissionWindow, ConcertDefinition, TierDefinition};
 use crate::body::{Checked, InvalidField};
 use crate::limits::{MESSAGE_MAILS_PER_BATCH, MESSAGE_REPEAT_MS, MESSAGE_TEXT_MAX_BYTES};
 use crate::title::{clean_line, clean_paragraphs};
-use crate::{ConcertName, TierName, Timestamp, TitleText, VenueZone};
+use crate::{ConcertName, EmailAddress, TierName, Timestamp, TitleText, VenueZone};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -17,6 +17,44 @@ pub struct MailText {
     pub subject: String,
     /// Paragraphs.
     pub text: String,
+    /// Who gets it. Since format 13: older servers refuse the field, and so send nothing.
+    #[serde(default, skip_serializing_if = "MessageAudience::is_all_buyers")]
+    pub to: MessageAudience,
+}
+
+/// The recipients of a message.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MessageAudience {
+    /// Everybody with a ticket.
+    #[default]
+    Buyers,
+    /// Everybody with this tier, pass or trip, or with a pass or trip that takes this tier.
+    Tier(TierName),
+    /// The confirmed entries of the waiting list that wait or have an offer.
+    WaitingList,
+}
+
+impl MessageAudience {
+    /// Whether it is not narrowed.
+    pub fn is_all_buyers(&self) -> bool {
+        *self == Self::Buyers
+    }
+
+    /// Refuses a tier that the concert lacks.
+    pub fn check_for(&self, definition: &ConcertDefinition) -> Result<(), InvalidField> {
+        let Self::Tier(tier) = self else { return Ok(()) };
+        let found = definition.product_named(tier.as_str()).filter(|it| !it.body.is_code_limit());
+        let unknown = || InvalidField::new("to", format!("this concert has no tier {tier}"));
+        found.map(drop).ok_or_else(unknown)
+    }
+}
+
+impl MailText {
+    /// A mail to all buyers.
+    pub fn new(subject: String, text: String) -> Self {
+        Self { subject, text, to: MessageAudience::Buyers }
+    }
 }
 
 impl Checked for MailText {
@@ -42,6 +80,34 @@ impl Checked for MailText {
     fn clean_texts(&mut self) {
         self.subject = clean_line(&self.subject);
         self.text = clean_paragraphs(&self.text);
+    }
+}
+
+/// Body of `POST /v1/concerts/{concert}/test-message`. Not `Debug`: logs must have no address.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TestMessageRequest {
+    /// The message.
+    pub mail: MailText,
+    /// The only address that gets it.
+    pub email: String,
+}
+
+impl TestMessageRequest {
+    /// The address as it is sent.
+    pub fn address(&self) -> Result<EmailAddress, InvalidField> {
+        self.email.parse::<EmailAddress>().map_err(|it| InvalidField::new("email", it.to_string()))
+    }
+}
+
+impl Checked for TestMessageRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        self.mail.check()?;
+        self.address().map(drop)
+    }
+
+    fn clean_texts(&mut self) {
+        self.mail.clean_texts();
     }
 }
 
@@ -90,6 +156,23 @@ pub struct MessageProgress {
     pub failed: u64,
     /// Whether no further mail follows.
     pub done: bool,
+    /// Who gets it.
+    #[serde(default)]
+    pub to: MessageAudience,
+    /// Orders that get no mail, because they have no address.
+    #[serde(default)]
+    pub without_address: u64,
+}
+
+impl MessageProgress {
+    /// Adds the numbers of another region.
+    fn include(&mut self, part: &Self) {
+        self.sent = self.sent.saturating_add(part.sent);
+        self.waiting = self.waiting.saturating_add(part.waiting);
+        self.failed = self.failed.saturating_add(part.failed);
+        self.without_address = self.without_address.saturating_add(part.without_address);
+        self.done &= part.done;
+    }
 }
 
 /// Answer to a node's `GET /v1/concerts/{concert}/messages`.
@@ -97,6 +180,9 @@ pub struct MessageProgress {
 pub struct MessageList {
     /// The latest first.
     pub messages: Vec<MessageProgress>,
+    /// The buyers' mails about the latest change of date or place. It has no subject or text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_move: Option<MessageProgress>,
 }
 
 impl MessageList {
@@ -113,22 +199,26 @@ impl MessageList {
             waiting: 0,
             failed: 0,
             done: !lists.is_empty() && lists.iter().all(|list| has(list, *at)),
+            to: mail.to.clone(),
+            without_address: 0,
         });
         let mut messages: Vec<MessageProgress> = unsent.collect();
 
+        let mut moves = lists.iter().filter_map(|list| list.last_move.as_ref());
+        let mut last_move = moves.next().cloned();
+        if let Some(sum) = &mut last_move {
+            moves.for_each(|part| sum.include(part));
+        }
+
         for part in lists.into_iter().flat_map(|list| list.messages) {
             let key = (part.at, part.is_reminder);
-            let Some(sum) = messages.iter_mut().find(|it| (it.at, it.is_reminder) == key) else {
-                messages.push(part);
-                continue;
-            };
-            sum.sent = sum.sent.saturating_add(part.sent);
-            sum.waiting = sum.waiting.saturating_add(part.waiting);
-            sum.failed = sum.failed.saturating_add(part.failed);
-            sum.done &= part.done;
+            match messages.iter_mut().find(|it| (it.at, it.is_reminder) == key) {
+                Some(sum) => sum.include(&part),
+                None => messages.push(part),
+            }
         }
         messages.sort_by_key(|it| std::cmp::Reverse(it.at));
-        Self { messages }
+        Self { messages, last_move }
     }
 }
 
@@ -188,6 +278,8 @@ pub enum MailedChange {
     NewPlace(ConcertDetails),
     /// The cancellation.
     Cancellation,
+    /// The cancellation of one tier.
+    DayCancellation(TierName),
 }
 
 /// The facts of a concert that its mails name.
@@ -255,10 +347,61 @@ impl From<&ConcertDefinition> for ConcertDetails {
 pub struct MailPreview {
     /// False if the region has no mail server.
     pub sends_mails: bool,
-    /// Number of mails in this region.
+    /// Number of mails to buyers in this region, or to the waiting list if only it gets them.
     pub mails: u64,
+    /// Who else gets a mail, and who gets none.
+    #[serde(default)]
+    pub others: OtherRecipients,
     /// One of them in English, without the order's number and link.
     pub sample: Option<MailText>,
+}
+
+/// The people whom a change concerns, besides the buyers who get its mail.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OtherRecipients {
+    /// Orders that have no address.
+    pub without_address: u64,
+    /// Tickets that were given to a new owner, who gets a mail.
+    pub given_away: u64,
+    /// Tickets whose new owner has no address.
+    pub given_without_address: u64,
+    /// Entries of the waiting list that get a mail.
+    pub listed: u64,
+}
+
+impl OtherRecipients {
+    /// The sums over regions.
+    pub fn sum<'a>(previews: impl Iterator<Item = &'a MailPreview> + Clone) -> Self {
+        let sum = |of: fn(&Self) -> u64| {
+            previews.clone().map(|it| of(&it.others)).fold(0, u64::saturating_add)
+        };
+        Self {
+            without_address: sum(|it| it.without_address),
+            given_away: sum(|it| it.given_away),
+            given_without_address: sum(|it| it.given_without_address),
+            listed: sum(|it| it.listed),
+        }
+    }
+
+    /// Such as "2 orders have no address". `None` if all have one.
+    pub fn orders_text(without_address: u64) -> Option<String> {
+        match without_address {
+            0 => None,
+            1 => Some("1 order has no address".to_owned()),
+            orders => Some(format!("{orders} orders have no address")),
+        }
+    }
+
+    /// A sentence for each of the other groups that is not empty.
+    pub fn remarks(&self) -> Vec<String> {
+        let groups = [
+            ("Tickets that were given away, whose new owners get a mail too", self.given_away),
+            ("Tickets whose new owners have no address", self.given_without_address),
+            ("People on the waiting list who get a mail too", self.listed),
+        ];
+        let filled = groups.into_iter().filter(|(_, count)| *count > 0);
+        filled.map(|(group, count)| format!("{group}: {count}.")).collect()
+    }
 }
 
 #[cfg(test)]
@@ -278,6 +421,14 @@ mod tests {
         assert!(parse("Rain", &"é".repeat(2_000)).is_ok());
         assert!(parse("Rain", &"é".repeat(2_001)).unwrap_err().contains("has 4002 bytes"));
         assert!(parse(" ", "Text").unwrap_err().contains("subject"));
+    }
+
+    #[test]
+    fn only_a_narrowed_message_has_a_field_that_older_servers_refuse() {
+        let mail = parse("Rain", "Text").unwrap();
+        assert_eq!(json!(mail), json!({"subject": "Rain", "text": "Text"}));
+        let to = MessageAudience::Tier("A".parse().unwrap());
+        assert_eq!(json!(MailText { to, ..mail })["to"], json!({"tier": "A"}));
     }
 
     #[test]

@@ -29,6 +29,9 @@ mod draw_definition;
 pub(crate) mod exported_state;
 mod free_seats;
 mod gate;
+#[doc(hidden)]
+pub mod guest_list;
+mod house_seats;
 pub mod invoice;
 #[doc(hidden)]
 pub mod invoice_copies;
@@ -37,10 +40,13 @@ pub mod ledger;
 pub mod list_counts;
 mod list_entry;
 #[doc(hidden)]
+pub mod list_search;
+#[doc(hidden)]
 pub mod messages;
 mod order_details;
 pub mod order_history;
 mod order_list;
+mod other_seats;
 mod pass;
 mod pass_checks;
 pub mod payment;
@@ -64,6 +70,7 @@ pub mod ticket_changes;
 pub mod ticket_copies;
 #[doc(hidden)]
 pub mod ticket_schedule;
+pub mod till;
 mod timetable;
 mod train;
 mod train_checks;
@@ -107,6 +114,7 @@ pub use draw::{
 pub use draw_definition::{DrawDefinition, DrawMember, DrawPer, DrawSettings};
 pub use free_seats::{ConcertSeats, SeatsRequest, TierSeats};
 pub use gate::GateDefinition;
+pub use house_seats::{HouseAction, HouseMove};
 pub use invoice::{
     BillingAddress, Invoice, InvoiceConcert, InvoiceKind, InvoiceLine, InvoiceList, InvoiceSeller,
 };
@@ -114,13 +122,14 @@ pub use invoice_correction::{CorrectedInvoice, InvoiceCorrection};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
 pub use list_entry::{WaitingListEntry, WaitingListReason, WaitingListRequest, WaitingListStatus};
 pub use order_details::{
-    AddressChange, OrderChanged, OrderDetails, OrderMail, OrderedTicket, ResendRequest,
-    StaffAction, VoidRequest,
+    AddressChange, OrderChanged, OrderDetails, OrderMail, OrderedTicket, RecordedChange,
+    RefundPreview, RefundPreviewRequest, ResendRequest, StaffAction, VoidRequest,
 };
 pub use order_history::{GrantSource, OrderHistory, OrderStep};
 pub use order_list::{
     ListedOrder, OrderCursor, OrderCursorError, OrderList, OrderSearch, PaidOrderState,
 };
+pub use other_seats::{FormerSeat, ReseatAnswer, ReseatRequest};
 pub use pass::{AdmissionWindow, PassDefinition};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
 pub use price_category::{

@@ -31,6 +31,9 @@ pub struct OrderDetails {
     pub time_zone: Option<VenueZone>,
     /// Title of the tier.
     pub tier_title: String,
+    /// Name of its tier. Nodes up to release 0.1.3 leave it out.
+    #[serde(default)]
+    pub tier: Option<crate::TierName>,
     /// Time of the sale.
     pub sold_at: Timestamp,
     /// Its state.
@@ -61,6 +64,12 @@ pub struct OrderDetails {
     pub actions: Vec<StaffAction>,
     /// All its steps. Null for an inherited order.
     pub history: Option<OrderHistory>,
+    /// Hash of the buyer's user id, for `people/forget`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user_hash: Option<Uuid>,
+    /// Whether the operator who asks may `undo` it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_undo: bool,
 }
 
 /// A ticket in [`OrderDetails`].
@@ -109,6 +118,78 @@ pub struct StaffAction {
     pub action: String,
     /// The reason that the operator gave.
     pub reason: Option<String>,
+    /// The money that it took or gave back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub amount: Option<Money>,
+    /// Positions of the tickets that it refunded or voided.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ticket_numbers: Vec<u16>,
+    /// What it changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change: Option<RecordedChange>,
+}
+
+/// A value before and after an action, for people.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct RecordedChange {
+    /// Empty if there was none.
+    pub from: String,
+    /// The new value.
+    pub to: String,
+}
+
+/// Leaves the values out, because they may be a buyer's.
+impl std::fmt::Debug for RecordedChange {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("RecordedChange(…)")
+    }
+}
+
+/// Body of `POST …/refund-preview`.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RefundPreviewRequest {
+    /// Positions of the tickets in the order, from 1. By default all that are left.
+    pub ticket_numbers: Option<Vec<u16>>,
+}
+
+impl Checked for RefundPreviewRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        Ok(())
+    }
+}
+
+/// Answer to `POST …/refund-preview`: the money of a refund of tickets, if it were made now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefundPreview {
+    /// What the buyer paid for those of the tickets that are not refunded.
+    pub price: Money,
+    /// The part of it that refunds of an amount or of a cancelled day have given back.
+    pub refunded_parts: Money,
+    /// The part that went back in the provider's dashboard, or by a lost dispute.
+    pub returned_at_provider: Money,
+    /// The rest, which the refund gives back.
+    pub amount: Money,
+    /// Whether nothing is sent until a dispute has ended.
+    pub is_disputed: bool,
+}
+
+impl RefundPreview {
+    /// Sentences that say why the amount is not the price, or why it has to wait.
+    #[doc(hidden)]
+    pub fn explain(&self) -> Vec<String> {
+        let Self { price, refunded_parts: parts, returned_at_provider: outside, .. } = self;
+        let sentences = [
+            (self.amount != *price).then(|| format!("The buyer paid {price} for these tickets.")),
+            (parts.amount > 0).then(|| format!("{parts} went back with earlier refunds.")),
+            (outside.amount > 0).then(|| {
+                format!("{outside} went back at the payment provider, by a refund or a dispute.")
+            }),
+            self.is_disputed
+                .then(|| "The payment is disputed, so no money is sent until that ends.".into()),
+        ];
+        sentences.into_iter().flatten().collect()
+    }
 }
 
 /// Body of `POST …/resend`.

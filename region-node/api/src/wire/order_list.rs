@@ -29,8 +29,9 @@ pub struct OrderSearch {
 impl OrderSearch {
     /// The route.
     pub const PATH: &str = "/v1/orders/search";
-    /// Free orders of the box office, its paid ones, and orders with any refund or an open dispute.
-    pub const KINDS: [&str; 4] = ["guests", "box-office", "refunded", "disputed"];
+    /// Free orders of the box office, its paid ones, orders with any refund or an open dispute, and
+    /// those that a message would concern but that have no e-mail address.
+    pub const KINDS: [&str; 5] = ["guests", "box-office", "refunded", "disputed", "no-address"];
 
     /// `limit`, or its default.
     pub fn page_size(&self) -> u16 {
@@ -190,12 +191,20 @@ pub struct OrderList {
     pub next: Option<OrderCursor>,
     /// Whether some sales or refunds are not in the list yet, as during a rush.
     pub is_behind: bool,
+    /// No order has the searched e-mail address. These have the words before its `@`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_similar: bool,
 }
 
 impl OrderList {
-    /// The newest `page_size` orders of pages that began at the same position.
-    pub fn merge(pages: Vec<Self>, page_size: u16) -> Self {
+    /// The newest `page_size` orders of pages that began at the same position. Similar orders are
+    /// left out if any page has the searched address.
+    pub fn merge(mut pages: Vec<Self>, page_size: u16) -> Self {
         let is_behind = pages.iter().any(|page| page.is_behind);
+        pages.retain(|page| !page.orders.is_empty());
+        let is_similar = !pages.is_empty() && pages.iter().all(|page| page.is_similar);
+        pages.retain(|page| page.is_similar == is_similar);
+
         let has_next = pages.iter().any(|page| page.next.is_some());
         let mut orders: Vec<_> = pages.into_iter().flat_map(|page| page.orders).collect();
         orders.sort_by(|left, right| left.cursor.cmp(&right.cursor).reverse());
@@ -203,7 +212,7 @@ impl OrderList {
         let has_next = has_next || orders.len() > usize::from(page_size);
         orders.truncate(usize::from(page_size));
         let next = orders.last().filter(|_| has_next).map(|last| last.cursor.clone());
-        Self { orders, next, is_behind }
+        Self { orders, next, is_behind, is_similar }
     }
 }
 

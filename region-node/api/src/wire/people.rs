@@ -1,11 +1,10 @@
-//! Personal data in a region: `POST /v1/people/export`, `POST /v1/people/forget` and
-//! `PUT /v1/people/salts` of the operators' API.
+//! Personal data in a region: the routes below `/v1/people` of the operators' API.
 
 use crate::body::{Checked, InvalidField};
 use crate::limits;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 /// The person whose data is exported or deleted.
@@ -62,6 +61,44 @@ pub struct PersonalData {
     pub invoices: Vec<Value>,
     /// The salt of each user who is in an archive.
     pub salts: BTreeMap<Uuid, Uuid>,
+}
+
+impl PersonalData {
+    /// The users who gave these contacts. Anybody can have typed the address of an unconfirmed
+    /// entry of a waiting list, so those are left out.
+    #[doc(hidden)]
+    pub fn users(&self) -> BTreeSet<Uuid> {
+        let confirmed = self.waiting_list_entries.iter().filter(|it| it["state"] != "unconfirmed");
+        let contacts = self.contacts.iter().chain(confirmed);
+        contacts.filter_map(|contact| contact["user_hash"].as_str()?.parse().ok()).collect()
+    }
+}
+
+/// Answer to `POST /v1/people/find`: how much a region stores about a person.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PersonFound {
+    /// The users who gave the contacts.
+    pub users: BTreeSet<Uuid>,
+    /// Names with an e-mail address or a billing address.
+    pub contacts: u64,
+    /// Entries of waiting lists.
+    pub waiting_list_entries: u64,
+    /// Reservations, paid or not.
+    pub reservations: u64,
+    /// Invoices and credit notes.
+    pub invoices: u64,
+}
+
+impl From<&PersonalData> for PersonFound {
+    fn from(data: &PersonalData) -> Self {
+        Self {
+            users: data.users(),
+            contacts: (data.contacts.len() + data.billing_addresses.len()) as u64,
+            waiting_list_entries: data.waiting_list_entries.len() as u64,
+            reservations: data.reservations.len() as u64,
+            invoices: data.invoices.len() as u64,
+        }
+    }
 }
 
 /// Personal data that a region has deleted.

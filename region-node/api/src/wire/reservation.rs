@@ -172,7 +172,8 @@ pub struct Reservation {
     /// tickets stay in this list. Missing in a tier without seats.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub seats: Vec<TicketSeat>,
-    /// Number of the first of `seats` in the seat map; the others have the next numbers.
+    /// Number of the first of `seats` in the seat map. The others have the next numbers, unless
+    /// staff have changed seats after the sale.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_seat: Option<u32>,
     /// The concert's `notice`, while queued; missing if there is none.

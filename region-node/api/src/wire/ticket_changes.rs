@@ -5,9 +5,9 @@ use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::{ConcertName, IdentityHash, RegionName, TierName};
 use crate::units::{Currency, Timestamp};
-use crate::wire::PaidBy;
 use crate::wire::ticket::{Ticket, TicketStatus};
 use crate::wire::transfer::TicketTransfer;
+use crate::wire::{FormerSeat, PaidBy};
 use crate::wire::{OrderLine, price_of_ticket};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -92,6 +92,9 @@ pub struct SoldTicket {
     /// Number of its seat in the concert's map; missing for a tier without seats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seat: Option<u32>,
+    /// Its earlier seats, oldest first; missing if it has the seat that was sold.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_seats: Option<Vec<FormerSeat>>,
     /// Keyed hash of the buyer.
     pub user_hash: Uuid,
     /// Keyed hash of the identity document, if the concert requires one.
@@ -142,6 +145,11 @@ impl SoldTicket {
     /// The identity document that the ticket is bound to. A personal code binds no ticket.
     pub fn document_hash(&self) -> Option<IdentityHash> {
         self.identity_hash.map(IdentityHash::from_uuid).filter(|it| it.code_number().is_none())
+    }
+
+    /// Its earlier seats, oldest first.
+    pub fn former_seats(&self) -> &[FormerSeat] {
+        self.former_seats.as_deref().unwrap_or_default()
     }
 
     /// Price of this ticket, minor units.

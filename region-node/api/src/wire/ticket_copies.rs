@@ -88,6 +88,7 @@ impl Checked for TicketImportRequest {
                 || !(0..=it.amount).contains(&it.price())
                 || it.line.as_ref().is_some_and(|line| !line.has_sound_parts())
                 || it.seat.is_some_and(|seat| seat >= SEAT_NUMBERS)
+                || it.former_seats().iter().any(|former| former.seat >= SEAT_NUMBERS)
         };
         match self.tickets.iter().position(is_wrong) {
             Some(at) => {

@@ -15,7 +15,7 @@ pub enum PictureError {
     )]
     TooManyPixels(u32, u32),
     /// Decoding would exceed the limit on memory.
-    #[error("needs too much memory; save it in a smaller size, or with 8 bits per colour")]
+    #[error("needs too much memory; save it in a smaller size, or as JPEG without “progressive”")]
     TooMuchMemory,
     /// The file ends before its picture.
     #[error("is cut off; save or copy the file again")]
@@ -25,13 +25,19 @@ pub enum PictureError {
     Damaged(String),
 }
 
+impl PictureError {
+    pub(super) fn damaged(reason: impl ToString) -> Self {
+        Self::Damaged(reason.to_string().trim().replace(char::is_control, " "))
+    }
+}
+
 impl From<image::ImageError> for PictureError {
     fn from(error: image::ImageError) -> Self {
         match error {
             image::ImageError::Limits(_) => Self::TooMuchMemory,
             // Reading from memory can fail only at the end.
             image::ImageError::IoError(_) => Self::CutOff,
-            other => Self::Damaged(other.to_string().trim().replace(char::is_control, " ")),
+            other => Self::damaged(other),
         }
     }
 }

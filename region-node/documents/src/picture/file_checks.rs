@@ -1,7 +1,7 @@
 //! Finds the format of a file, and makes the checks that its decoder leaves out.
 
 use super::error::PictureError;
-use super::limits::PIXELS_MAX;
+use super::limits::{DECODED_MAX_BYTES, PIXELS_MAX};
 use image::ImageFormat;
 
 /// The format, and the part of the file that its decoder may read.
@@ -25,6 +25,18 @@ pub(super) fn check_file(file: &[u8]) -> Result<(ImageFormat, &[u8]), PictureErr
 pub(super) fn check_pixels(width: u32, height: u32) -> Result<(), PictureError> {
     if u64::from(width) * u64::from(height) > PIXELS_MAX {
         return Err(PictureError::TooManyPixels(width, height));
+    }
+    Ok(())
+}
+
+/// Whether all pixels may be in memory at once, also with four channels.
+pub(super) fn check_fits_whole(
+    width: u32,
+    height: u32,
+    pixel_bytes: u8,
+) -> Result<(), PictureError> {
+    if u64::from(width) * u64::from(height) * u64::from(pixel_bytes.max(4)) > DECODED_MAX_BYTES {
+        return Err(PictureError::TooMuchMemory);
     }
     Ok(())
 }
@@ -55,6 +67,7 @@ fn check_webp(file: &[u8]) -> Result<&[u8], PictureError> {
             let sides = chunk.get(14..18).ok_or(PictureError::CutOff)?;
             let side = |at: usize| u32::from(sides[at]) + 256 * u32::from(sides[at + 1] & 0x3f);
             check_pixels(side(0), side(2))?;
+            check_fits_whole(side(0), side(2), 4)?;
         }
         rest = rest.get(chunk.len().next_multiple_of(2)..).unwrap_or_default();
     }

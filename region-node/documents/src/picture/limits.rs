@@ -1,9 +1,12 @@
 //! Limits of pictures, each with its reason.
 
-/// Pixels of an upload. Phones save 12 or 24 million.
-pub(super) const PIXELS_MAX: u64 = 25_000_000;
-/// Memory for the decoded pixels: four channels of 8 bits.
-pub(super) const DECODED_MAX_BYTES: u64 = 4 * PIXELS_MAX;
+/// Pixels of an upload, which take seconds to read. A0 at 300 dpi has 139 million.
+pub(super) const PIXELS_MAX: u64 = 150_000_000;
+/// Memory for a picture that is decoded whole: four channels of a phone's 24 million pixels.
+pub(super) const DECODED_MAX_BYTES: u64 = 100_000_000;
+/// Memory for a progressive JPEG file, which is complete only after its last scan: A2 at 300 dpi in
+/// CMYK.
+pub(super) const COEFFICIENTS_MAX_BYTES: usize = 300_000_000;
 /// Longer side in full size, in pixels: previews of links ask for this width.
 pub(super) const FULL_SIDE_MAX: u32 = 1_200;
 /// Longer side on pages, in pixels: they show a poster at up to 390 CSS pixels.

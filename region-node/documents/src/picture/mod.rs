@@ -2,7 +2,9 @@
 //!
 //! Only pixels are written anew, so no metadata of the upload remains.
 
+mod colour;
 mod convert;
+mod decode;
 mod error;
 mod file_checks;
 mod hue;

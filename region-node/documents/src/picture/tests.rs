@@ -1,7 +1,7 @@
 //! Pictures as phones and programs save them, and files that only look like pictures.
 
 use super::{JPEG_MAX_BYTES, JpegFile, PosterHue, convert};
-use image::{DynamicImage, ImageFormat, Rgb, RgbImage, RgbaImage};
+use image::{DynamicImage, ImageEncoder as _, ImageFormat, Rgb, RgbImage, RgbaImage};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use region_api::PictureId;
@@ -83,6 +83,76 @@ fn the_id_of_a_picture_carries_its_main_hue() {
     }
 }
 
+/// A JPEG file of one colour. Its blocks have no detail, so a poster takes no time to write.
+/// `segments` follow the start.
+fn plain_jpeg([width, height]: [u16; 2], samples: &[u8], segments: &[u8]) -> Vec<u8> {
+    let segment = |marker: u8, body: &[u8]| {
+        [&[0xff, marker][..], &(body.len() as u16 + 2).to_be_bytes(), body].concat()
+    };
+    let (count, ids) = (samples.len() as u8, 1..=samples.len() as u8);
+    let mut frame = [&[8][..], &height.to_be_bytes(), &width.to_be_bytes(), &[count]].concat();
+    frame.extend(ids.clone().flat_map(|id| [id, 0x11, 0]));
+    let scan = [vec![count], ids.flat_map(|id| [id, 0]).collect(), vec![0, 63, 0]].concat();
+    // The code 00 is a difference of 0, and 01 one of 7 bits. The code 0 ends a block.
+    let differences = [&[0x00, 0, 2][..], &[0; 14], &[0, 7]].concat();
+    let ends = [&[0x10, 1][..], &[0; 15], &[0]].concat();
+
+    // The first block has each sample's distance from 128, which must be 64 to 127.
+    let first = samples.iter().map(|&sample| if sample > 128 { sample - 128 } else { sample - 1 });
+    let bits =
+        first.fold(0_u64, |bits, difference| bits << 10 | 1 << 8 | u64::from(difference) << 1);
+    let mut data = (bits << (64 - 10 * count)).to_be_bytes().to_vec();
+    let blocks = usize::from(width.div_ceil(8)) * usize::from(height.div_ceil(8)) * samples.len();
+    data.resize((3 * blocks + 7 * samples.len()).div_ceil(8), 0);
+
+    let quantisation = segment(0xdb, &[&[0][..], &[8; 64]].concat());
+    let (tables, end) = (segment(0xc4, &[differences, ends].concat()), vec![0xff, 0xd9]);
+    let start = [&[0xff, 0xd8], segments].concat();
+    [start, quantisation, segment(0xc0, &frame), tables, segment(0xda, &scan), data, end].concat()
+}
+
+fn assert_colour(file: &JpegFile, expected: [u8; 3]) {
+    let picture = image::load_from_memory(&file.bytes).unwrap().into_rgb8();
+    let found = picture.get_pixel(file.width - 1, file.height - 1).0;
+    assert!((0..3).all(|at| found[at].abs_diff(expected[at]) <= 12), "{found:?}, {expected:?}");
+}
+
+/// The expected colours here and below are those of Little CMS, for CMYK with a SWOP profile.
+#[test]
+fn a_poster_in_cmyk_is_scaled_and_turned_and_looks_as_printed() {
+    let (a1, turned) = ([7_016, 9_933], &phone_photo()[2..49]);
+    let (samples, muted_blue) = ([51, 51, 204, 230], [82, 76, 130]);
+    let file = convert(&plain_jpeg(a1, &samples, turned), Full).unwrap();
+    assert_eq!((file.width, file.height), (1_200, 847));
+    assert_colour(&file, muted_blue);
+
+    let damaged_profile = b"\xff\xe2\0\x14ICC_PROFILE\0\x01\x01none";
+    let file = convert(&plain_jpeg([64, 64], &samples, damaged_profile), Full).unwrap();
+    assert_colour(&file, muted_blue);
+}
+
+#[test]
+fn the_colours_of_another_profile_become_those_of_srgb() {
+    let mut file = Vec::new();
+    let mut encoder = image::codecs::png::PngEncoder::new(&mut file);
+    encoder.set_icc_profile(moxcms::ColorProfile::new_adobe_rgb().encode().unwrap()).unwrap();
+    RgbImage::from_pixel(8, 8, Rgb([110, 160, 90])).write_with_encoder(encoder).unwrap();
+    assert_colour(&convert(&file, Full).unwrap(), [79, 161, 85]);
+}
+
+#[test]
+fn a_png_file_for_print_is_read_by_rows() {
+    let (mut file, row) = (Vec::new(), [[0x00; 310].as_slice(), &[0xff; 311]].concat());
+    let mut encoder = png::Encoder::new(&mut file, 4_961, 5_200);
+    encoder.set_depth(png::BitDepth::One);
+    encoder.write_header().unwrap().write_image_data(&row.repeat(5_200)).unwrap();
+
+    let poster = convert(&file, Full).unwrap();
+    assert_eq!((poster.width, poster.height), (1_146, 1_200));
+    assert!(!is_white(&poster, 560, 1_199) && is_white(&poster, 590, 1_199));
+    assert!(convert(&file[..file.len() / 50], Full).is_err());
+}
+
 #[test]
 fn transparent_pixels_become_white() {
     let file = save(RgbaImage::new(8, 8).into(), ImageFormat::Png);
@@ -106,7 +176,10 @@ fn a_refusal_names_its_cause() {
     let cut = |file: Vec<u8>| file[..file.len() - 30].to_vec();
     let mut huge = halves(8, 8, ImageFormat::Jpeg);
     let frame = find(&huge, &[0xff, 0xc0]).unwrap();
-    huge[frame + 5..frame + 9].copy_from_slice(&[0x27, 0x10, 0x27, 0x10]);
+    huge[frame + 5..frame + 9].copy_from_slice(&[0x4e, 0x20, 0x27, 0x10]);
+    let mut progressive = huge.clone();
+    progressive[frame + 1] = 0xc2;
+    progressive[frame + 5..frame + 7].copy_from_slice(&[0x27, 0x10]);
     let mut damaged = halves(64, 64, ImageFormat::Png);
     damaged[19] += 1;
     // A picture of one pixel, and then this chunk.
@@ -127,7 +200,9 @@ fn a_refusal_names_its_cause() {
         (cut(halves(64, 64, ImageFormat::Png)), "copy the file again"),
         (cut(halves(64, 64, ImageFormat::WebP)), "is cut off"),
         (damaged, "is damaged"),
-        (huge, "has 10000 × 10000 pixels, and may have 25 million"),
+        (huge, "has 10000 × 20000 pixels, and may have 150 million"),
+        (progressive, "needs too much memory"),
+        (webp(b"VP8 \x0a\0\0\0\0\0\0\x9d\x01\x2a\0\x20\0\x20"), "needs too much memory"),
         (webp(b"EXIF\xfe\xff\xff\xff"), "is cut off"),
         (webp(b"VP8 \x0a\0\0\0\0\0\0\x9d\x01\x2a\xff\x3f\xff\x3f"), "has 16383 × 16383 pixels"),
         (webp(b"ANMF\0\0\0\0"), "is an animation"),

@@ -1,11 +1,12 @@
 //! The languages of a shop: the built-in ones with the seller's changes, and the choice among them.
 
+use arc_swap::ArcSwap;
 use fluent_bundle::FluentResource;
 use fluent_bundle::concurrent::FluentBundle;
 use http::HeaderMap;
 use http::header::ACCEPT_LANGUAGE;
 use std::borrow::Cow;
-use std::sync::{LazyLock, OnceLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 
 use super::built_in::{BUILT_IN, BuiltInTexts};
 use super::text_file::TextFile;
@@ -40,9 +41,9 @@ pub enum LanguageError {
 /// All languages of a shop.
 #[doc(hidden)]
 pub struct ShopLanguages {
-    /// The offered ones come first, in the seller's order.
     pub(super) all: Vec<PageLanguage>,
-    offered_count: usize,
+    /// Indexes into `all`, in the seller's order. Never empty.
+    offered: ArcSwap<Vec<usize>>,
     /// Texts of the seller that are missing or not used.
     pub warnings: Vec<String>,
 }
@@ -50,7 +51,7 @@ pub struct ShopLanguages {
 impl ShopLanguages {
     fn built_in() -> Self {
         let all: Vec<_> = BUILT_IN.iter().map(unchanged_language).collect();
-        Self { offered_count: all.len(), all, warnings: Vec::new() }
+        Self { offered: ArcSwap::from_pointee((0..all.len()).collect()), all, warnings: Vec::new() }
     }
 
     /// Applies the seller's files. If `offered` is empty, buyers get all languages.
@@ -70,10 +71,20 @@ impl ShopLanguages {
         if let Some(tag) = offered.iter().find(|tag| !known.contains(&tag.as_str())) {
             return Err(LanguageError::Unknown { tag: tag.clone(), known: known.join(", ") });
         }
-        let place = |language: &PageLanguage| offered.iter().position(|tag| *tag == language.tag);
-        all.sort_by_key(|language| place(language).unwrap_or(usize::MAX));
-        let offered_count = all.partition_point(|it| offered.is_empty() || place(it).is_some());
-        Ok(Self { all, offered_count, warnings })
+        let languages = Self { all, offered: ArcSwap::default(), warnings };
+        languages.offer(offered);
+        Ok(languages)
+    }
+
+    /// Changes the languages that buyers can choose. Skips unknown tags; without any, offers all.
+    pub fn offer(&self, tags: &[String]) {
+        let place = |index: &usize| tags.iter().position(|tag| *tag == self.all[*index].tag);
+        let mut offered = Vec::from_iter(0..self.all.len());
+        if offered.iter().any(|index| place(index).is_some()) {
+            offered.retain(|index| place(index).is_some());
+            offered.sort_by_key(place);
+        }
+        self.offered.store(Arc::new(offered));
     }
 
     /// Makes these the languages of the process, which has one seller. Only the first call counts.
@@ -86,13 +97,15 @@ impl ShopLanguages {
         INSTALLED.get().unwrap_or_else(|| LazyLock::force(&UNCHANGED))
     }
 
-    pub(super) fn offered(&self) -> &[PageLanguage] {
-        &self.all[..self.offered_count]
+    pub(super) fn offered(&self) -> Vec<&PageLanguage> {
+        self.offered.load().iter().map(|index| &self.all[*index]).collect()
     }
 
     /// Like [`PageLanguage::accepted`], but also chooses a language that buyers are not offered.
     pub fn for_operator(&self, headers: &HeaderMap) -> &PageLanguage {
-        negotiate(&self.all, headers)
+        let mut languages = self.offered();
+        languages.extend(&self.all);
+        negotiate(&languages, headers)
     }
 }
 
@@ -171,11 +184,11 @@ fn is_canonical(tag: &str) -> bool {
 
 /// The best language by `Accept-Language` (RFC 9110, 12.5.4), or else the first.
 pub(super) fn negotiate<'a>(
-    languages: &'a [PageLanguage],
+    languages: &[&'a PageLanguage],
     headers: &HeaderMap,
 ) -> &'a PageLanguage {
     let accepted = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
-    let mut best = (0.0_f32, &languages[0]);
+    let mut best = (0.0_f32, languages[0]);
     for entry in accepted.unwrap_or_default().split(',') {
         let (tag, weight) = entry.split_once(';').unwrap_or((entry, "1"));
         let quality: f32 = weight.trim().trim_start_matches(['q', 'Q', '=']).parse().unwrap_or(0.0);
@@ -188,7 +201,7 @@ pub(super) fn negotiate<'a>(
     best.1
 }
 
-fn find_closest<'a>(languages: &'a [PageLanguage], tag: &str) -> Option<&'a PageLanguage> {
+fn find_closest<'a>(languages: &[&'a PageLanguage], tag: &str) -> Option<&'a PageLanguage> {
     let primary = primary_tag(tag);
     let has = |subtag: &str| tag.split('-').any(|part| part.eq_ignore_ascii_case(subtag));
     // For Chinese, browsers name the country instead of the script.
@@ -199,7 +212,7 @@ fn find_closest<'a>(languages: &'a [PageLanguage], tag: &str) -> Option<&'a Page
     };
     let exact = |wanted: &str| languages.iter().find(|it| it.tag.eq_ignore_ascii_case(wanted));
     let related = || languages.iter().find(|it| primary_tag(&it.tag).eq_ignore_ascii_case(primary));
-    exact(tag).or_else(|| exact(general)).or_else(related)
+    exact(tag).or_else(|| exact(general)).or_else(related).copied()
 }
 
 #[cfg(test)]
@@ -232,9 +245,14 @@ mod tests {
             ("zh-TW", "zh-Hant"),
             ("zh-CN", "zh-Hans"),
         ] {
-            assert_eq!(negotiate(shop.offered(), &asking(asked)).tag, expected, "{asked}");
+            assert_eq!(negotiate(&shop.offered(), &asking(asked)).tag, expected, "{asked}");
         }
         assert_eq!(shop.for_operator(&asking("en")).tag, "en");
+
+        shop.offer(&["ja", "xx", "fr", "ja"].map(str::to_owned));
+        assert_eq!(Vec::from_iter(shop.offered().iter().map(|it| it.tag.as_str())), ["ja", "fr"]);
+        shop.offer(&["xx".to_owned()]);
+        assert_eq!((shop.offered().len(), shop.offered()[0].tag.as_str()), (10, "en"));
     }
 
     #[test]
@@ -262,7 +280,7 @@ mod tests {
         let source = "language-name = Русский\n\
             left-days = { $days ->\n [one] день\n [few] дня\n *[many] дней\n }";
         let shop = offer("ru", &[files("ru", source)]).unwrap();
-        let russian = &shop.all[0];
+        let russian = shop.offered()[0];
         let days = [21_u64, 3, 5].map(|days| russian.fill("left-days", [("days", days.into())]).0);
         assert_eq!(days, ["день", "дня", "дней"]);
         assert_eq!(russian.fill("tickets", [("quantity", 21_u64.into())]).0, "21 tickets");

@@ -61,4 +61,5 @@ pick-most = Mehr Plätze sind in einer Bestellung nicht möglich.
 pick-closed = Andere warten auf Tickets. Deshalb lassen sich manche Plätze gerade nicht wählen.
 pick-unfit = Die gewählten Plätze passen nicht zu Ihren Tickets. Bitte wählen Sie noch einmal.
 pick-too-often = Sie können die Plätze dieser Bestellung nicht noch einmal ändern.
+mail-reseated = Ihre Plätze haben sich geändert
 pick-failed = Wir konnten die gewählten Plätze nicht reservieren. Versuchen Sie es erneut oder wählen Sie andere.

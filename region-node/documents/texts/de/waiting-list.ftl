@@ -47,5 +47,6 @@ list-too-many = Das überschreitet ein Ticketlimit. Von Ihnen oder mit Ihrem Cod
 list-too-often = Wir haben schon mehrere E-Mails gesendet. Nutzen Sie den Link in der letzten, oder versuchen Sie es in einigen Stunden erneut
 list-mail-ignore = Wenn Sie das nicht angefordert haben, ignorieren Sie diese E-Mail.
 list-mail-cancelled = Deshalb können wir Ihnen keine Tickets über die Warteliste anbieten. Sie müssen nichts tun.
+list-mail-why = Sie erhalten diese E-Mail, weil Sie auf der Warteliste stehen. Sie ist weder ein Ticket noch ein Angebot.
 list-mail-turn = Sie sind auf der Warteliste an der Reihe.
 list-mail-link = Mit diesem Link erhalten Sie die Tickets auf jedem Gerät. Geben Sie ihn nicht weiter.

@@ -47,5 +47,6 @@ list-too-many = This is over a ticket limit. Tickets that you or your code have 
 list-too-often = We have sent several e-mails already. Use the link in the latest one, or try again in a few hours
 list-mail-ignore = If you did not ask for this, ignore this e-mail.
 list-mail-cancelled = So we cannot offer you tickets from its waiting list. You need not do anything.
+list-mail-why = You get this e-mail because you are on the waiting list. It is not a ticket or an offer.
 list-mail-turn = It is your turn on the waiting list.
 list-mail-link = This link gets the tickets on any device, so keep it to yourself.

@@ -47,5 +47,6 @@ list-too-many = Esto supera el límite de entradas. También cuentan las comprad
 list-too-often = Ya hemos enviado varios correos. Use el enlace del último o inténtelo dentro de unas horas
 list-mail-ignore = Si no lo ha solicitado, ignore este correo.
 list-mail-cancelled = Por eso no podemos ofrecer entradas a la lista de espera. No hace falta hacer nada.
+list-mail-why = Recibe este correo porque está en la lista de espera. No es una entrada ni una oferta.
 list-mail-turn = Ha llegado su turno en la lista de espera.
 list-mail-link = Este enlace permite conseguir las entradas en cualquier dispositivo; no lo comparta.

@@ -47,5 +47,6 @@ list-too-many = Cela dépasse la limite de billets. Ceux achetés par vous ou av
 list-too-often = Nous avons déjà envoyé plusieurs e-mails. Utilisez le lien du dernier, ou réessayez dans quelques heures
 list-mail-ignore = Si vous n’avez rien demandé, ignorez cet e-mail.
 list-mail-cancelled = Nous ne pouvons donc pas vous proposer de billets par la liste d’attente. Vous n’avez rien à faire.
+list-mail-why = Vous recevez cet e-mail parce que vous êtes sur la liste d’attente. Ce n’est ni un billet ni une offre.
 list-mail-turn = C’est votre tour sur la liste d’attente.
 list-mail-link = Ce lien permet d’obtenir les billets sur tout appareil : ne le partagez pas.

@@ -47,5 +47,6 @@ list-too-many = Isso passa do limite de ingressos. Os comprados por você ou com
 list-too-often = Já enviamos vários e-mails. Use o link do último ou tente de novo em algumas horas
 list-mail-ignore = Se você não pediu isso, ignore este e-mail.
 list-mail-cancelled = Por isso, não podemos oferecer ingressos pela lista de espera. Você não precisa fazer nada.
+list-mail-why = Você recebe este e-mail porque está na lista de espera. Ele não é um ingresso nem uma oferta.
 list-mail-turn = Chegou a sua vez na lista de espera.
 list-mail-link = Este link permite obter os ingressos em qualquer aparelho; não o compartilhe.

@@ -47,5 +47,6 @@ list-too-many = 已超过限购数量。您本人或使用同一代码购买的�
 list-too-often = 我们已发送多封邮件。请使用最新邮件中的链接，或几小时后再试
 list-mail-ignore = 如非本人操作，请忽略此邮件。
 list-mail-cancelled = 因此无法再提供候补门票。无需进行任何操作。
+list-mail-why = 您收到这封邮件，是因为您在候补名单上。它不是门票，也不是购票邀请。
 list-mail-turn = 候补已轮到您。
 list-mail-link = 此链接可在任何设备上购票，请勿转发。

@@ -17,7 +17,7 @@ statements! {
         "join_discount_pkey(concert_id, user_hash)", "join_prices_pkey(concert_id, user_hash)",
     ] = "
 SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, r.reason, r.tier,
-       r.quantity, r.amount, r.lines, r.full_price, r.opened_prices, r.first_seat,
+       r.quantity, r.amount, r.lines, r.full_price, r.opened_prices, r.first_seat, r.changed_seats,
        r.intent IS NOT NULL AS has_payment,
        (extract(epoch FROM r.hold_expires_at) * 1000)::bigint AS hold_expires_at_ms,
        CASE WHEN r.pay_opens_at > now()
@@ -137,6 +137,9 @@ pub struct ReservationRow {
     pub quantity: u16,
     /// The seat of the first ticket, if tickets with seats were held.
     pub first_seat: Option<u32>,
+    /// The present seat of each ticket.
+    #[doc(hidden)]
+    pub seats: Vec<u32>,
     /// Price in minor currency units.
     pub amount: Option<u64>,
     /// The buyer's choice of prices.
@@ -176,6 +179,7 @@ impl ReservationRow {
             product: row.get::<_, Option<i16>>("tier").map(i16::unsigned_abs),
             quantity: row.small("quantity"),
             first_seat: row.seat("first_seat"),
+            seats: store::seat_maps::read_order_seats(row),
             amount: row.number_or_null("amount"),
             prices: ChosenPrices::read(row)?,
             hold_expires_at_ms: row.number_or_null("hold_expires_at_ms"),

@@ -220,6 +220,7 @@ fn read_departure(row: &Row) -> Result<ReservationRow, DbError> {
         product: None,
         quantity: row.small("quantity"),
         first_seat: None,
+        seats: Vec::new(),
         amount: None,
         prices: ChosenPrices::default(),
         hold_expires_at_ms: None,

@@ -8,6 +8,7 @@
 use arbiter_api::calls::RelayedCall;
 use arbiter_api::free_seats::FreeSeats;
 use arbiter_api::limits::{CALLS_WAIT_MS, REGION_BODY_MAX_BYTES, VITALS_WAIT_MS};
+use arbiter_api::team::{OfficeChanges, OfficeDigests};
 use arbiter_api::vitals::{VitalsBody, VitalsReply};
 use arbiter_api::{RegisterReply, SyncBody, SyncReply};
 use axum::body::{Body, to_bytes};
@@ -133,6 +134,16 @@ impl ArbiterClient {
     ) -> Result<VitalsReply, ArbiterClientError> {
         self.post("vitals", body, Duration::from_millis(VITALS_WAIT_MS) + limits::RESPONSE_TIMEOUT)
             .await
+    }
+
+    /// Waits until the team or the shop's settings differ from those with these digests.
+    #[doc(hidden)]
+    pub async fn wait_for_office_changes(
+        &mut self,
+        known: &OfficeDigests,
+    ) -> Result<OfficeChanges, ArbiterClientError> {
+        let wait = Duration::from_millis(arbiter_api::limits::OFFICE_WAIT_MS);
+        self.post("office", known, wait + limits::RESPONSE_TIMEOUT).await
     }
 
     /// Waits for calls of the console.

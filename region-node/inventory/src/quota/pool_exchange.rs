@@ -95,7 +95,7 @@ impl PoolExchange {
         let state = self.read_counters().await?;
         let mut demands = self.demand_meter.measure(services, catalog, &self.reported).await?;
         staff_demand::add_to(&self.db, &mut demands).await?;
-        if self.reported.has_seat_choice() {
+        if self.reported.has_any_seats() {
             seat_wishes::add_to(&self.db, &mut demands).await?;
         }
         self.complete_at = self.ledger.full_sweep_at.filter(|_| demands.is_empty());

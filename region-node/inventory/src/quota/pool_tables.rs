@@ -99,9 +99,9 @@ impl ReportedPools {
         }
     }
 
-    /// Whether any pool with a grant has seat choice.
-    pub(super) fn has_seat_choice(&self) -> bool {
-        !self.taken.is_empty()
+    /// Whether any pool with a grant has seats.
+    pub(super) fn has_any_seats(&self) -> bool {
+        !self.returning.is_empty()
     }
 
     /// Whether the latest read has changed a pool with seat choice in which nobody waits.
@@ -328,9 +328,9 @@ mod tests {
         }
 
         reported.store_taken(&BTreeSet::new(), &BTreeMap::new());
-        assert!(reported.has_seat_choice(), "the concert was not read");
+        assert!(!reported.taken.is_empty(), "the concert was not read");
         reported.store_taken(&read, &BTreeMap::new());
-        assert!(!reported.has_seat_choice());
+        assert!(reported.taken.is_empty());
     }
 
     fn grant(pool: &str) -> SliceGrant {

@@ -8,18 +8,19 @@ use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
 
 statements! {
-    /// Oldest first. A hold that moves within its row needs only the seats that it lacks.
+    /// Oldest first. A hold that moves within its row needs only the seats that it lacks. A sold
+    /// order wishes for the seats that staff have chosen.
     OPEN_WISHES finds ["reservation_wish(wish_until)"] = "
 WITH wishing AS MATERIALIZED (
-    SELECT concert_id, tier, state, quantity, first_seat, wished_seat, wish_until
+    SELECT concert_id, tier, state, quantity, first_seat, wished_seat, wished_seats, wish_until
     FROM reservation WHERE wish_until > now() ORDER BY wish_until
 )
-SELECT multirange(seat_run(wished_seat, quantity)) - multirange(seat_run(first_seat, quantity))
-           AS seats,
+SELECT coalesce(wished_seats, multirange(seat_run(wished_seat, quantity))
+                              - multirange(seat_run(first_seat, quantity))) AS seats,
        (SELECT concert FROM concert c WHERE c.concert_id = w.concert_id) || '/'
            || (SELECT name FROM tier t WHERE t.concert_id = w.concert_id AND t.tier = w.tier)
            AS pool
-FROM wishing w WHERE state = 'held' ORDER BY wish_until";
+FROM wishing w WHERE state = 'held' OR wished_seats IS NOT NULL ORDER BY wish_until";
 }
 
 /// Adds the open wishes to the demand of the queues.
@@ -30,8 +31,9 @@ pub(super) async fn add_to(
     for row in db.query(OPEN_WISHES.sql, &[]).await? {
         let name: Option<&str> = row.get("pool");
         let Some(pool) = name.and_then(|name| name.parse::<PoolId>().ok()) else { continue };
-        let wish = row.seats("seats")?.unwrap_or_default();
-        add_wish(&mut demands.entry(pool).or_default().wishes, wish);
+        for run in row.seats("seats")?.unwrap_or_default().runs() {
+            add_wish(&mut demands.entry(pool).or_default().wishes, SeatSet::from(*run));
+        }
     }
     Ok(())
 }

@@ -5,7 +5,7 @@
 
 use common::http::Refusal;
 use deadpool_postgres::Transaction;
-use region_api::wire::{AddressChange, OrderChanged, SoldTicket, VoidRequest};
+use region_api::wire::{AddressChange, OrderChanged, RecordedChange, SoldTicket, VoidRequest};
 use region_api::{Code, EmailAddress, InvalidField};
 use serde_json::{Value, json};
 use store::concerts::concert_lock::{FencingToken, check_may_write, record_operator_action};
@@ -45,7 +45,8 @@ SELECT EXISTS (
 INSERT INTO notification (notification_id, channel, event, concert_id, entry)
 VALUES ($3, 'mail', 'order.paid', $1, $2)";
 
-    /// Another address also ends the link to the invoices that outlasts a deleted contact.
+    /// Another address also ends the link to the invoices that outlasts a deleted contact. `$7` is
+    /// the record of the change.
     SET_CONTACT finds ["invoice_recipient_user(user_hash)"] = "
 WITH ended AS (
     DELETE FROM invoice_recipient WHERE user_hash = $3 AND concert_id = $1 AND entry = $2
@@ -53,10 +54,11 @@ WITH ended AS (
 ), words_due AS (
     INSERT INTO summary_due (concert_id, entry) VALUES ($1, $2)
 )
-INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
-VALUES ($1, $2, $3, $4, $5, $6, '')
+INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language, changes)
+VALUES ($1, $2, $3, $4, $5, $6, '', jsonb_build_object(extract(epoch FROM now())::text, $7::jsonb))
 ON CONFLICT (concert_id, entry, user_hash) DO UPDATE
-SET name = excluded.name, email = excluded.email, links_used_until = NULL";
+SET name = excluded.name, email = excluded.email, links_used_until = NULL,
+    changes = coalesce(contact.changes, '{}') || excluded.changes";
 
     /// A transfer to the buyer `$2`, so that doors and copies learn of it in the same way.
     REPLACE_CODES finds ["ticket_pkey(ticket_id)"] = "
@@ -155,8 +157,10 @@ impl OrderEditor<'_> {
         if is_same || self.is_repeated(&tx, change.request_id).await? {
             return Ok(OrderChanged::default());
         }
-        let sql = SET_CONTACT.sql;
-        execute(&tx, sql, &[&concert_id, entry, user_hash, reservation, name, &email]).await?;
+        let (sql, record) =
+            (SET_CONTACT.sql, record_of([(&former_name, name), (&former_email, email)]));
+        execute(&tx, sql, &[&concert_id, entry, user_hash, reservation, name, &email, &record])
+            .await?;
 
         let mut done = OrderChanged { changed: true, ..OrderChanged::default() };
         if !email.eq_ignore_ascii_case(&former_email) {
@@ -209,7 +213,10 @@ impl OrderEditor<'_> {
         Ok(self.commit(tx, "print tickets", json!({})).await?)
     }
 
-    async fn lock(&self, tx: &Transaction<'_>) -> Result<Vec<LockedTicket>, OrderChangeError> {
+    pub(super) async fn lock(
+        &self,
+        tx: &Transaction<'_>,
+    ) -> Result<Vec<LockedTicket>, OrderChangeError> {
         if self.order.is_inherited {
             return Err(OrderChangeError::Inherited);
         }
@@ -226,13 +233,20 @@ impl OrderEditor<'_> {
         Ok(rows.iter().map(LockedTicket::read).collect())
     }
 
-    async fn is_repeated(&self, tx: &Transaction<'_>, id: Option<Uuid>) -> Result<bool, DbError> {
+    pub(super) async fn is_repeated(
+        &self,
+        tx: &Transaction<'_>,
+        id: Option<Uuid>,
+    ) -> Result<bool, DbError> {
         let (concert_id, entry) = (self.order.concert_id, self.order.first().entry);
         let row = query_one(tx, IS_REPEATED.sql, &[&concert_id, &entry, &id]).await?;
         Ok(row.get("is_repeated"))
     }
 
-    async fn load_contact(&self, tx: &Transaction<'_>) -> Result<Option<OrderContact>, DbError> {
+    pub(super) async fn load_contact(
+        &self,
+        tx: &Transaction<'_>,
+    ) -> Result<Option<OrderContact>, DbError> {
         let concert_id = self.order.concert_id;
         let SoldTicket { entry, user_hash, .. } = self.order.first();
         let row = query_opt(tx, ORDER_CONTACT.sql, &[&concert_id, entry, user_hash]).await?;
@@ -257,7 +271,7 @@ impl OrderEditor<'_> {
     }
 
     /// Commits with an entry in the audit log.
-    async fn commit(
+    pub(super) async fn commit(
         &self,
         tx: Transaction<'_>,
         action: &str,
@@ -268,6 +282,16 @@ impl OrderEditor<'_> {
         record_operator_action(&tx, self.operator, action, &details).await?;
         Ok(tx.commit().await?)
     }
+}
+
+/// The former and the new values of those fields that differ.
+fn record_of(fields: [(&str, &str); 2]) -> Value {
+    let (from, to): (Vec<_>, Vec<_>) = fields.into_iter().filter(|(from, to)| from != to).unzip();
+    let join = |mut values: Vec<&str>| {
+        values.retain(|value| !value.is_empty());
+        values.join(", ")
+    };
+    json!(RecordedChange { from: join(from), to: join(to) })
 }
 
 /// The chosen tickets among those that are not void for good.

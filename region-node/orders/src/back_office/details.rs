@@ -5,12 +5,14 @@ use inventory::catalog::concert_view::ConcertView;
 use region_api::export::ExportedState;
 use region_api::wire::{
     Concert, ConcertState, Invoice, OrderDetails, OrderMail, OrderedTicket, PaidOrderState,
-    SoldTicket, StaffAction, TicketStatus,
+    RecordedChange, SoldTicket, StaffAction, TicketStatus,
 };
 use region_api::{ConcertName, Money, OrderNumber, RegionName, Timestamp};
+use serde_json::Value;
 use store::db::statements::statements;
 use store::db::{Db, DbError};
 use time::OffsetDateTime;
+use tokio_postgres::Row;
 use tokio_postgres::types::Json;
 use uuid::Uuid;
 
@@ -53,10 +55,17 @@ SELECT created_at, event, state FROM notification
 WHERE concert_id = $1 AND entry = $2 AND channel = 'mail' AND state <> 'obsolete'
 ORDER BY created_at DESC LIMIT $3";
 
-    ORDER_ACTIONS finds [] returns StaffActionRow {
+    /// `$4` is the buyer. An amount is a number, or has a currency.
+    ORDER_ACTIONS finds ["contact_pkey(concert_id, entry, user_hash)"] returns StaffActionRow {
         at: OffsetDateTime, operator: String, action: String, reason: Option<String>,
+        amount: Option<i64>, tickets: Option<Value>, change: Option<Json<RecordedChange>>,
     } = "
-SELECT at, operator, action, details ->> 'reason' AS reason FROM operator_action
+SELECT at, operator, action, details ->> 'reason' AS reason, details -> 'tickets' AS tickets,
+       coalesce(details -> 'amount' ->> 'amount', details ->> 'amount')::bigint AS amount,
+       coalesce(details -> 'change', (
+           SELECT changes FROM contact WHERE concert_id = $1 AND entry = $2 AND user_hash = $4
+       ) -> extract(epoch FROM at)::text) AS change
+FROM operator_action
 WHERE details ? 'entry' AND details -> 'concert_id' = to_jsonb($1::integer)
     AND details -> 'entry' = to_jsonb($2::bigint)
 ORDER BY at DESC LIMIT $3";
@@ -159,14 +168,30 @@ impl StaffOrder {
             let at = Timestamp::from_datetime(created_at);
             details.mails.push(OrderMail { at, event, state });
         }
-        for row in db.query(ORDER_ACTIONS.sql, &[&concert_id, &entry, &most]).await?.iter().rev() {
-            let StaffActionRow { at, operator, action, reason } = StaffActionRow::read(row);
-            let at = Timestamp::from_datetime(at);
-            details.actions.push(StaffAction { at, operator, action, reason });
-        }
+        let user = self.first().user_hash;
+        let rows = db.query(ORDER_ACTIONS.sql, &[&concert_id, &entry, &most, &user]).await?;
+        details.actions.extend(rows.iter().rev().map(|row| self.read_action(row)));
         let name = details.concert.clone();
         details.history = order_history::load_by_number(db, name, &self.number).await?;
         Ok(details)
+    }
+
+    fn read_action(&self, row: &Row) -> StaffAction {
+        let StaffActionRow { at, operator, action, reason, amount, tickets, change } =
+            StaffActionRow::read(row);
+        // A sale has only the count of its tickets.
+        let ids: Vec<Uuid> =
+            tickets.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default();
+        let named = self.tickets.iter().filter(|ticket| ids.contains(&ticket.ticket_id));
+        StaffAction {
+            at: Timestamp::from_datetime(at),
+            operator,
+            action,
+            reason,
+            amount: amount.map(|amount| Money { amount, currency: self.first().currency }),
+            ticket_numbers: named.map(|ticket| ticket.number).collect(),
+            change: change.map(|Json(change)| change),
+        }
     }
 
     /// The part of the details that the tickets have.
@@ -205,6 +230,7 @@ impl StaffOrder {
             concert: first.concert.clone(),
             concert_title: concert.title.clone(),
             time_zone: concert.time_zone.clone(),
+            tier: Some(first.tier.clone()),
             tier_title: tier.map_or_else(|| first.tier.to_string(), |tier| tier.title.clone()),
             sold_at: first.issued_at,
             state: PaidOrderState::of(tickets.len(), refunded, disputed > 0),
@@ -221,6 +247,8 @@ impl StaffOrder {
             mails: Vec::new(),
             actions: Vec::new(),
             history: None,
+            user_hash: Some(first.user_hash),
+            may_undo: false,
         }
     }
 }

@@ -2,4 +2,8 @@
 
 pub mod changes;
 pub mod details;
+pub mod guest_attempts;
+pub mod other_seats;
 pub mod search;
+#[doc(hidden)]
+pub mod till;

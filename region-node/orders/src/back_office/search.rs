@@ -1,6 +1,7 @@
 //! Lists and finds the paid orders of this region, and those that it has inherited.
 
 use region_api::order_link::find_reservation_id;
+use region_api::search_text::fold;
 use region_api::wire::{ListedOrder, OrderCursor, OrderList, OrderSearch, PaidOrderState};
 use region_api::{
     ConcertName, Currency, EmailAddress, Money, OrderNumber, RegionName, ReservationId, Timestamp,
@@ -14,7 +15,7 @@ use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
 use crate::history::console::find_reservations;
-use crate::limits::NAME_MATCHES_COUNTED_MAX;
+use crate::limits::{NAME_MATCHES_COUNTED_MAX, PASTED_NUMBERS_MAX};
 use crate::name_words;
 
 /// The newest `$6` rows of `s` before the cursor `$2` to `$5`. `$1` is their concert, or NULL.
@@ -37,14 +38,25 @@ statements! {
 
     /// The array keeps the concert in the sort order, which only the concert's index has.
     /// `$7` is a kind of orders, or NULL.
-    OF_CONCERT finds ["order_summary_concert(concert_id, sold_at)"] returns SummaryRow = concat!("
+    OF_CONCERT finds [
+        "order_summary_concert(concert_id, sold_at)", "reservation_pkey(concert_id, entry)",
+        "contact_pkey(concert_id, entry, user_hash)",
+    ] returns SummaryRow = concat!("
 SELECT * FROM (
-    SELECT * FROM order_summary
+    SELECT * FROM order_summary o
     WHERE concert_id = ANY (ARRAY[$1::integer]) AND sold_at <= $2
         AND ((sold_at, region COLLATE \"C\", concert_id, entry) < ($2, $3, $4, $5)) IS TRUE
         AND CASE $7::text WHEN 'guests' THEN paid_by = 'guest' WHEN 'disputed' THEN disputed > 0
             WHEN 'box-office' THEN paid_by IN ('cash', 'terminal')
-            WHEN 'refunded' THEN refunded_tickets > 0 OR refunded > 0 ELSE true END
+            WHEN 'refunded' THEN refunded_tickets > 0 OR refunded > 0
+            WHEN 'no-address' THEN coalesce((
+                SELECT (r.state = 'sold' OR r.reason IN ('concert_cancelled', 'day_cancelled'))
+                    IS TRUE AND coalesce((
+                        SELECT email FROM contact k WHERE k.concert_id = r.concert_id
+                            AND k.entry = r.entry AND k.user_hash = r.user_hash), '') = ''
+                FROM reservation r WHERE r.concert_id = o.concert_id AND r.entry = o.entry
+                    AND o.copied_user IS NULL
+            ), refunded_tickets < tickets) ELSE true END
     ORDER BY concert_id DESC, sold_at DESC FETCH FIRST ($6) ROWS WITH TIES
 ) s", newest!());
 
@@ -84,22 +96,37 @@ SELECT * FROM (
     OFFSET 0
 ) s", newest!());
 
+    /// The orders of which a ticket was given to the address `$7`.
+    BY_OWNER finds [
+        "owner_contact_email(lower(email))", "ticket_pkey(ticket_id)",
+        "order_summary_pkey(entry, concert_id)",
+    ] returns SummaryRow = concat!("
+SELECT * FROM (
+    SELECT s.* FROM (
+        SELECT DISTINCT concert_id, (SELECT entry FROM ticket t WHERE t.ticket_id = n.ticket_id)
+        FROM owner_contact n WHERE lower(email) = lower($7)
+    ) k CROSS JOIN LATERAL (
+        SELECT * FROM order_summary s WHERE s.entry = k.entry AND s.concert_id = k.concert_id
+        ORDER BY s.region OFFSET 0
+    ) s WHERE s.copied_user IS NULL OFFSET 0
+) s", newest!());
+
     /// The beginning in `$1` with the fewest words, of which it counts at most `$2`.
-    RAREST_WORD finds ["contact_word_start(word)"] = "
+    RAREST_WORD finds ["order_word_start(word)"] = "
 SELECT typed FROM unnest($1::text[]) typed ORDER BY (
     SELECT count(*) FROM (
-        SELECT FROM contact_word WHERE word >= typed AND word < typed || chr(1114111)
+        SELECT FROM order_word WHERE word >= typed AND word < typed || chr(1114111)
         ORDER BY word LIMIT $2) w
 ), length(typed) DESC LIMIT 1";
 
     /// `$7` begins a word, and `$8` has a pattern for each typed word. Of several such words in one
-    /// name, only the first counts.
+    /// order, only the first counts.
     BY_NAME finds [
-        "contact_word_start(word)", "order_summary_pkey(entry, concert_id)",
+        "order_word_start(word)", "order_summary_pkey(entry, concert_id)",
     ] returns SummaryRow = concat!("
 SELECT s.* FROM (
     SELECT * FROM (
-        SELECT concert_id, entry, sold_at, (SELECT region FROM region) FROM contact_word
+        SELECT concert_id, entry, sold_at, (SELECT region FROM region) FROM order_word
         WHERE word >= $7 AND word < $7 || chr(1114111) AND all_words LIKE ALL ($8::text[])
             AND strpos(all_words, ' ' || $7) = strpos(all_words, ' ' || word)
         ORDER BY word OFFSET 0
@@ -157,14 +184,56 @@ pub async fn find(db: &Db, region: &RegionName, asked: &OrderSearch) -> Result<O
     let after = asked.after.clone().unwrap_or(start);
     // One more order shows whether a next page exists.
     let page = OrderPageQuery { db, concert_id, after, rows: i64::from(asked.page_size()) + 1 };
+    let mut is_similar = false;
     let rows = match asked.search.trim() {
         "" if concert_id.is_some() => page.run(OF_CONCERT.sql, &[&asked.only]).await?,
         "" => page.run(ALL_ORDERS.sql, &[]).await?,
-        text => page.search(region, text).await?,
+        text => match find_address(text) {
+            None => page.search(region, text).await?,
+            Some((user, domain)) if user.is_empty() => {
+                page.search_words(&[name_words::domain_word(&domain)]).await?
+            }
+            Some((user, domain)) => {
+                let exact = page.search_address(&format!("{user}@{domain}")).await?;
+                is_similar = exact.is_empty();
+                if is_similar { page.search_words(&name_words::split(&user)).await? } else { exact }
+            }
+        },
     };
 
     let orders = add_texts(db, &rows).await?;
-    Ok(OrderList::merge(vec![OrderList { orders, next: None, is_behind }], asked.page_size()))
+    let list = OrderList { orders, next: None, is_behind, is_similar };
+    Ok(OrderList::merge(vec![list], asked.page_size()))
+}
+
+/// The parts before and after the `@` of an e-mail address in a text. Either may be empty.
+fn find_address(text: &str) -> Option<(String, String)> {
+    let whole = EmailAddress::search_text(text).replace('＠', "@");
+    let mut parts = whole.split(|it: char| it.is_whitespace() || "<>()[]\",;:“”„«»".contains(it));
+    let part = parts.find(|part| part.contains('@'))?.trim_matches(['.', '\'', '‘', '’']);
+    let address = EmailAddress::search_text(part);
+    address.split_once('@').map(|(user, domain)| (user.to_owned(), domain.to_owned()))
+}
+
+/// The text, and the numbers that it may be: after a label, in quotes, with other dashes, or with
+/// spaces for its hyphens. The id of a payment keeps its capitals.
+fn pasted_numbers(text: &str) -> Vec<String> {
+    let trim = |part: &str| part.trim_matches(|it: char| !it.is_alphanumeric()).to_owned();
+    let folded = fold(text);
+    let joined = Vec::from_iter(folded.split([' ', '-']).filter(|it| !it.is_empty())).join("-");
+    let parts = text.split([' ', ':', '#', '：']).map(|part| match part.contains('_') {
+        true => trim(part),
+        false => trim(&fold(part)),
+    });
+
+    let mut numbers = vec![text.to_owned()];
+    for number in [trim(&joined)].into_iter().chain(parts) {
+        let is_number = number.contains(['-', '_']) && number.contains(char::is_numeric);
+        if is_number && !numbers.contains(&number) && numbers.len() < PASTED_NUMBERS_MAX {
+            numbers.push(number);
+        }
+    }
+    numbers
 }
 
 /// The parameters that all searches share.
@@ -187,22 +256,44 @@ impl OrderPageQuery<'_> {
 
     /// Takes the text for a name if it is nothing else.
     async fn search(&self, own: &RegionName, text: &str) -> Result<Vec<Row>, DbError> {
-        if text.contains(['@', '＠']) {
-            return self.run(BY_ADDRESS.sql, &[&EmailAddress::search_text(text)]).await;
+        for number in pasted_numbers(text) {
+            if let Some(rows) = self.search_number(own, &number).await? {
+                return Ok(rows);
+            }
         }
+        self.search_words(&name_words::split(text)).await
+    }
+
+    async fn search_address(&self, address: &str) -> Result<Vec<Row>, DbError> {
+        let mut rows = self.run(BY_ADDRESS.sql, &[&address]).await?;
+        rows.extend(self.run(BY_OWNER.sql, &[&address]).await?);
+
+        // The buyer may have got a ticket back.
+        let key = |row: &Row| (row.get::<_, i32>("concert_id"), row.get::<_, i64>("entry"));
+        rows.sort_by_key(key);
+        rows.dedup_by_key(|row| key(row));
+        Ok(rows)
+    }
+
+    /// `None` if the text is no known number or id.
+    async fn search_number(
+        &self,
+        own: &RegionName,
+        text: &str,
+    ) -> Result<Option<Vec<Row>>, DbError> {
         if let Ok(number) = text.parse::<OrderNumber>() {
             let (entry, number) = (number.entry.to_i64(), number.to_string());
             let rows = self.run(BY_NUMBER.sql, &[&entry, &number]).await?;
             if !rows.is_empty() {
-                return Ok(rows);
+                return Ok(Some(rows));
             }
         }
-        if let Some(key) = find_reservation(self.db, own, text).await? {
-            let ReservationKey { concert, entry, region, user_hash } = key;
-            return self.run(BY_RESERVATION.sql, &[&concert, &entry, &region, &user_hash]).await;
-        }
+        let Some(key) = find_reservation(self.db, own, text).await? else { return Ok(None) };
+        let ReservationKey { concert, entry, region, user_hash } = key;
+        self.run(BY_RESERVATION.sql, &[&concert, &entry, &region, &user_hash]).await.map(Some)
+    }
 
-        let words = name_words::split(text);
+    async fn search_words(&self, words: &[String]) -> Result<Vec<Row>, DbError> {
         let row = self.db.query_opt(RAREST_WORD.sql, &[&words, &NAME_MATCHES_COUNTED_MAX]).await?;
         let Some(row) = row else { return Ok(Vec::new()) };
         let rarest: String = row.get("typed");
@@ -271,4 +362,36 @@ fn list_order(order: SummaryRow, texts: ListedTexts) -> Option<ListedOrder> {
         total: Money { amount: order.paid, currency: Currency::new(&order.currency).ok()? },
         paid_by: order.paid_by,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    #[test]
+    fn addresses_and_numbers_are_read_as_people_paste_them() {
+        for pasted in
+            ["Ann <ann@x.org>", "From: \"ann@x.org\".", "mailto:ann＠X.org", "(ann@x.org)"]
+        {
+            assert_eq!(find_address(pasted), Some(("ann".into(), "x.org".into())), "{pasted}");
+        }
+        for pasted in ["Order #EAST-3-1-57-KQXM.", "EAST 3 1 57 KQXM", "“EAST–3–1–57–KQXM”"]
+        {
+            assert!(pasted_numbers(pasted).contains(&"east-3-1-57-kqxm".to_owned()), "{pasted}");
+        }
+        assert!(pasted_numbers("Payment: pi_3Mtw,").contains(&"pi_3Mtw".to_owned()));
+        assert_eq!(pasted_numbers("Ann Lee-Kim"), ["Ann Lee-Kim"]);
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
+        #[test]
+        fn any_text_is_a_bounded_search(text in "[a1_@＠<>:. ü–-]{0,40}") {
+            prop_assert!(pasted_numbers(&text).len() <= PASTED_NUMBERS_MAX);
+            prop_assert_eq!(find_address(&text).is_some(), text.contains(['@', '＠']));
+        }
+    }
 }

@@ -1,9 +1,11 @@
-//! Books the sales, refunds, transfers and admissions that only the backup region's copies have.
+//! Books the sales, refunds, transfers, other seats and admissions that only the backup region's
+//! copies have.
 //!
 //! A missing order is sold like one with a late payment, and gets the ids of its copies, so that
 //! its codes stay valid. Invariant: a ticket only moves forward, because a copy may be the older.
 
 use super::holds::{self, RestoredHold};
+use crate::back_office::other_seats::{SeatChange, book_seats};
 use crate::payments::refunds::sql::part_refunds;
 use crate::payments::refunds::sql::reconcile::KNOWN_PAYMENT;
 use crate::payments::refunds::sql::ticket_refunds::{OrdersToRefund, RefundCause, refund_tickets};
@@ -25,10 +27,11 @@ statements! {
         "ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)",
     ] returns BookedTicket {
         ticket_id: Uuid, is_refunded: bool, is_voided: bool, transfers: Option<i32>,
-        used_at: Option<time::OffsetDateTime>, parts: Option<i32>,
+        used_at: Option<time::OffsetDateTime>, parts: Option<i32>, seat: Option<i32>,
+        seat_changes: Option<i32>,
     } = "
 SELECT ticket_id, refund_id IS NOT NULL AS is_refunded, voided_at IS NOT NULL AS is_voided,
-       transfers, used_at, (
+       transfers, used_at, seat, jsonb_array_length(former_seats) AS seat_changes, (
            SELECT jsonb_array_length(r.lines -> (t.number - 1) -> 'refunds') FROM reservation r
            WHERE r.concert_id = t.concert_id AND r.entry = t.entry) AS parts
 FROM ticket t WHERE ticket_id = ANY ($1::uuid[])";
@@ -87,6 +90,16 @@ impl BookedTicket {
             || copy.voided_at.is_some() && !self.is_voided
             || copy.transfers > self.transfers.map(i32::unsigned_abs)
             || parts_of(copy).len() > self.parts.unwrap_or(0) as usize
+            || self.next_seat(copy).is_some()
+    }
+
+    /// The latest change of the copy's seat, if it is the next one for this ticket.
+    fn next_seat(&self, copy: &SoldTicket) -> Option<SeatChange> {
+        let (&from, earlier) = copy.former_seats().split_last()?;
+        let is_next = earlier.len() == self.seat_changes.unwrap_or(0) as usize
+            && self.seat == Some(from.seat.cast_signed())
+            && !self.is_refunded;
+        is_next.then_some(SeatChange { ticket: copy.ticket_id, from, to: copy.seat? })
     }
 }
 
@@ -95,7 +108,8 @@ fn parts_of(copy: &SoldTicket) -> &[PartRefund] {
 }
 
 /// Books copies, one order in a transaction. They must be in the order of their sale, so that a
-/// seat is refunded before its next sale. `is_signed` tells whether this region has issued one.
+/// seat is refunded before its next sale. An order comes again, in a later call, for each change
+/// of its seats. `is_signed` tells whether this region has issued a copy.
 pub async fn restore_tickets(
     db: &Db,
     concert: ContinuedConcert,
@@ -125,7 +139,7 @@ pub async fn restore_tickets(
                 held = Some(holds::load(&quota).await?);
             }
             let is_sound = order.iter().map(|it| it.number).eq(1..=order[0].quantity)
-                && order.iter().all(is_signed);
+                && order.iter().all(|it| it.former_seats().is_empty() && is_signed(it));
             let held = held.as_deref().unwrap_or_default();
             let definition = &stored.as_ref().ok_or(DbError::NoConcert)?.definition;
             if !is_sound || !add_order(&quota, definition, order, held, provider).await? {
@@ -236,6 +250,7 @@ async fn apply_changes(
     query_one(tx, LOCK_RESERVATION.sql, &[&concert_id, &entry]).await?;
 
     restore_parts(quota, order).await?;
+    restore_seats(quota, order, booked).await?;
 
     let mut refunds: BTreeMap<Uuid, Vec<Uuid>> = BTreeMap::new();
     for copy @ SoldTicket { ticket_id, owner_hash, .. } in order {
@@ -267,6 +282,30 @@ async fn apply_changes(
         refund_tickets(tx, commit_seq, &refund).await?;
     }
     Ok(())
+}
+
+/// Gives the tickets of a locked order their next seats. They keep theirs if one of these is sold.
+async fn restore_seats(
+    quota: &ContinuedQuota<'_>,
+    copies: &[SoldTicket],
+    booked: &BTreeMap<Uuid, BookedTicket>,
+) -> Result<(), DbError> {
+    let changes = copies.iter().filter_map(|copy| booked.get(&copy.ticket_id)?.next_seat(copy));
+    let changes = Vec::from_iter(changes);
+    let seats: SeatSet = changes.iter().map(|it| it.to).collect();
+    if seats.is_empty() {
+        return Ok(());
+    }
+
+    let held = holds::load(quota).await?.into_iter();
+    let ended = held.filter(|hold| !seats.is_disjoint(&hold.seats())).map(|hold| hold.entry);
+    holds::give_up(quota, &Vec::from_iter(ended)).await?;
+    let SoldTicket { tier, entry, .. } = &copies[0];
+    if !quota.grant(quota.find_tier(tier.as_str()).await?, seats.count(), Some(seats)).await? {
+        tracing::warn!(entry, "continuation.seats_not_restored");
+        return Ok(());
+    }
+    book_seats(quota.tx, (quota.concert_id, *entry), quota.commit_seq, &changes).await
 }
 
 /// Books the refunded parts of prices that the copies of a locked order have.

@@ -1,10 +1,14 @@
-//! The waiting list for operators: its counts, and the lines of its export.
+//! The waiting list for operators: its counts, its search, and the lines of its export.
 
 use super::position::{ExportPart, ExportPosition};
+use crate::name_words::unify_spelling;
 use deadpool_postgres::Transaction;
 use region_api::export::ExportedListEntry;
+use region_api::limits::LIST_ENTRIES_PER_PAGE;
+use region_api::search_text::fold;
 use region_api::wire::list_counts::{ListedDemand, WaitingListCounts};
-use region_api::{ConcertName, RegionName, Timestamp};
+use region_api::wire::list_search::{FoundListEntry, ListEntryPage, ListEntrySearch};
+use region_api::{ConcertName, EmailAddress, RegionName, Timestamp};
 use store::db::statements::statements;
 use store::db::{Db, DbError, query, to_i64, to_u64};
 use uuid::Uuid;
@@ -32,7 +36,8 @@ SELECT t.name AS tier, sums.* FROM (
 ) sums
 WHERE t.tier IS NULL OR (t.tier < 64 AND t.name NOT LIKE 'code-limit.%') OR sums.entries > 0";
 
-    /// Sorts the list for each page, because exports are too rare for an index.
+    /// Sorts the list for each page, because exports are too rare for an index. `$5`: also the
+    /// unconfirmed entries. `$6` limits the users.
     LIST_LINES finds ["list_entry_pkey(concert_id)", "reservation_pkey(concert_id, entry)"]
     returns ListLineRow {
         place_ms: i64, user_hash: Uuid, state: String, quantity: i16, any_quantity: bool,
@@ -47,9 +52,15 @@ SELECT place_ms, user_hash, quantity, any_quantity, name, email, language,
             THEN 'bought' ELSE state END AS state
 FROM (
     SELECT * FROM (SELECT * FROM list_entry WHERE concert_id = $1 OFFSET 0) l
-    WHERE state <> 'unconfirmed' AND (place_ms, user_hash) > ($2, $3)
+    WHERE (state <> 'unconfirmed' OR $5) AND (place_ms, user_hash) > ($2, $3)
+        AND coalesce(user_hash = ANY ($6::uuid[]), true)
     ORDER BY place_ms, user_hash LIMIT $4
 ) l ORDER BY place_ms, user_hash";
+
+    LIST_TEXTS finds ["list_entry_pkey(concert_id)"] = "
+SELECT place_ms, user_hash, name || ' ' || email
+FROM (SELECT * FROM list_entry WHERE concert_id = $1 OFFSET 0) l
+WHERE (place_ms, user_hash) > ($2, $3)";
 }
 
 /// Counts this region's entries of a concert's waiting list.
@@ -82,11 +93,47 @@ pub(super) async fn load(
     (place_ms, user): (i64, Uuid),
     most: usize,
 ) -> Result<ExportPart<ExportedListEntry>, DbError> {
-    let limit = to_i64(most as u64);
-    let rows = query(tx, LIST_LINES.sql, &[&concert_id, &place_ms, &user, &limit]).await?;
+    let (limit, all) = (to_i64(most as u64), None::<Vec<Uuid>>);
+    let rows =
+        query(tx, LIST_LINES.sql, &[&concert_id, &place_ms, &user, &limit, &false, &all]).await?;
     let last = rows.last().filter(|_| rows.len() >= most).map(ListLineRow::read);
     let next = last.map(|row| ExportPosition::ListEntries(row.place_ms, row.user_hash));
-    let lines = rows.iter().map(ListLineRow::read).map(|row| ExportedListEntry {
+    let lines = rows.iter().map(|row| to_line(ListLineRow::read(row), region));
+    Ok(ExportPart { lines: lines.collect(), next })
+}
+
+/// Finds a page of this region's entries.
+#[doc(hidden)]
+pub async fn find_list_entries(
+    db: &Db,
+    region: &RegionName,
+    concert_id: i32,
+    ListEntrySearch { search, after }: &ListEntrySearch,
+) -> Result<ListEntryPage, DbError> {
+    let (place_ms, user) = after.map_or((-1, Uuid::nil()), |(at, id)| (to_i64(at.ms()), id));
+    // One more entry shows whether a next page exists.
+    let most = LIST_ENTRIES_PER_PAGE + 1;
+    let (words, mut users) = (unify_spelling(&fold(&EmailAddress::search_text(search))), None);
+    if !words.is_empty() {
+        let mut rows = db.query(LIST_TEXTS.sql, &[&concert_id, &place_ms, &user]).await?;
+        rows.retain(|row| {
+            let text = unify_spelling(&fold(row.get(2)));
+            words.split(' ').all(|word| text.contains(word))
+        });
+        rows.sort_by_cached_key(|row| (row.get::<_, i64>(0), row.get::<_, Uuid>(1)));
+        users = Some(Vec::from_iter(rows.iter().take(most).map(|row| row.get::<_, Uuid>(1))));
+    }
+
+    let limit = most as i64;
+    let rows =
+        db.query(LIST_LINES.sql, &[&concert_id, &place_ms, &user, &limit, &true, &users]).await?;
+    let found = rows.iter().map(ListLineRow::read);
+    let found = found.map(|row| FoundListEntry { id: row.user_hash, line: to_line(row, region) });
+    Ok(ListEntryPage::merge(vec![ListEntryPage { entries: found.collect(), next: None }]))
+}
+
+fn to_line(row: ListLineRow, region: &RegionName) -> ExportedListEntry {
+    ExportedListEntry {
         since: Timestamp::from_ms(to_u64(row.place_ms)),
         state: row.state,
         quantity: row.quantity.unsigned_abs(),
@@ -96,6 +143,5 @@ pub(super) async fn load(
         email: row.email,
         language: row.language,
         region: region.clone(),
-    });
-    Ok(ExportPart { lines: lines.collect(), next })
+    }
 }

@@ -32,6 +32,7 @@ SELECT c.concert_id, r.entry, r.state::text, r.reason, g.cursor_seq, g.survived_
        (SELECT price_currency FROM tier n WHERE n.concert_id = c.concert_id AND n.tier = r.tier),
        (SELECT wheelchair FROM tier n WHERE n.concert_id = c.concert_id AND n.tier = r.tier)
            IS TRUE AS wheelchair, c.seat_map, r.first_seat, r.quantity,
+       NULL::integer[] AS changed_seats, -- the step of the hold names the seats that were sold
        (SELECT CASE WHEN l.entry = $2 THEN place_ms END FROM list_entry l
         WHERE l.concert_id = c.concert_id AND l.user_hash = $3) AS list_place_ms
 FROM concert c

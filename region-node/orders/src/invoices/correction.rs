@@ -38,6 +38,13 @@ SELECT jsonb_agg(document) AS invoices, max(user_hash::text)::uuid AS user_hash 
     SELECT document, user_hash FROM invoice WHERE concert_id = $1 AND entry = $2 ORDER BY ordinal
 ) i";
 
+    /// The search has the words of an invoice only while its order has a contact or this row.
+    KEEP_ADDRESS finds ["reservation_pkey(concert_id, entry)"] = "
+INSERT INTO billing_address (concert_id, entry, user_hash, address)
+SELECT concert_id, entry, user_hash, $3 FROM reservation WHERE concert_id = $1 AND entry = $2
+    AND (SELECT archived_at FROM concert c WHERE c.concert_id = $1) IS NULL
+ON CONFLICT DO NOTHING";
+
     /// An order that was sold without fee, tax and categories has no lines yet.
     SET_RATE finds ["reservation_pkey(concert_id, entry)"] = "
 UPDATE reservation r SET lines = (
@@ -172,6 +179,9 @@ pub async fn correct(
     let issued = order.issued.split_off(known);
     if let Some(last) = issued.last() {
         store_mails(&tx, db, concert_id, &BTreeSet::from([entry])).await?;
+        if let Some(buyer) = last.buyer.as_ref().filter(|_| changes.name.is_some()) {
+            execute(&tx, KEEP_ADDRESS.sql, &[&concert_id, &entry, &json!(buyer)]).await?;
+        }
         if let Corrector::Operator(name) = by {
             let details = json!({
                 "concert": last.concert.name, "order": last.order, "number": invoice,

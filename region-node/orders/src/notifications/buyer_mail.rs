@@ -39,6 +39,7 @@ pub(crate) fn write_mail(
         notes: notes.map(|id| language.say(id).to_plain_text()).collect(),
         has_tickets: !state.kept.is_empty()
             && (matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved)
+                || event == NotificationEvent::TicketsReseated
                 || event == NotificationEvent::AmountRefunded && has_lost_a_day(state)),
         ..BuyerMail::new(language, heading.to_plain_text(), describe_concert(order, clock))
     })
@@ -143,6 +144,11 @@ fn explain(
             (language.say("mail-given"), language.say("transfer-given-why"))
         }
         (NotificationEvent::TicketsVoided, _) => explain_void(order, state, language)?,
+        (NotificationEvent::TicketsReseated, _)
+            if !order.is_cancelled && !state.kept.is_empty() =>
+        {
+            (language.say("mail-reseated"), language.say("mail-moved-sold"))
+        }
         (NotificationEvent::LinkRequested, ReservationState::Sold) => {
             (language.say("mail-found"), language.say("mail-found-why"))
         }

@@ -4,6 +4,7 @@
 //! logged, because both may contain addresses.
 
 mod mailbox_limit;
+mod messages;
 
 use super::NotificationSender;
 use super::access_mail::MailedCode;
@@ -70,7 +71,7 @@ pub struct BuyerMailer {
     smtp: SmtpRelay,
     sender_probe: Arc<SenderProbe>,
     connections: usize,
-    frame: Arc<MailFrame>,
+    frame: Reloaded<MailFrame>,
     broadcast_header: Option<HeaderValue>,
     posters: Arc<MailPosters>,
     drawing: Arc<DrawingSlots>,
@@ -102,7 +103,10 @@ impl BuyerMailer {
             smtp: SmtpRelay::new(&config.smtp_url, password.map(Secret::reveal))?,
             sender_probe: Arc::new(SenderProbe::new(config, password)),
             connections: config.connections.min(in_progress_max),
-            frame: Arc::new(MailFrame { from: config.from.clone(), brand: MailBrand::default() }),
+            frame: Reloaded::fixed(MailFrame {
+                from: config.from.clone(),
+                brand: MailBrand::default(),
+            }),
             broadcast_header: config.broadcast_header.as_deref().and_then(read_header),
             posters: Arc::default(),
             drawing: Arc::new(DrawingSlots::for_this_machine()),
@@ -143,9 +147,16 @@ impl BuyerMailer {
     /// Like [`Self::with_seller`], with logo and colour.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_brand(mut self, brand: MailBrand) -> Self {
-        Arc::make_mut(&mut self.frame).brand = brand;
-        self
+    pub fn with_brand(self, brand: MailBrand) -> Self {
+        let from = self.frame.load().from.clone();
+        Self { frame: Reloaded::fixed(MailFrame { from, brand }), ..self }
+    }
+
+    /// Like [`Self::with_brand`], also for the clones of this mailer.
+    #[doc(hidden)]
+    pub fn change_brand(&self, brand: MailBrand) {
+        let from = self.frame.load().from.clone();
+        self.frame.replace(MailFrame { from, brand });
     }
 
     /// Asks the payment provider for the addresses of buyers whose orders were lost.
@@ -163,11 +174,11 @@ impl BuyerMailer {
         mail: BuyerMail,
         files: Vec<PdfAttachment>,
     ) -> DeliveryResult {
-        use NotificationEvent::{ConcertMessage, OwnerMessage};
+        use NotificationEvent::{ConcertMessage, ListMessage, OwnerMessage};
         let ClaimedNotification { notification_id: id, event, .. } = *notification;
-        let is_broadcast = matches!(event, ConcertMessage | OwnerMessage);
+        let is_broadcast = matches!(event, ConcertMessage | ListMessage | OwnerMessage);
         let poster = self.posters.of(&self.db, &self.catalog, &mail.concert.name).await;
-        let (frame, to) = (self.frame.clone(), to.to_owned());
+        let (frame, to) = (self.frame.load_full(), to.to_owned());
         let build = move || frame.build(id, &to, &mail, &poster, files);
         match self.drawing.run(async { tokio::task::spawn_blocking(build).await }).await {
             Ok(Ok(mut message)) => {
@@ -363,7 +374,7 @@ impl BuyerMailer {
                 language: owner.language.clone(),
                 time_zone: self.time_zone.clone(),
                 concert,
-                seller: self.frame.brand.seller.clone(),
+                seller: self.frame.load().brand.seller.clone(),
                 buyer: None,
                 tickets: vec![self.tickets.show(&sold).await?],
                 amount: Money { amount: sold.amount, currency: sold.currency },
@@ -390,7 +401,7 @@ impl BuyerMailer {
         let receipt = || self.link(&order.signed_id, "/receipt", &order.contact.email);
         mail.invoice = buyer_mail::write_invoice_link(event, order, receipt);
         if mail.invoice.is_some() {
-            let may_wait = invoice_seller(&self.frame.brand.seller).is_some();
+            let may_wait = invoice_seller(&self.frame.load().brand.seller).is_some();
             let loaded =
                 invoice_files::load(&self.db, &self.reads, notification, order, may_wait).await;
             let Some(loaded) = loaded else { return Ok(DeliveryResult::postponed()) };
@@ -418,12 +429,13 @@ impl BuyerMailer {
         Ok(self.send(notification, &order.contact.email, mail, files).await)
     }
 
-    /// A pass in a wallet keeps the former date and venue until it is added again.
+    /// A pass in a wallet keeps the former date, venue and seat until it is added again.
     fn advise_new_pass(&self, event: NotificationEvent, mail: &mut BuyerMail) {
         use NotificationEvent::{AmountRefunded, ConcertMoved, OwnerDayCancelled, OwnerMoved};
-        let has_new_times =
-            matches!(event, ConcertMoved | OwnerMoved | AmountRefunded | OwnerDayCancelled);
-        if self.frame.brand.has_wallets && has_new_times {
+        use NotificationEvent::{OwnerReseated, TicketsReseated};
+        let is_outdated = matches!(event, ConcertMoved | OwnerMoved | AmountRefunded)
+            || matches!(event, OwnerDayCancelled | TicketsReseated | OwnerReseated);
+        if self.frame.load().brand.has_wallets && is_outdated {
             let advice = PageLanguage::or_default(&mail.language).say("wallet-moved");
             mail.explanation = format!("{}\n\n{}", mail.explanation, advice.to_plain_text());
         }
@@ -454,7 +466,7 @@ impl BuyerMailer {
             language: order.language.clone(),
             time_zone: self.time_zone.clone(),
             concert,
-            seller: self.frame.brand.seller.clone(),
+            seller: self.frame.load().brand.seller.clone(),
             buyer: Some(order.contact.name.clone()).filter(|_| order.is_of_box_office),
             tickets,
             amount: order.amount,
@@ -491,6 +503,7 @@ impl NotificationSender for BuyerMailer {
             }
             AccessCodeRequested => return self.deliver_code(notification).await,
             NotificationEvent::OrderLost => return self.deliver_lost_order(notification).await,
+            NotificationEvent::ListMessage => return self.deliver_list_message(notification).await,
             NotificationEvent::ListEntered
             | NotificationEvent::ListCancelled
             | NotificationEvent::ListPassed

@@ -6,9 +6,11 @@ use documents::price_texts::list_titles;
 use documents::texts::PageLanguage;
 use jiff::tz::TimeZone;
 use region_api::TierName;
+use region_api::wire::messages::MailText;
 use region_api::wire::{Concert, ConcertState, WaitingListStatus};
 use store::notifications::event::NotificationEvent;
 
+use super::messages::mail::write_to_list;
 use super::sql::order::ReservedOrder;
 use crate::list_entries::stored::StoredListEntry;
 
@@ -105,6 +107,18 @@ impl WaitingListMail<'_> {
             leave: Some(self.link(language, "leave")),
             ..BuyerMail::new(language, say("list-passed"), self.head(language, concert, wished))
         })
+    }
+
+    /// An operator's message.
+    pub(super) fn with_message(
+        &self,
+        mail: MailText,
+        concert: &Concert,
+        wished: &[TierName],
+    ) -> BuyerMail {
+        let language = PageLanguage::or_default(&self.entry.language).about(concert);
+        let head = self.head(language, concert, wished);
+        write_to_list(language, head, mail, self.link(language, "leave"))
     }
 
     /// The last mail: the concert is cancelled.

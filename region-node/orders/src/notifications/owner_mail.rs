@@ -21,7 +21,8 @@ pub(super) fn write_mail(
     shop_zone: &TimeZone,
 ) -> Option<BuyerMail> {
     use NotificationEvent::{
-        OwnerDayCancelled, OwnerGave, OwnerMessage, OwnerMoved, OwnerReceived, OwnerVoided,
+        OwnerDayCancelled, OwnerGave, OwnerMessage, OwnerMoved, OwnerReceived, OwnerReseated,
+        OwnerVoided,
     };
     let language = PageLanguage::or_default(&owner.language).about(concert);
     let say = |id: &str| language.say(id).to_plain_text();
@@ -38,6 +39,7 @@ pub(super) fn write_mail(
         OwnerMoved if is_owner && ticket.status != TicketStatus::Void && !owner.is_cancelled => {
             (say("mail-moved"), say("mail-moved-sold"))
         }
+        OwnerReseated if is_valid => (say("mail-reseated"), say("mail-moved-sold")),
         OwnerGave => (say("mail-given"), say("transfer-given-why")),
         OwnerVoided if owner.is_cancelled => (say("concert-cancelled"), say("mail-received-void")),
         OwnerVoided if owner.is_day_cancelled => (day_cancelled(), say("mail-received-void")),
@@ -51,7 +53,8 @@ pub(super) fn write_mail(
         OwnerMessage => (owner.subject.clone()?, owner.text.clone()?),
         _ => return None,
     };
-    let has_tickets = matches!(event, OwnerReceived | OwnerMoved | OwnerDayCancelled);
+    let has_tickets =
+        matches!(event, OwnerReceived | OwnerMoved | OwnerDayCancelled | OwnerReseated);
 
     let clock = VenueClock { language, zone: concert.time_zone.as_ref(), shop_zone };
     let head = MailedConcert::new(concert.concert.as_str(), &concert.title);

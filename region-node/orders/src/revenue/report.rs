@@ -21,18 +21,33 @@ SELECT concert_id, concert, time_zone,
            ORDER BY due_id LIMIT 1) IS NOT NULL AS is_behind
 FROM concert c WHERE concert = ANY ($1::text[])";
 
-    /// Gives each [`RevenueRow`] as JSON. `$4` is the grouping.
-    REVENUE_ROWS finds [] = "
+    /// Gives each [`RevenueRow`] as JSON. `$4` is the grouping. `revenue` has no way of payment, so
+    /// the few orders of the box office are moved from the key `online` to their own.
+    REVENUE_ROWS finds ["order_summary_box_office(concert_id)"] = "
 SELECT to_jsonb(sums) FROM unnest($1::integer[], $2::text[], $3::text[]) asked (id, concert, today)
 CROSS JOIN LATERAL (
     SELECT CASE $4::text WHEN 'tier' THEN tier WHEN 'category' THEN category WHEN 'code' THEN code
-               WHEN 'day' THEN day ELSE CASE day WHEN today THEN 'today' ELSE 'earlier' END
+               WHEN 'day' THEN day WHEN 'payment' THEN way
+               ELSE CASE day WHEN today THEN 'today' ELSE 'earlier' END
            END AS key,
-           currency, asked.concert, sum(orders) AS orders, sum(tickets) AS tickets,
-           sum(refunded_tickets) AS refunded_tickets, sum(paid) AS paid, sum(refunded) AS refunded,
-           sum(tax) AS tax, sum(tax_refunded) AS tax_refunded, sum(fees) AS fees, sum(owed) AS owed,
-           sum(disputed) AS disputed, sum(at_provider) AS at_provider
-    FROM revenue WHERE concert_id = asked.id AND tickets > 0 GROUP BY 1, 2
+           currency, asked.concert, sum(sign * orders) AS orders, sum(sign * tickets) AS tickets,
+           sum(sign * refunded_tickets) AS refunded_tickets, sum(sign * paid) AS paid,
+           sum(sign * refunded) AS refunded, sum(sign * tax) AS tax,
+           sum(sign * tax_refunded) AS tax_refunded, sum(sign * fees) AS fees,
+           sum(sign * owed) AS owed, sum(sign * disputed) AS disputed,
+           sum(sign * at_provider) AS at_provider
+    FROM (
+        SELECT 'online' AS way, 1 AS sign, * FROM revenue WHERE concert_id = asked.id
+        UNION ALL
+        SELECT moved.*, part.* FROM (
+            (SELECT paid_by, shares FROM order_summary
+             WHERE concert_id = asked.id AND paid_by IN ('guest', 'cash', 'terminal')
+             ORDER BY paid_by OFFSET 0)
+            UNION ALL SELECT paid_by, shares FROM box_office_revenue WHERE concert_id = asked.id
+        ) s, jsonb_populate_recordset(NULL::revenue, s.shares) part,
+            LATERAL (VALUES (s.paid_by, 1), ('online', -1)) moved
+        WHERE $4 = 'payment'
+    ) parts GROUP BY 1, 2 HAVING sum(sign * tickets) > 0
 ) sums";
 }
 

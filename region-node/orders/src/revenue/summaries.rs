@@ -99,9 +99,10 @@ WITH outdated AS MATERIALIZED (
     ADD_SUMMARIES finds ["order_code_pkey(concert_id, entry, user_hash)"] = concat!("
 WITH changed AS (
     INSERT INTO order_summary (concert_id, entry, region, sold_at, copied_user, number, tier,
-        currency, paid_by, tickets, refunded_tickets, paid, refunded, owed, disputed, shares, code)
+        currency, paid_by, tickets, refunded_tickets, paid, refunded, owed, disputed, shares,
+        has_words, code)
     SELECT $1::integer, entry, region, sold_at, copied_user, number, tier, currency, paid_by,
-        tickets, refunded_tickets, paid, refunded, owed, disputed, shares, concat_ws('+', (
+        tickets, refunded_tickets, paid, refunded, owed, disputed, shares, true, concat_ws('+', (
             SELECT c.code FROM order_code c WHERE s.copied_user IS NULL AND c.concert_id = $1
                 AND c.entry = s.entry AND c.user_hash = (given ->> 'user_hash')::uuid),
             nullif(s.code, ''))

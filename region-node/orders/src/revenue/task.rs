@@ -21,12 +21,30 @@ statements! {
     DUE_CONCERTS finds ["summary_due_pkey(concert_id)"] = "
 SELECT concert_id FROM summary_due WHERE concert_id > $1 AND coalesce(retry_at <= now(), true)
 ORDER BY concert_id, due_id LIMIT $2";
+
+    /// Nodes of earlier releases take due orders too, so a migration cannot do this. The last node
+    /// of an upgrade finds what they have written.
+    NOTE_WITHOUT_WORDS finds ["order_summary_without_words(concert_id)"] = "
+INSERT INTO summary_due (concert_id, scope)
+SELECT concert_id, 'later' FROM concert c WHERE archived_at IS NULL AND (
+    SELECT true FROM order_summary s
+    WHERE s.concert_id = c.concert_id AND NOT has_words AND copied_user IS NULL
+    ORDER BY number LIMIT 1)";
 }
 
 /// Runs until shutdown. `shop_zone` is the zone of a concert that has none.
 pub async fn run(db: Db, shop_zone: VenueZone, shutdown: CancellationToken) {
     let task = BackgroundTask::on_work("summaries", &db, WorkKind::Summaries);
-    task.run(&shutdown, (&db, shop_zone), |(db, zone)| Box::pin(run_round(db, zone))).await;
+    task.run(&shutdown, (&db, shop_zone, true), |(db, zone, is_first)| {
+        Box::pin(async move {
+            if *is_first {
+                db.execute(NOTE_WITHOUT_WORDS.sql, &[]).await?;
+                *is_first = false;
+            }
+            run_round(db, zone).await
+        })
+    })
+    .await;
 }
 
 /// Gives each concert one batch, so that neither a large nor a failing one holds up the others.

@@ -71,8 +71,16 @@ SELECT count(*) FROM batch");
     JOIN_PRICES finds ["join_prices_pkey(concert_id)"] = delete_batch!("join_prices");
     INVOICES_DUE finds ["invoice_due_pkey(concert_id)"] = delete_batch!("invoice_due");
     ORDER_CODES finds ["order_code_pkey(concert_id)"] = delete_batch!("order_code");
-    SUMMARIES finds ["order_summary_concert(concert_id)"] =
-        delete_batch!("order_summary", "concert_id = ANY ($1) ORDER BY concert_id, sold_at");
+    SUMMARIES finds ["order_summary_concert(concert_id)"] = "
+WITH batch AS MATERIALIZED (
+    SELECT ctid FROM order_summary WHERE concert_id = ANY ($1) ORDER BY concert_id, sold_at LIMIT $2
+), deleted AS (
+    DELETE FROM order_summary WHERE ctid = ANY (ARRAY(SELECT ctid FROM batch)) RETURNING *
+), kept AS (
+    INSERT INTO box_office_revenue SELECT concert_id, paid_by, shares FROM deleted
+    WHERE paid_by IN ('guest', 'cash', 'terminal')
+)
+SELECT count(*) FROM batch";
     DUE_SUMMARY finds ["summary_due_pkey(concert_id)"] =
         "SELECT FROM summary_due WHERE concert_id = ANY ($1) LIMIT 1";
     NOTIFICATIONS finds ["notification_reservation(concert_id)"] = delete_batch!("notification");

@@ -4,9 +4,12 @@
 //! Operators do this rarely, so it reads the whole key of `contact` and asks every concert for the
 //! user, instead of an index that a sale would pay for.
 
+use deadpool_postgres::Transaction;
 use inventory::unopened_payment_time;
 use region_api::EmailAddress;
-use region_api::wire::people::{PersonForgotten, PersonRequest, PersonSalts, PersonalData};
+use region_api::wire::people::{
+    PersonForgotten, PersonFound, PersonRequest, PersonSalts, PersonalData,
+};
 use serde_json::json;
 use store::concerts::concert_lock::record_operator_action;
 use store::db::statements::statements;
@@ -35,7 +38,7 @@ SELECT json_build_object(
         SELECT json_build_object(
             'concert', (SELECT concert FROM concert c WHERE c.concert_id = n.concert_id),
             'entry', entry, 'user_hash', user_hash, 'name', name, 'email', email,
-            'language', language)
+            'language', language, 'changes', changes)
         FROM contact n WHERE user_hash = ANY ($1) OR lower(email) = lower($2)
         UNION ALL
         SELECT json_build_object(
@@ -134,8 +137,11 @@ DELETE FROM owner_contact WHERE owner_hash = ANY ($1) OR lower(email) = lower($2
     ] = "
 DELETE FROM invoice_recipient WHERE user_hash = ANY ($1) OR email_hash = hash_email($2)";
 
-    DELETE_BILLING_ADDRESSES finds ["billing_address_user(user_hash)"] = "
-DELETE FROM billing_address WHERE user_hash = ANY ($1)";
+    DELETE_BILLING_ADDRESSES finds [
+        "billing_address_user(user_hash)", "contact_email(lower(email))",
+    ] = "
+DELETE FROM billing_address WHERE user_hash = ANY (
+    $1::uuid[] || ARRAY(SELECT user_hash FROM contact WHERE lower(email) = lower($2)))";
 }
 
 /// Loads all that the region stores about a person. The audit log gets the operator's name, but not
@@ -147,12 +153,25 @@ pub async fn export(
 ) -> Result<PersonalData, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let email = person.email.as_deref().map(EmailAddress::search_text);
-    let row = query_one(&tx, EXPORT.sql, &[&person.users, &email]).await?;
-    let draws = query_one(&tx, EXPORT_DRAWS.sql, &[&person.users]).await?;
-    let listed = query_one(&tx, EXPORT_LIST_ENTRIES.sql, &[&person.users, &email]).await?;
+    let data = load(&tx, person).await?;
     record_operator_action(&tx, operator, "export person", &json!({})).await?;
     tx.commit().await?;
+    Ok(data)
+}
+
+/// Counts what [`export`] would give.
+#[doc(hidden)]
+pub async fn find(db: &Db, person: &PersonRequest) -> Result<PersonFound, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    Ok(PersonFound::from(&load(&tx, person).await?))
+}
+
+async fn load(tx: &Transaction<'_>, person: &PersonRequest) -> Result<PersonalData, DbError> {
+    let email = person.email.as_deref().map(EmailAddress::search_text);
+    let row = query_one(tx, EXPORT.sql, &[&person.users, &email]).await?;
+    let draws = query_one(tx, EXPORT_DRAWS.sql, &[&person.users]).await?;
+    let listed = query_one(tx, EXPORT_LIST_ENTRIES.sql, &[&person.users, &email]).await?;
 
     let corrupt = |error: serde_json::Error| DbError::Corrupt(error.to_string());
     let rows = |column| serde_json::from_value(draws.get(column)).map_err(corrupt);
@@ -175,11 +194,12 @@ pub async fn forget(
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let email = person.email.as_deref().map(EmailAddress::search_text);
-    let contacts = execute(&tx, DELETE_CONTACTS.sql, &[&person.users, &email]).await?
+    // First, because the contacts lead to them.
+    let contacts = execute(&tx, DELETE_BILLING_ADDRESSES.sql, &[&person.users, &email]).await?
+        + execute(&tx, DELETE_CONTACTS.sql, &[&person.users, &email]).await?
         + execute(&tx, DELETE_OWNERS.sql, &[&person.users, &email]).await?
         + execute(&tx, DELETE_LIST_ENTRIES.sql, &[&person.users, &email]).await?
-        + execute(&tx, DELETE_RECIPIENTS.sql, &[&person.users, &email]).await?
-        + execute(&tx, DELETE_BILLING_ADDRESSES.sql, &[&person.users]).await?;
+        + execute(&tx, DELETE_RECIPIENTS.sql, &[&person.users, &email]).await?;
     let delete = "DELETE FROM person_salt WHERE user_hash = ANY ($1)";
     let salts = execute(&tx, delete, &[&person.users]).await?;
     let forgotten = PersonForgotten { contacts, salts };

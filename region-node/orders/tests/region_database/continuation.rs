@@ -5,9 +5,9 @@ use super::{connect, name, store_sale_in_first_schema};
 use arbiter_api::continuation::SliceRoom;
 use harness::local::testing::{self, TestDatabase};
 use orders::continuation::{fit_into_rooms, restore_invoices, restore_tickets};
-use orders::tickets::sql::{inherited_tickets, invoice_copies, ticket_copies};
+use orders::tickets::sql::{inherited_tickets, invoice_copies, ticket_copies, tickets};
 use region_api::wire::invoice_copies::{InvoiceCopy, SeriesPosition};
-use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer, TicketStatus};
+use region_api::wire::{CopyPosition, FormerSeat, SoldTicket, TicketChangesAnswer, TicketStatus};
 use region_api::{
     Entry, MasterKeys, OrderNumber, ReservationId, TierPreferences, Timestamp, UserHash,
 };
@@ -115,6 +115,36 @@ async fn a_copied_order_replaces_a_hold_but_no_sale_and_is_booked_once() {
         assert_eq!((result.added, result.refused), (added, refused.to_vec()));
         assert_eq!(slice(&db).await, "g103 ret97 in12 rel5 sold7 ref1 [1-5,200]");
     }
+}
+
+#[tokio::test]
+async fn another_seat_in_a_copy_replaces_a_hold_but_no_sale_and_no_older_copy_takes_it_back() {
+    let (_database, db, concert) = halted_sale(ADD_SEATS).await;
+    let moved = |ticket: &SoldTicket, seat| {
+        let former = FormerSeat { seat: ticket.seat.unwrap(), until: ticket.issued_at };
+        let former_seats = Some([ticket.former_seats(), &[former]].concat());
+        SoldTicket { seat: Some(seat), former_seats, ..ticket.clone() }
+    };
+    let sold = copy(30, 200);
+    let on_hold = moved(&sold, 1);
+    let steps = [(&sold, 200), (&on_hold, 1), (&sold, 1), (&on_hold, 1), (&moved(&on_hold, 5), 1)];
+    for (copy, seat) in steps {
+        let copies = std::slice::from_ref(copy);
+        restore_tickets(&db, concert, copies, "sandbox", &|_| true).await.unwrap();
+        assert_eq!(tickets::load(&db, sold.ticket_id).await.unwrap().unwrap().seat, Some(seat));
+    }
+    assert_eq!(slice(&db).await, "g102 ret97 in10 rel5 sold5 ref0 [1-5]");
+
+    let latest = moved(&on_hold, 9);
+    for (copy, changed) in [(&sold, 0), (&on_hold, 1), (&latest, 1), (&on_hold, 0)] {
+        let position = CopyPosition { database: "east".to_owned(), change: 1 };
+        let tickets = vec![sold.clone()];
+        let answer = TicketChangesAnswer { position, more: false, is_blocked: false, tickets };
+        ticket_copies::store(&db, &east(), Some(&answer.position), &[], &answer).await.unwrap();
+        let merged = inherited_tickets::merge(&db, std::slice::from_ref(copy), None).await;
+        assert_eq!(merged.unwrap(), changed);
+    }
+    assert_eq!(ticket_copies::load(&db, sold.ticket_id).await.unwrap(), Some(latest));
 }
 
 #[tokio::test]

@@ -8,6 +8,7 @@ mod mail_queue;
 mod moved_concerts;
 mod pictures;
 mod revenue;
+mod search;
 mod seat_books;
 mod waiting_list;
 

@@ -5,7 +5,7 @@ use super::name;
 use orders::revenue::{catch_up, load_report};
 use orders::settlement::archive;
 use region_api::VenueZone;
-use region_api::revenue::RevenueGrouping::{self, Day, Tier, Today};
+use region_api::revenue::RevenueGrouping::{self, Day, Payment, Tier, Today};
 use region_api::revenue::RevenueRow;
 use store::db::Db;
 use tests::wait_until;
@@ -53,6 +53,9 @@ async fn each_order_counts_once_in_its_present_state() {
     let move_east = "UPDATE concert SET time_zone = 'Asia/Tokyo'";
     let other_heir = r#"UPDATE region SET write_offs =
         '{"west": {"at": "2021-01-01T00:00:00Z", "has_restarted": false, "heir": "south"}}'"#;
+    let in_cash = "UPDATE reservation SET paid_by = 'cash' WHERE quantity = 4;
+                   INSERT INTO summary_due (concert_id, scope) VALUES (1, 'later')";
+    let by_payment = "cash 1 4 4000 1000, online 1 2 2000 0";
     for (change, by, expected) in [
         ("UPDATE tier SET price_amount = 1", Tier, "A 5 12 7800 0"),
         (refund, Tier, "A 5 12 7800 1000"),
@@ -60,6 +63,7 @@ async fn each_order_counts_once_in_its_present_state() {
         ("UPDATE ticket SET issued_at = '2020-05-01T20:00Z'", Today, "earlier 5 12 7800 1300"),
         (move_east, Day, "1970-01-01 3 6 1800 300, 2020-05-02 2 6 6000 1000"),
         (other_heir, Day, "2020-05-02 2 6 6000 1000"),
+        (in_cash, Payment, by_payment),
         ("UPDATE concert SET archived_at = now()", Tier, "A 2 6 6000 1000"),
     ] {
         assert_eq!(rows_after(&db, change, by).await, expected, "{change}");
@@ -68,6 +72,7 @@ async fn each_order_counts_once_in_its_present_state() {
     archive::delete_rows(&db, &[1]).await.unwrap();
     let late = "SELECT note_summary_due(1, 1::bigint << 40 | 2, NULL)";
     assert_eq!(rows_after(&db, late, Tier).await, "A 2 6 6000 1000");
+    assert_eq!(rows_after(&db, late, Payment).await, by_payment);
 }
 
 #[tokio::test]

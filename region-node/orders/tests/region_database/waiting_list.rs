@@ -4,7 +4,7 @@ use super::export::{all_pages, region_with_sales};
 use super::name;
 use futures::future::join_all;
 use harness::local::testing::TestDatabase;
-use orders::export::count_list_entries;
+use orders::export::{count_list_entries, find_list_entries};
 use orders::list_entries::changes::{ListEntryError, RequestedListEntry};
 use orders::list_entries::stored::StoredListEntry;
 use orders::list_entries::writer::ListEntryWriter;
@@ -14,6 +14,7 @@ use queue::QueueItem;
 use region_api::UserHash;
 use region_api::export::ExportKind;
 use region_api::wire::Contact;
+use region_api::wire::list_search::ListEntrySearch;
 use region_api::wire::people::PersonRequest;
 use serde_json::json;
 use store::db::{Db, DbError};
@@ -55,6 +56,28 @@ async fn confirmed_entries_are_counted_by_tier_and_exported_by_place() {
         let found = found.map(|it| format!("{} {} {}", it.name, it.state, it.tiers.concat()));
         assert_eq!(Vec::from_iter(found), ["ann bought A", "bob waiting BA", "cy waiting A"]);
     }
+}
+
+#[tokio::test]
+async fn staff_find_entries_of_any_state_by_a_part_and_page_through_all() {
+    let (_database, db) = region_with_list().await;
+    let more = "UPDATE list_entry SET name = 'Bob Müßig' WHERE name = 'bob';
+        INSERT INTO list_entry (concert_id, user_hash, quantity, any_quantity, tiers, name, email,
+            language, place_ms, state)
+        SELECT 1, gen_random_uuid(), 1, false, '{0}', '', n || '@x.example', 'en', 9, 'ended'
+        FROM generate_series(1, 100) n";
+    db.client().await.unwrap().batch_execute(more).await.unwrap();
+    let find = async |search: &str, after| {
+        let asked = ListEntrySearch { search: search.to_owned(), after };
+        find_list_entries(&db, &"east".parse().unwrap(), 1, &asked).await.unwrap()
+    };
+
+    for (search, expected) in [("muessig BO", 1), ("Dee@Example.org", 1), (".org", 4), ("%", 0)] {
+        assert_eq!(find(search, None).await.entries.len(), expected, "{search}");
+    }
+    let first = find("", None).await;
+    let second = find("", first.next).await;
+    assert_eq!((first.entries.len(), second.entries.len(), second.next), (100, 4, None));
 }
 
 #[tokio::test]

@@ -4,6 +4,7 @@
 
 use axum::response::Response;
 use common::logging::LogRateLimit;
+use common::named_client::{client_in_header, read_proxy_header};
 use http::request::Parts;
 use http::{HeaderMap, HeaderName};
 use ipnet::IpNet;
@@ -14,7 +15,6 @@ use tokio::net::TcpStream;
 
 use super::acme_relay::{AcmeRelay, CHALLENGE_PATH};
 use super::client_counts::{ClientCounts, ClientLimit};
-use super::named_client::{client_in_header, read_proxy_header};
 use crate::app::AppState;
 use crate::config::public_clients::ClientsConfig;
 use crate::config::public_tls::PublicTlsConfig;

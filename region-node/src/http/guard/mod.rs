@@ -8,7 +8,6 @@ mod acme_relay;
 mod client_counts;
 mod client_guard;
 mod guarded_service;
-mod named_client;
 mod redirect_port;
 
 pub(crate) use client_guard::ClientGuard;

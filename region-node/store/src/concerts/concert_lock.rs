@@ -319,3 +319,17 @@ pub fn record_operator_action<'a>(
         Ok(())
     })
 }
+
+/// Like [`record_operator_action`], for an action that has no transaction.
+#[doc(hidden)]
+pub async fn record_action_alone(
+    db: &crate::db::Db,
+    operator: &str,
+    action: &str,
+    details: &Value,
+) -> Result<(), DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    record_operator_action(&tx, operator, action, details).await?;
+    Ok(tx.commit().await?)
+}

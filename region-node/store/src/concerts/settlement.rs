@@ -155,7 +155,7 @@ fn open_work(row: &Row, stage: SettlementStage) -> Vec<String> {
         ("refunds", "refunds"),
         ("failed_refunds", "failed refunds (see `ops refund list --failed`)"),
         ("owed_copies", "refunds of tickets of written-off regions"),
-        ("invoices", "invoices and credit notes (they need name and address in `[seller]`)"),
+        ("invoices", "invoices and credit notes (they need the seller's name and address)"),
     ];
     // A return of seats ends with a commit here after the arbiters have their final figures. That
     // commit would change the books during the audit.

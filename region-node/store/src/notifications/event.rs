@@ -60,6 +60,12 @@ pub enum NotificationEvent {
     /// A one-time code for the order was requested.
     #[doc(hidden)]
     AccessCodeRequested,
+    /// Staff gave tickets of the order other seats.
+    #[doc(hidden)]
+    TicketsReseated,
+    /// The same for a new owner's ticket.
+    #[doc(hidden)]
+    OwnerReseated,
     /// Staff voided tickets without a refund.
     #[doc(hidden)]
     TicketsVoided,
@@ -99,10 +105,13 @@ pub enum NotificationEvent {
     /// The tickets for which an entry waits have another date or venue.
     #[doc(hidden)]
     ListMoved,
+    /// A message to the waiting list.
+    #[doc(hidden)]
+    ListMessage,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 29] = [
+    const ALL: [Self; 32] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::ConcertMoved,
@@ -116,6 +125,8 @@ impl NotificationEvent {
         Self::RefundFailed,
         Self::TicketCheckedIn,
         Self::TicketsVoided,
+        Self::TicketsReseated,
+        Self::OwnerReseated,
         Self::TicketGiven,
         Self::OwnerReceived,
         Self::OwnerGave,
@@ -132,6 +143,7 @@ impl NotificationEvent {
         Self::OwnerDayCancelled,
         Self::ListPassed,
         Self::ListMoved,
+        Self::ListMessage,
     ];
 
     /// Name in the database and in logs.
@@ -150,6 +162,8 @@ impl NotificationEvent {
             Self::RefundFailed => "refund.failed",
             Self::TicketCheckedIn => "ticket.checked_in",
             Self::TicketsVoided => "tickets.voided",
+            Self::TicketsReseated => "tickets.reseated",
+            Self::OwnerReseated => "owner.reseated",
             Self::TicketGiven => "ticket.given",
             Self::OwnerReceived => "owner.received",
             Self::OwnerGave => "owner.gave",
@@ -166,6 +180,7 @@ impl NotificationEvent {
             Self::OwnerDayCancelled => "owner.day_cancelled",
             Self::ListPassed => "list.passed",
             Self::ListMoved => "list.moved",
+            Self::ListMessage => "list.message",
         }
     }
 
@@ -182,6 +197,7 @@ impl NotificationEvent {
             Self::OwnerReceived
                 | Self::OwnerGave
                 | Self::OwnerMoved
+                | Self::OwnerReseated
                 | Self::OwnerVoided
                 | Self::OwnerMessage
                 | Self::OwnerDayCancelled
@@ -200,13 +216,13 @@ impl NotificationEvent {
             Self::DrawLost | Self::DrawReserve | Self::CardRefused => (true, false),
             Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
             Self::OrderLost | Self::ConcertMessage => (true, false),
-            Self::ListPassed | Self::ListMoved => (true, false),
+            Self::ListPassed | Self::ListMoved | Self::ListMessage => (true, false),
             Self::TicketsVoided | Self::TicketGiven | Self::OwnerReceived => (true, false),
             Self::OwnerGave | Self::OwnerMoved | Self::OwnerVoided | Self::OwnerMessage => {
                 (true, false)
             }
-            Self::AmountRefunded => (true, true),
-            Self::OwnerDayCancelled => (true, false),
+            Self::AmountRefunded | Self::TicketsReseated => (true, true),
+            Self::OwnerDayCancelled | Self::OwnerReseated => (true, false),
             Self::TicketCheckedIn => (false, true),
         };
         let mail = (enabled.mail && by_mail).then_some(NotificationChannel::Mail);

@@ -40,7 +40,9 @@ pub(super) async fn run(office: &mut Office) {
     of_finance.assert_shows(403, "needs the role programme");
 
     console.get("/console/concerts/hush/overview").await.assert_shows(200, "This is a draft");
-    assert_eq!(console.post("/console/concerts/hush/publish", &[]).await.status, 303);
+    console.get("/console/concerts/hush/publish").await.assert_shows(200, "It has no venue.");
+    let published = console.post("/console/concerts/hush/publish", &[]).await.location;
+    console.get(&published).await.assert_shows(200, "/concerts/hush\" readonly");
     // Changes nothing more, and waits for the regions.
     run_ops_json(cluster, &["concert", "publish", "hush"]).await;
     wait_until_stocked(cluster, "hush").await;

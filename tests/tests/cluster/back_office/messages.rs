@@ -97,6 +97,7 @@ async fn confirm_a_postponement(office: &Office, promoter: &ConsoleClient) {
 
     let asked = save(&promoter.get(EDIT).await.text, "2047-03-26T20:00").await;
     asked.assert_shows(200, "This mails 1 buyer<");
+    asked.assert_shows(200, "329 orders have no address");
     let asked_again = save(&asked.text, "2047-03-27T20:00").await;
     asked_again.assert_shows(200, "The date was: Wednesday 20 March 2047");
     save(&asked_again.text, "2047-03-27T20:00").await.assert_shows(303, "");

@@ -2,6 +2,7 @@
 //! cluster. Each uses its own concerts and addresses, and leaves all servers running.
 
 mod code_series;
+mod daily_tasks;
 mod door;
 mod drafts;
 mod messages;
@@ -10,6 +11,9 @@ mod office;
 mod orders;
 mod pictures;
 mod relay;
+mod scripted_leader;
+mod shop;
+mod team;
 mod waiting_list;
 
 use crate::last_seats;
@@ -32,8 +36,11 @@ const SUBJECTS: &[(&str, SubjectSteps)] = &[
     ("money", |office| Box::pin(money::run(office))),
     ("messages", |office| Box::pin(messages::run(office))),
     ("orders", |office| Box::pin(orders::run(office))),
+    ("daily tasks", |office| Box::pin(daily_tasks::run(office))),
     ("waiting list", |office| Box::pin(waiting_list::run(office))),
     ("relay", |office| Box::pin(relay::run(office))),
+    ("team", |office| Box::pin(team::run(office))),
+    ("shop", |office| Box::pin(shop::run(office))),
 ];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

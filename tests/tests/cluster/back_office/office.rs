@@ -68,6 +68,20 @@ impl Office {
         ConsoleClient { cookie: cookie.to_owned(), http, origin }
     }
 
+    /// Signs the member `local-admin` in, with the link of a local cluster.
+    pub(super) async fn sign_in_member(&self) -> ConsoleClient {
+        let arbiters = self.cluster.operator().unwrap();
+        let invited: Value = arbiters.post("/v1/local-link", &json!({})).await.unwrap();
+        let (page, secret) = invited["link"].as_str().unwrap().split_once('#').unwrap();
+        let origin = page.strip_suffix("/console/invitation").unwrap().to_owned();
+        let http = self.cluster.operator_files().anonymous_client().unwrap().https_only(false);
+        let http = http.pool_max_idle_per_host(0).build().unwrap();
+        let request = http.post(page).header("origin", &origin).form(&[("secret", secret)]);
+        let answer = request.send().await.unwrap().error_for_status().unwrap();
+        let cookie = answer.headers()["set-cookie"].to_str().unwrap().split(';').next().unwrap();
+        ConsoleClient { cookie: cookie.to_owned(), http, origin }
+    }
+
     /// Creates a concert, and waits until every region has tickets of all its tiers.
     pub(super) async fn open_concert(&self, concert: &str, definition: Value) {
         self.cluster.create_concert(concert, definition).await.unwrap();

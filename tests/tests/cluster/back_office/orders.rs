@@ -97,6 +97,7 @@ async fn each_kind_of_search_finds_its_order(
     let id = text(&sold["tickets"][1]);
     let ticket = buyer.call("GET", &format!("/v1/tickets/{id}"), &Value::Null).await.json();
     let link = format!("https://shop.example/r/{}?key=1", text(&sold["reservation"]));
+    let pasted = format!("Order #{}.", number.replace('-', "–"));
     let (lower_case, without_letters) = (number.to_lowercase(), &number[..number.len() - 5]);
 
     for search in [
@@ -109,11 +110,13 @@ async fn each_kind_of_search_finds_its_order(
         text(&ticket["code"]),
         link.as_str(),
         "QUI, zó",
+        pasted.as_str(),
+        "zora.quill@example.org",
     ] {
         let page = console.post("/console/orders", &[("q", search)]).await;
         assert_eq!(linked_orders(&page.text), [number], "{search}: {}", page.text);
     }
-    for search in ["uill", "quill zorn", "%", "zora@exmaple.org"] {
+    for search in ["uill", "quill zorn", "%", "nora@exmaple.org"] {
         console.post(LIST, &[("q", search)]).await.assert_shows(200, "No order was found");
     }
     console.post(LIST, &[("q", "x".repeat(1_001).as_str())]).await.assert_shows(400, "at most");

@@ -24,6 +24,9 @@ pub(super) async fn run(office: &mut Office) {
     assert!(listed.is_some_and(|it| it["seats"] == 3 && it["concerts"] == 1), "{list}");
     console.get("/console/halls").await.assert_shows(200, &format!("Boathouse ({})", &hall[..6]));
 
+    name_hall(cluster, &console, &hall).await;
+    refuse_large_files(&console).await;
+
     let id = upload_poster(cluster).await;
     check_regions(cluster, id).await;
     let shown = console.get(&format!("/console{}", id.path(PictureSize::Full))).await;
@@ -49,6 +52,34 @@ async fn store_hall(console: &ConsoleClient) -> String {
     page.assert_shows(200, &format!("/console/new-concert?hall={id}"));
     assert!(!page.text.contains("<b>Box"), "{}", page.text);
     id
+}
+
+async fn name_hall(cluster: &TestCluster, console: &ConsoleClient, hall: &str) {
+    run_ops_json(cluster, &["seats", "name", hall, "<i>Old</i> Boathouse"]).await;
+    for path in ["/console/halls", "/console/new-concert"] {
+        console.get(path).await.assert_shows(200, "&#60;i&#62;Old&#60;/i&#62; Boathouse");
+    }
+
+    let map = r#"{"version":1,"blocks":[{"row":"Z","seats":[1,1,4]}]}"#;
+    let taken = [("map", map), ("name", "<i>old</i> boathouse")];
+    console.post("/console/halls", &taken).await.assert_shows(400, "another hall has this name");
+    let other = format!("/console/halls/{}", region_api::SeatMapId::of(map.as_bytes()));
+    assert_eq!(console.post(&other, &[("name", "Loft")]).await.location, other);
+    assert_eq!(console.get(&other).await.field("name"), "Loft");
+}
+
+async fn refuse_large_files(console: &ConsoleClient) {
+    let (large, new) = (vec![0; 20 << 20], "/console/new-concert");
+    let refused =
+        console.upload("/console/halls", &[("name", "Dome")], ("hall", "a", &large)).await;
+    refused.assert_shows(400, "is larger than 16 MiB");
+    assert_eq!(refused.field("name"), "Dome");
+
+    let base = console.get(new).await.field("base").replace("&#34;", "\"");
+    let texts = [("base", base.as_str()), ("venue", "Dome")];
+    let refused = console.upload(new, &texts, ("poster", "a.jpg", &large)).await;
+    refused.assert_shows(400, "<p class=\"mistake\">The file is larger than 10 MiB");
+    refused.assert_shows(400, "value=\"Dome\"");
 }
 
 async fn upload_poster(cluster: &TestCluster) -> PictureId {

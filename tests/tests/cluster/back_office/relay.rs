@@ -32,6 +32,9 @@ pub(super) async fn run(office: &mut Office) {
     let refund = ann.post(&format!("{LIST}/{}/refund", orders[WEST]), &REFUND_FORM).await;
     refund.assert_shows(503, "west does not answer");
     assert_eq!(refund.field("reason"), "cannot come");
+    let erase = [("email", "quirin@relayed.example"), ("confirmed", "yes")];
+    let refused = office.log_in("admin").await.post("/console/erase", &erase).await;
+    refused.assert_shows(503, "Nothing was deleted – west does not answer");
 
     office.cluster.restart_node(WEST).unwrap();
     office.cluster.wait_until_ready().await.unwrap();

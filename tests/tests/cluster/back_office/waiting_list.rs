@@ -16,6 +16,7 @@ pub(super) async fn run(office: &Office) {
         Box::pin(returns_go_to_the_longest_waiting(office)),
         Box::pin(expired_and_added_tickets_are_offered(office)),
         Box::pin(a_return_needs_an_entry_that_fits(office)),
+        Box::pin(staff_write_to_the_list_and_remove_entries(office)),
     );
 }
 
@@ -81,6 +82,35 @@ async fn a_return_needs_an_entry_that_fits(office: &Office) {
     wait_until("the buyer in west is demand", async || sale.give_back(0).await == 202).await;
     assert_eq!(sale.wait_for_offers(1).await, [1]);
     assert_eq!(sale.read_entry(&entrants[0]).await["status"], "waiting");
+    sale.end(&entrants).await;
+}
+
+async fn staff_write_to_the_list_and_remove_entries(office: &Office) {
+    let sale = SoldOutSale::start(office, "list-staff", 1, false).await;
+    let entrants = sale.enter_in_turn(0..3, 1).await;
+    let twin = "UPDATE list_entry SET email = 'Fan1@list-staff.example' WHERE email = $1";
+    office.cluster.sql(2).await.unwrap().execute(twin, &[&sale.address(2)]).await.unwrap();
+    assert_eq!(sale.give_back(0).await, 202);
+    assert_eq!(sale.wait_for_offers(1).await, [0]);
+
+    let message = "concert message list-staff --waiting-list --subject More --text Soon --yes";
+    run_ops_text(&office.cluster, &Vec::from_iter(message.split(' '))).await;
+    let list = async || run_ops_json(&office.cluster, &["concert", "messages", sale.concert]).await;
+    wait_until("it is sent", async || list().await["messages"][0]["done"] == true).await;
+    assert_eq!(list().await["messages"][0]["sent"], 2, "one address is in two regions");
+
+    let (staff, page) =
+        (office.log_in("box_office").await, "/console/concerts/list-staff/waiting-list");
+    let found = staff.post(page, &[("q", "FAN0@")]).await;
+    assert!(found.text.contains("Has an offer") && !found.text.contains("fan1@"), "{found:?}");
+    let removed = staff.post(page, &[("remove", &found.field("remove"))]).await;
+    removed.assert_shows(200, "The entry is removed");
+    assert_eq!(sale.wait_for_offers(2).await, [0, 1]);
+
+    let remove = ["concert", "waiting-list", sale.concert, "--yes", "--remove", &sale.address(1)];
+    let removed = run_ops_json(&office.cluster, &remove).await;
+    assert_eq!(removed["removed"].as_array().unwrap().len(), 2, "{removed}");
+    staff.get(page).await.assert_shows(200, "No entry was found");
     sale.end(&entrants).await;
 }
 

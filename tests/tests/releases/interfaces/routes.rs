@@ -115,8 +115,9 @@ pub(super) fn entries(tree: &SourceTree) -> BTreeSet<String> {
 #[test]
 fn every_route_for_operators_is_in_a_list_of_roles() {
     let routes = entries(&SourceTree::read(&root()));
-    let only_for_servers =
-        pattern(r" (/raft|/v1/regions/\{\}/(register|sync|vitals|calls.*|free-seats.*))$");
+    let only_for_servers = pattern(
+        r" /(raft|console-relay|v1/regions/\{\}/(register|sync|vitals|office|calls.*|free-.*))$",
+    );
     for (server, file) in [
         ("node-admin ", "tests/tests/region/route_roles.txt"),
         ("arbiter ", "quota-arbiter/tests/arbiter/route_roles.txt"),

@@ -58,6 +58,7 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(codes::share_code, Sale: 4),
     step!(codes::use_limited_code, Sale: 2; ConcertSetup::allows_limits),
     step!(seats::choose_seats, Sale: 8),
+    step!(seats::reseat, Sale: 4, Evening: 1),
     step!(tickets::transfer, Sale: 3, Partition: 8, Evening: 1),
     step!(tickets::give_back, Sale: 4, Partition: 1, Evening: 1),
     step!(tickets::refund, Sale: 1, Partition: 1),

@@ -1,8 +1,10 @@
-//! A buyer chooses other seats for a hold.
+//! A buyer chooses other seats for a hold, and staff for a sold ticket.
 
 use super::buying::join_alone;
+use super::tickets::staff_path;
 use crate::breach::{Checked, Rule, eventually};
-use crate::model::{Order, OrderState};
+use crate::clients::text;
+use crate::model::{Order, OrderState, TicketState};
 use crate::stock::{Place, TierStock};
 use crate::walk::Walk;
 use rand::seq::IndexedRandom as _;
@@ -36,6 +38,41 @@ pub(super) async fn choose_seats(walk: &mut Walk) -> Checked {
     }
     walk.orders[at].places = stock.hold(own.len(), wanted)?;
     walk.nights[night].tiers[tier] = stock;
+    Ok(())
+}
+
+/// Staff give a ticket any free seat of its tier, whoever has the ticket.
+pub(super) async fn reseat(walk: &mut Walk) -> Checked {
+    let choices = walk.tickets.iter().enumerate().flat_map(|(at, ticket)| {
+        let order = &walk.orders[ticket.order];
+        let night = &walk.nights[order.wish.night];
+        let may_move = ticket.record.state == TicketState::Unused && !night.is_cancelled;
+        let stock = night.tiers.get(order.tier).filter(|stock| may_move && stock.has_seats);
+        stock.map(TierStock::free).into_iter().flatten().map(move |place| (at, place))
+    });
+    let choices = Vec::from_iter(choices);
+    let Some(&(at, place)) = choices.choose(&mut walk.dice) else { return Ok(()) };
+    walk.note(format_args!("ticket {at} gets the place {place}"));
+
+    let (of, position) = (walk.tickets[at].order, walk.tickets[at].position);
+    let (path, order) = (staff_path(walk, of, "seats"), &walk.orders[of]);
+    let seat = walk.setup.first_seat(order.tier) + place;
+    let body = json!({"ticket_numbers": [position + 1], "seats": seat.to_string()});
+    let operator = walk.clients.operator(order.wish.region);
+    // Regions learn of freed seats a moment late.
+    eventually(async || {
+        let answer = operator.send("PUT", &path, body.clone()).await?;
+        Rule::CHOICE.require(answer.status == 200, &answer)
+    })
+    .await?;
+    let owner = walk.tickets[at].given_to.as_ref().unwrap_or(&order.buyer);
+    let shown = owner.get(&format!("/v1/tickets/{}", walk.tickets[at].id)).await?;
+    let [row, name] = ["row", "seat"].map(|part| text(&shown["seat"][part]));
+    Rule::ANSWER.require(walk.setup.place_of(order.tier, &row, &name) == place, &shown)?;
+
+    let stock = &mut walk.nights[order.wish.night].tiers[order.tier];
+    stock.set(&[place], Place::Sold);
+    stock.restock(&[std::mem::replace(&mut walk.orders[of].places[position], place)]);
     Ok(())
 }
 

@@ -1,5 +1,5 @@
-//! The consequences that an editor confirms before a valid form is saved: mails to buyers, and
-//! values that are likely a mistake.
+//! The consequences that an editor confirms before a valid form is saved: mails to buyers,
+//! values that are likely a mistake, and the gaps of a concert that is being published.
 
 use jiff::tz::TimeZone;
 use region_api::{
@@ -54,7 +54,27 @@ pub(super) fn warnings(form: &ConcertForm, new: &ConcertDefinition, now: Timesta
         });
         format!("“{}” {message}.", label.unwrap_or(&field))
     };
-    found.into_iter().map(text).collect()
+    let gaps = if form.is_publishing() { gaps_before_publishing(new, now) } else { Vec::new() };
+    gaps.into_iter().map(str::to_owned).chain(found.into_iter().map(text)).collect()
+}
+
+/// What every buyer would miss on the concert's page, or what keeps it from selling.
+pub(crate) fn gaps_before_publishing(it: &ConcertDefinition, now: Timestamp) -> Vec<&'static str> {
+    let is_past = |at: Option<Timestamp>| at.is_some_and(|at| at <= now);
+    let (sells, is_event) = (it.gate.is_none(), it.gate.is_none() && !it.is_train());
+    let is_bare = it.picture.is_none() && it.picture_url.is_none() && it.description.is_empty();
+    let has_codes = !it.codes.is_empty() || !it.personal_codes.is_empty();
+    let is_hidden = !has_codes && it.listed_products().all(|product| product.body.hidden);
+    let gaps = [
+        (is_hidden, "All its tickets are hidden, so only the box office sells them."),
+        (sells && it.starts_at.is_none(), "It has no date, so its tickets have none."),
+        (is_event && it.venue.is_empty(), "It has no venue."),
+        (is_event && is_bare, "It has neither a poster nor a description."),
+        (is_past(it.end_of_all_days().or(it.starts_at)), "Its date has passed."),
+        (is_past(it.sale_closes_at), "Its sale has closed already."),
+        (it.tiers.iter().all(|tier| tier.total == 0), "It has no tickets."),
+    ];
+    gaps.into_iter().filter_map(|(applies, gap)| applies.then_some(gap)).collect()
 }
 
 /// The mail that a change sends at once. Follows the regions' trigger `note_concert_move`: adding

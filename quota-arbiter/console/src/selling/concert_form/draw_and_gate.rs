@@ -144,11 +144,7 @@ impl FormLayout<'_> {
             self.field("draw-wait_ms", Line, "Wait for a silent region", "If empty, 2m."),
             self.field("draw-save_card", Tick, "Entries need a card", "Winners are charged."),
         ];
-        group(
-            GroupKind::Fold,
-            if self.form.values.is_filled("draw") { "Draw: yes" } else { "Draw" },
-            parts,
-        )
+        group(GroupKind::Fold, "Draw", parts)
     }
 
     /// `None` if the concert is no gate, and cannot become one.

@@ -84,6 +84,11 @@ impl ConcertForm {
         self.purpose == FormPurpose::Edit
     }
 
+    /// Whether saving shows the concert to buyers for the first time.
+    pub(super) fn is_publishing(&self) -> bool {
+        !self.values.is_filled("draft") && (!self.is_edit() || self.base.draft)
+    }
+
     /// Only a new concert and a draft can lose tiers, rename them, or change their currency.
     pub(super) fn has_fixed_tiers(&self) -> bool {
         self.is_edit() && (!self.base.draft || self.facts.has_pools)

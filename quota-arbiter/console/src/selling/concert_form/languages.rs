@@ -9,12 +9,13 @@ use sha2::{Digest as _, Sha256};
 
 use super::{
     form::ConcertForm,
-    layout::{FormLayout, group, section},
+    layout::{FormLayout, group},
     parts::{
         FieldKind::{Line, Paragraphs, WideLine},
         FormPart, GroupKind,
     },
     reader::FormReader,
+    sections::section,
     values::{FormRow, FormValues, RowList},
 };
 
@@ -95,7 +96,9 @@ impl FormLayout<'_> {
         parts.push(group(GroupKind::Line, "", buttons));
         let note = "Buyers see the texts above wherever their language has no translation. A \
                     venue, tier or price with a new wording needs a new translation.";
-        section("Other languages", note, parts)
+        let tags =
+            Vec::from_iter(values.rows(&list).iter().map(|it| values.text(&it.field("tag"))));
+        section("Other languages", tags.join(", "), note, parts).into()
     }
 }
 

@@ -1,4 +1,4 @@
-//! The page of the form: its fields with their labels and hints, in their order.
+//! The page of the form: its fields with their labels and hints.
 
 use jiff::tz::TimeZoneDatabase;
 use region_api::wire::{
@@ -15,7 +15,7 @@ use super::{
         FieldKind::{self, Amount, Line, Number, Paragraphs, Tick, Time, WideLine, Zone},
         FormButton, FormField, FormGroup, FormPart, GroupKind, ListedMistake,
     },
-    preview::PhonePreview,
+    sections::{count_rows, section},
     series::SECRET_SEED,
     values::{FormRow, FormValues, RowList, field_name, form_settings, shown_time},
 };
@@ -52,23 +52,19 @@ pub(super) struct ConcertFormPage {
     carried: Vec<(String, String)>,
     is_draft: bool,
     is_announced_later: bool,
-    preview: PhonePreview,
+    /// Whether saving shows the concert to buyers for the first time.
+    is_publishing: bool,
+    /// Address of the buyers' page, for a saved concert.
+    shop: Option<String>,
     pub(super) question: Option<SaveQuestion>,
 }
 
 impl ConcertFormPage {
     /// `focus` is the id of a field or a button, or empty.
     pub(super) fn new(form: &ConcertForm, mistakes: &FormMistakes, focus: &str) -> Self {
-        let layout = FormLayout { form, shown: FormValues::of(&form.base), mistakes, focus };
-        let mut sections = vec![
-            layout.concert(),
-            section("Dates", "", layout.settings(FormSection::Dates)),
-            layout.tickets(),
-            layout.codes(),
-        ];
-        sections.extend(layout.series());
-        sections.push(layout.rules());
-        sections.extend(layout.settings(FormSection::Translated));
+        let (shown, usual) = (FormValues::of(&form.base), ConcertForm::create().values);
+        let layout = FormLayout { form, shown, usual, mistakes, focus };
+        let sections = layout.sections();
 
         let mut at_fields = Vec::new();
         sections.iter().for_each(|section| section.list_mistakes("", &mut at_fields));
@@ -106,7 +102,8 @@ impl ConcertFormPage {
             carried: carried.map(|it| (it.to_owned(), values.text(it).to_owned())).collect(),
             is_draft: values.is_filled("draft"),
             is_announced_later: values.is_filled("announce_at"),
-            preview: PhonePreview::of(form),
+            is_publishing: form.is_publishing(),
+            shop: form.is_edit().then(|| format!("/console/concerts/{name}/shop")),
             question: None,
         }
     }
@@ -114,8 +111,9 @@ impl ConcertFormPage {
     fn save_label(&self) -> &'static str {
         match &self.question {
             Some(SaveQuestion { mails: Some(_), .. }) => "Save and send the mails",
-            Some(_) if !self.is_draft => "Save and publish anyway",
+            Some(_) if self.is_publishing => "Save and publish anyway",
             Some(_) => "Save anyway",
+            None if self.is_publishing => "Save and publish",
             None => "Save",
         }
     }
@@ -161,86 +159,32 @@ fn suggested_zones() -> Vec<String> {
 }
 
 pub(super) fn group(kind: GroupKind, heading: &str, parts: Vec<FormPart>) -> FormPart {
-    FormPart::Group(FormGroup { kind, heading: heading.to_owned(), note: "", parts })
-}
-
-pub(super) fn section(heading: &str, note: &'static str, parts: Vec<FormPart>) -> FormPart {
-    FormPart::Group(FormGroup {
-        kind: GroupKind::Section,
-        heading: heading.to_owned(),
-        note,
-        parts,
-    })
+    FormGroup { kind, ..section(heading, String::new(), "", parts) }.into()
 }
 
 pub(super) struct FormLayout<'a> {
     pub(super) form: &'a ConcertForm,
     /// The texts of the definition from which the form began.
     shown: FormValues,
+    /// The texts of an empty form.
+    usual: FormValues,
     mistakes: &'a FormMistakes,
     focus: &'a str,
 }
 
 impl FormLayout<'_> {
-    fn concert(&self) -> FormPart {
-        let mut parts = self.settings(FormSection::Texts);
-        if !self.form.is_edit() {
-            let hint = "Never changes. If empty, it is made from the title.";
-            parts.insert(2, self.field("concert", Line, "Name in the web address", hint));
-        }
-        section("Concert", "", parts)
-    }
-
-    fn tickets(&self) -> FormPart {
-        // Orders have the currency of their tier. Only one that does not exist can be corrected.
-        let saved = self.form.base.tiers.first().filter(|_| self.form.has_fixed_tiers());
-        let currency = FormField {
-            is_fixed: saved.is_some_and(|tier| tier.price.currency.is_known()),
-            ..self.plain_field("currency", Line, "Currency", "Such as EUR. Fixed once published.")
-        };
-        let mut parts = vec![FormPart::from(currency)];
-        parts.extend(self.settings(FormSection::Tickets));
-        if !self.form.facts.has_pools && self.form.base.gate.is_none() {
-            let hint = "Each category of its seats becomes a tier. Add halls under “Halls”.";
-            let hall = self.choice("hall", "Hall", hint, self.form.hall_options());
-            let button = self.button("use-hall".to_owned(), "Use this hall");
-            parts.push(group(GroupKind::Line, "", vec![hall, button]));
-        }
-        if self.form.hall().is_some() {
-            parts.extend(self.settings(FormSection::Seats));
-        }
-
-        parts.extend(self.train());
-
-        let (tiers, passes) = (RowList::tiers(), RowList::passes());
-        let rows = self.form.values.rows(&tiers);
-        parts.extend((1..).zip(&rows).map(|(position, row)| self.tier(position, row, rows.len())));
-        let rows = self.form.values.rows(&passes);
-        parts.extend((1..).zip(&rows).map(|(position, row)| self.pass(position, row)));
-        let mut buttons = self.add_button(&tiers, "Add a tier");
-        if self.form.base.gate.is_none() {
-            buttons.extend(self.add_button(&passes, "Add a pass"));
-        }
-        parts.push(group(GroupKind::Line, "", buttons));
-        let note = "A tier is a number of tickets, such as the stalls. Its price categories, such \
-                    as a child's, share these tickets. A pass, such as a weekend, takes a ticket \
-                    from each of several tiers. All prices include fee and VAT.";
-        section("Tickets", note, parts)
-    }
-
-    fn tier(&self, position: usize, row: &FormRow, tier_count: usize) -> FormPart {
+    pub(super) fn tier(&self, position: usize, row: &FormRow, tier_count: usize) -> FormPart {
         let is_saved = self.form.is_saved_tier(row);
         let mut stock = vec![FormPart::from(self.total_field(row))];
         if self.form.hall().is_some() && !(is_saved && self.form.facts.has_pools) {
             stock.push(self.choice(&row.field("seats"), "Seats", "", self.form.seat_options(row)));
         }
-        stock.extend(self.form.base.gate.is_none().then(|| self.window(row)));
 
         if self.form.is_leg(row) {
             let [title, price, total] =
                 ["title", "price", "total"].map(|it| self.form.values.text(&row.field(it)));
             let leg = self.product(&format!("Leg {position}"), row, stock, None);
-            return group(GroupKind::Fold, &format!("{title}: {total} at {price}"), vec![leg]);
+            return group(GroupKind::Section, &format!("{title}: {total} at {price}"), vec![leg]);
         }
         let is_needed = tier_count == 1 && !self.form.values.is_train();
         let removal = (!is_saved && !is_needed).then_some("Remove this tier");
@@ -260,11 +204,16 @@ impl FormLayout<'_> {
         let price_label = currency.map_or("Price".to_owned(), |it| format!("Price in {it}"));
         let hidden_hint = "Only the box office, and buyers with a code for it, get these tickets.";
         let is_fixed = is_leg || self.form.is_saved_tier(row);
-        let rare = vec![
+        let mut rare = vec![
             self.field(&row.field("fee"), Amount, "Fee", "The part of the price that is a fee."),
             FormField { is_fixed, ..self.name_field(row) }.into(),
             self.field(&row.field("hidden"), Tick, "Hidden", hidden_hint),
         ];
+        let has_window = *row == RowList::tiers().row(row.number) && self.form.base.gate.is_none();
+        if has_window {
+            rare.extend(self.window(row));
+        }
+        let topics = format!("Fee, short name, hiding{}", if has_window { ", day" } else { "" });
 
         let title = self.plain_field(&row.field("title"), Line, "Title", "");
         let mut parts = vec![
@@ -272,19 +221,21 @@ impl FormLayout<'_> {
             self.field(&row.field("price"), Amount, &price_label, ""),
         ];
         parts.extend(stock);
-        parts.push(group(GroupKind::Fold, "Fee, short name, hiding", rare));
-        parts.extend(self.categories(row, &price_label, removal));
+        let rare = group(GroupKind::Fold, &topics, rare);
+        parts.extend(self.categories(row, &price_label, removal, Some(rare)));
         let is_hidden = self.form.values.is_filled(&row.field("hidden"));
         let heading = format!("{heading}{}", if is_hidden { " (hidden)" } else { "" });
         group(GroupKind::Row, &heading, parts)
     }
 
-    /// The price categories of a row, and its buttons. `removal` labels the one that removes it.
+    /// The price categories of a row, and its buttons. `removal` labels the one that removes it,
+    /// and `fold` shares their line.
     pub(super) fn categories(
         &self,
         row: &FormRow,
         price_label: &str,
         removal: Option<&str>,
+        fold: Option<FormPart>,
     ) -> Vec<FormPart> {
         let (list, mut parts) = (RowList::categories(row), Vec::new());
         for (position, category) in (1..).zip(self.form.values.rows(&list)) {
@@ -292,6 +243,7 @@ impl FormLayout<'_> {
         }
         let mut buttons = self.add_button(&list, "Add a price category");
         buttons.extend(removal.map(|label| self.remove_button(row, label)));
+        buttons.extend(fold);
         parts.push(group(GroupKind::Line, "", buttons));
         parts
     }
@@ -319,7 +271,7 @@ impl FormLayout<'_> {
         group(GroupKind::Row, &format!("Price category {position}"), parts)
     }
 
-    fn codes(&self) -> FormPart {
+    pub(super) fn codes(&self) -> FormPart {
         let (list, targets) = (RowList::codes(), self.code_targets());
         let rows = self.form.values.rows(&list);
         let mut parts = Vec::new();
@@ -349,7 +301,7 @@ impl FormLayout<'_> {
         parts.push(group(GroupKind::Line, "", buttons));
         let note = "A code opens the presale, a hidden tier, or a price category that is only sold \
                     with a code. Its buyers share its limit of tickets, if it has one.";
-        section("Codes", note, parts)
+        section("Codes", count_rows(rows.len(), "code"), note, parts).into()
     }
 
     /// The rows that need a code, each with the label of its box.
@@ -371,33 +323,27 @@ impl FormLayout<'_> {
         targets
     }
 
-    fn rules(&self) -> FormPart {
-        let fold = |heading, section| group(GroupKind::Fold, heading, self.settings(section));
-        let mut parts = self.settings(FormSection::Rules);
-        parts.push(fold("Conditions for returns", FormSection::Returns));
-        parts.push(fold("Limits, time to pay, accounts", FormSection::Limits));
-        parts.push(self.draw());
-        parts.extend(self.gate());
-        section("Rules", "", parts)
+    pub(super) fn settings(&self, section: FormSection) -> Vec<FormPart> {
+        self.settings_where(section, |_| true)
     }
 
-    pub(super) fn settings(&self, section: FormSection) -> Vec<FormPart> {
+    pub(super) fn settings_where(
+        &self,
+        section: FormSection,
+        is_wanted: impl Fn(&ConcertSetting) -> bool,
+    ) -> Vec<FormPart> {
         let is_published = self.form.facts.has_pools && !self.form.base.draft;
         let settings = form_settings().filter(|it| !(it.name == "draft" && is_published));
-        settings.filter(|it| it.section == section).map(|it| self.setting(it)).collect()
+        let settings = settings.filter(|it| it.section == section && is_wanted(it));
+        settings.map(|it| self.setting(it)).collect()
     }
 
     fn setting(&self, setting: &ConcertSetting) -> FormPart {
         let kind = match setting.kind {
             SettingKind::Zone => return self.zone(setting),
             SettingKind::Time => return self.time(setting),
-            SettingKind::Line if setting.name == "title" => WideLine,
             SettingKind::Line | SettingKind::Duration(..) => Line,
             SettingKind::Text => Paragraphs,
-            SettingKind::Url if setting.name == "picture_url" => {
-                let field = self.field(setting.name, WideLine, setting.label, setting.hint);
-                return group(GroupKind::Fold, "A picture on another site", vec![field]);
-            }
             SettingKind::Url => WideLine,
             SettingKind::Picture => FieldKind::Poster,
             SettingKind::Count(..) => Number,
@@ -420,7 +366,11 @@ impl FormLayout<'_> {
                 "Without one, times are in UTC. With one, unchanged times are converted."
             }
         };
-        group(GroupKind::Line, "", vec![self.field(setting.name, Zone, setting.label, zone_hint)])
+        self.field(setting.name, Zone, setting.label, zone_hint)
+    }
+
+    pub(super) fn is_unchanged(&self, id: &str) -> bool {
+        self.form.values.text(id) == self.shown.text(id)
     }
 
     pub(super) fn plain_field(
@@ -431,6 +381,8 @@ impl FormLayout<'_> {
         hint: &str,
     ) -> FormField {
         let value = self.form.values.text(id);
+        // The bar at the end of the form says whether it is a draft.
+        let stands_out = id != "draft";
         FormField {
             id: id.to_owned(),
             kind,
@@ -439,7 +391,8 @@ impl FormLayout<'_> {
             value: value.to_owned(),
             options: Vec::new(),
             mistake: self.mistakes.at(id).map(str::to_owned),
-            is_changed: value != self.shown.text(id),
+            is_changed: stands_out && !self.is_unchanged(id),
+            is_unusual: stands_out && value != self.usual.text(id),
             is_fixed: false,
             has_focus: id == self.focus,
         }
@@ -475,7 +428,9 @@ impl FormLayout<'_> {
 
     pub(super) fn name_field(&self, row: &FormRow) -> FormField {
         let hint = "In exports. If empty, it is made from the title.";
-        self.plain_field(&row.field("name"), Line, "Short name", hint)
+        let field = self.plain_field(&row.field("name"), Line, "Short name", hint);
+        // Every saved row has one.
+        FormField { is_unusual: false, ..field }
     }
 
     /// In a copy, the hint names the time of the original.

@@ -5,6 +5,8 @@
 
 mod confirmation;
 mod draw_and_gate;
+#[cfg(test)]
+mod fold_tests;
 mod following_dates;
 mod form;
 mod hall;
@@ -16,9 +18,9 @@ mod parts;
 #[cfg(test)]
 mod pass_tests;
 mod passes;
-mod preview;
 mod reader;
 mod row_reader;
+mod sections;
 mod series;
 #[cfg(test)]
 mod setting_tests;
@@ -28,4 +30,5 @@ mod tests;
 mod train;
 mod values;
 
+pub(crate) use confirmation::gaps_before_publishing;
 pub(crate) use submit::{save_copy, save_edit, save_new, show_copy, show_edit, show_new};

@@ -39,6 +39,8 @@ pub(super) struct FormField {
     pub(super) mistake: Option<String>,
     /// Whether the editor has changed it.
     pub(super) is_changed: bool,
+    /// Whether an empty form has another value.
+    pub(super) is_unusual: bool,
     pub(super) is_fixed: bool,
     pub(super) has_focus: bool,
 }
@@ -58,11 +60,17 @@ pub(super) struct FormButton {
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum GroupKind {
+    /// Fields that are always in view.
+    Plain,
+    /// A fold whose summary tells its content. Closed unless a field is changed, or has the focus
+    /// or a mistake.
     Section,
+    /// The same, but open.
+    OpenSection,
+    /// A fold with rare settings, which is also open if one has an unusual value.
+    Fold,
     /// A tier, a price category or a code.
     Row,
-    /// Rare settings, closed unless one is changed, or has the focus or a mistake.
-    Fold,
     /// Parts that share a line.
     Line,
 }
@@ -72,6 +80,8 @@ pub(super) enum GroupKind {
 pub(super) struct FormGroup {
     pub(super) kind: GroupKind,
     pub(super) heading: String,
+    /// Follows the heading of a fold.
+    pub(super) summary: String,
     pub(super) note: &'static str,
     pub(super) parts: Vec<FormPart>,
 }
@@ -85,7 +95,10 @@ pub(super) struct ListedMistake {
 
 impl FormField {
     fn poster(&self) -> String {
-        super::preview::poster_path(&self.value)
+        match self.value.parse::<region_api::PictureId>() {
+            Ok(id) => format!("/console/pictures/{id}-small.jpg"),
+            Err(_) => "/console/cover.svg".to_owned(),
+        }
     }
 
     /// A date field takes no offset and drops what it cannot show, so those need a text field.
@@ -100,13 +113,18 @@ impl FormField {
 }
 
 impl FormGroup {
-    fn needs_attention(&self) -> bool {
+    fn is_open(&self) -> bool {
+        self.kind == GroupKind::OpenSection || self.needs_attention(self.kind == GroupKind::Fold)
+    }
+
+    fn needs_attention(&self, counts_unusual: bool) -> bool {
         self.parts.iter().any(|part| match part {
             FormPart::Field(field) => {
-                field.is_changed || field.has_focus || field.mistake.is_some()
+                let stands_out = field.is_changed || counts_unusual && field.is_unusual;
+                stands_out || field.has_focus || field.mistake.is_some()
             }
             FormPart::Button(button) => button.has_focus,
-            FormPart::Group(group) => group.needs_attention(),
+            FormPart::Group(group) => group.needs_attention(counts_unusual),
         })
     }
 }
@@ -134,6 +152,12 @@ impl FormPart {
 impl From<FormField> for FormPart {
     fn from(field: FormField) -> Self {
         Self::Field(field)
+    }
+}
+
+impl From<FormGroup> for FormPart {
+    fn from(group: FormGroup) -> Self {
+        Self::Group(group)
     }
 }
 

@@ -7,10 +7,10 @@ use region_api::{
 
 use super::{
     form::FormPurpose,
-    layout::{FormLayout, group},
+    layout::FormLayout,
     parts::{
         FieldKind::{Tick, Time},
-        FormPart, GroupKind,
+        FormPart,
     },
     reader::FormReader,
     row_reader::in_stored_order,
@@ -79,14 +79,12 @@ impl FormReader<'_> {
 }
 
 impl FormLayout<'_> {
-    pub(super) fn window(&self, row: &FormRow) -> FormPart {
+    pub(super) fn window(&self, row: &FormRow) -> [FormPart; 2] {
         let [from, until] = WINDOW_TIMES.map(|word| row.field(word));
-        let parts = vec![
+        [
             self.field(&from, Time, "Admits from", "For a day of a festival. Otherwise empty."),
             self.field(&until, Time, "Admits until", "A pass admits once on each of its days."),
-        ];
-        let is_set = self.form.values.is_filled(&from);
-        group(GroupKind::Fold, if is_set { "Only one day: yes" } else { "Only one day" }, parts)
+        ]
     }
 
     pub(super) fn pass(&self, position: usize, row: &FormRow) -> FormPart {

@@ -12,13 +12,14 @@ use uuid::Uuid;
 
 use super::{
     form::ConcertForm,
-    layout::{FormLayout, group, section},
+    layout::{FormLayout, group},
     parts::{
         FieldKind::{Line, Number, Tick},
         FormField, FormPart, GroupKind,
     },
     reader::FormReader,
     row_reader::{NO_PRESALE, in_stored_order},
+    sections::section,
     values::{FormRow, FormValues, RowList, product_bodies, shown_products},
 };
 
@@ -106,7 +107,10 @@ impl FormLayout<'_> {
 
         let note = "Each fan gets a code of their own, for a limited number of tickets. After \
                     saving, download the codes in the concert's tab “Codes”.";
-        self.form.base.gate.is_none().then(|| section("Personal codes", note, parts))
+        let summary =
+            Vec::from_iter(rows.iter().map(|it| self.form.values.text(&it.field("name"))));
+        let section = section("Personal codes", summary.join(", "), note, parts);
+        self.form.base.gate.is_none().then(|| section.into())
     }
 
     fn one_series(&self, position: usize, row: &FormRow) -> FormPart {

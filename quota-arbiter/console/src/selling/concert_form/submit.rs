@@ -35,6 +35,7 @@ use crate::{
     context::ConsoleContext,
     parts::mail_notice::MailNotice,
     relay::Relay,
+    roles::ConsoleRole,
     selling::pictures,
     sessions::{ConsoleForm, ConsoleOperator},
 };
@@ -48,6 +49,7 @@ const HAS_CHANNELS: &str = "The numbers of tickets include those that the origin
 struct FormSaver<'a> {
     context: &'a ConsoleContext,
     operator: String,
+    role: ConsoleRole,
     relay: Relay,
     now: Timestamp,
 }
@@ -121,38 +123,38 @@ pub(crate) async fn show_edit(
 /// `POST /console/new-concert`
 pub(crate) async fn save_new(
     State(context): State<Arc<ConsoleContext>>,
-    operator: ConsoleOperator,
+    editor: (ConsoleOperator, ConsoleRole),
     relay: LeaderRelay,
     sent: ConsoleForm,
 ) -> Result<Response, Refusal> {
-    submit(&context, operator, relay.ok(), FormPurpose::Create, None, &sent).await
+    submit(&context, editor, relay.ok(), FormPurpose::Create, None, &sent).await
 }
 
 /// `POST /console/concerts/{concert}/copy`
 pub(crate) async fn save_copy(
     State(context): State<Arc<ConsoleContext>>,
-    operator: ConsoleOperator,
+    editor: (ConsoleOperator, ConsoleRole),
     relay: LeaderRelay,
     sent: ConsoleForm,
 ) -> Result<Response, Refusal> {
-    submit(&context, operator, relay.ok(), FormPurpose::Copy, None, &sent).await
+    submit(&context, editor, relay.ok(), FormPurpose::Copy, None, &sent).await
 }
 
 /// `POST /console/concerts/{concert}/edit`
 pub(crate) async fn save_edit(
     State(context): State<Arc<ConsoleContext>>,
-    operator: ConsoleOperator,
+    editor: (ConsoleOperator, ConsoleRole),
     relay: LeaderRelay,
     path: PathSegments,
     sent: ConsoleForm,
 ) -> Result<Response, Refusal> {
-    submit(&context, operator, relay.ok(), FormPurpose::Edit, Some(path.get(0, "concert")?), &sent)
+    submit(&context, editor, relay.ok(), FormPurpose::Edit, Some(path.get(0, "concert")?), &sent)
         .await
 }
 
 async fn submit(
     context: &ConsoleContext,
-    ConsoleOperator(operator): ConsoleOperator,
+    (ConsoleOperator(operator), role): (ConsoleOperator, ConsoleRole),
     relay: Option<Relay>,
     purpose: FormPurpose,
     edited: Option<ConcertId>,
@@ -168,7 +170,8 @@ async fn submit(
 
     let answer = match (read_facts(context, &mut form).await, relay) {
         (Ok(now), Some(relay)) => {
-            obey_button(&FormSaver { context, operator, relay, now }, edited, &mut form, sent).await
+            let saver = FormSaver { context, operator, role, relay, now };
+            obey_button(&saver, edited, &mut form, sent).await
         }
         (Ok(_), None) => Err(Refusal::new(Code::Unavailable, "the leader has changed: try again")),
         (Err(refusal), _) => Err(refusal),
@@ -202,8 +205,8 @@ async fn obey_button(
         return Ok(page(StatusCode::OK, &shown));
     }
 
-    if sent.text("do") == "publish" {
-        form.values.set_tick("draft", false);
+    if let action @ ("publish" | "draft") = sent.text("do") {
+        form.values.set_tick("draft", action == "draft");
     }
     form.remove_blank_rows();
     match edited {
@@ -225,7 +228,8 @@ async fn ask_first(
     let change = mailed_change(&form.base, typed, saver.now).filter(|_| form.facts.has_pools);
     let mut mails = None;
     if let Some((concert, change)) = id_of(typed).zip(change) {
-        mails = Some(MailNotice::ask(&saver.relay, concert, change).await).filter(|it| it.may_send);
+        let notice = MailNotice::ask(&saver.relay, concert, change).await.linked_for(saver.role);
+        mails = Some(notice).filter(MailNotice::concerns_anybody);
     }
     let warnings = warnings(form, typed, saver.now);
     if mails.is_none() && warnings.is_empty() {
@@ -248,7 +252,7 @@ async fn create(saver: &FormSaver<'_>, form: &ConcertForm) -> Result<Response, R
     match read_saved(context, concert).await?.map(ConcertDefinition::without_limit_stock) {
         // The second press of a double click.
         Some(saved) if mistakes.is_empty() && saved == definition => {
-            return Ok(to_overview(concert));
+            return Ok(to_overview(concert, form));
         }
         Some(_) => mistakes.add("concert", &format!("there is a concert {concert} already")),
         None => {}
@@ -263,7 +267,7 @@ async fn create(saver: &FormSaver<'_>, form: &ConcertForm) -> Result<Response, R
     let (definitions, replaces) = (vec![definition.with_limit_stock(None)], Vec::new());
     let command = OperatorCommand::ImportConcerts { definitions, replaces };
     context.execute(saver.operator.clone(), new_id(), command).await?;
-    Ok(to_overview(concert))
+    Ok(to_overview(concert, form))
 }
 
 async fn change(
@@ -282,7 +286,7 @@ async fn change(
         return Ok(mistakes_page(form, &reader.mistakes));
     }
     if typed == form.base {
-        return Ok(to_overview(concert));
+        return Ok(to_overview(concert, form));
     }
 
     if saved == form.base {
@@ -291,7 +295,7 @@ async fn change(
         }
         let command = change_command(concert, stored.clone(), typed.clone())?;
         let Err(refusal) = context.execute(saver.operator.clone(), new_id(), command).await else {
-            return Ok(to_overview(concert));
+            return Ok(to_overview(concert, form));
         };
         match read_saved(context, concert).await {
             Ok(Some(now)) if now != stored => saved = now.without_limit_stock(),
@@ -302,7 +306,7 @@ async fn change(
     let mut merged = merge(&form.base, &typed, &saved).map_err(Refusal::internal)?;
     // The second press of a double click.
     if merged.definition == saved {
-        return Ok(to_overview(concert));
+        return Ok(to_overview(concert, form));
     }
     let message = "somebody else has changed this concert meanwhile. The form now has their \
                    changes and yours. Check it, and save again";
@@ -365,8 +369,9 @@ async fn read_existing(
     read_saved(context, concert).await?.ok_or_else(|| Refusal::not_found("concert"))
 }
 
-fn to_overview(concert: ConcertId) -> Response {
-    Redirect::to(&format!("/console/concerts/{concert}/overview?saved")).into_response()
+fn to_overview(concert: ConcertId, form: &ConcertForm) -> Response {
+    let done = if form.is_publishing() { "published" } else { "saved" };
+    Redirect::to(&format!("/console/concerts/{concert}/overview?{done}")).into_response()
 }
 
 fn unsent_page(form: &ConcertForm) -> ConcertFormPage {

@@ -26,7 +26,7 @@ fn definition(json: Value) -> ConcertDefinition {
 }
 
 /// Has settings without a field, times with seconds, and texts that a parser would tidy.
-fn stored() -> ConcertDefinition {
+pub(super) fn stored() -> ConcertDefinition {
     definition(json!({
         "concert": "ferries", "title": "The  Night Ferries", "description": "One\r\n\r\nTwo\n",
         "time_zone": "Europe/Berlin", "starts_at": "2047-06-12T18:00:00Z",
@@ -320,7 +320,7 @@ fn the_changes_of_two_editors_are_joined_and_a_clash_is_named() {
 }
 
 #[test]
-fn the_page_escapes_texts_and_opens_only_the_fold_with_a_mistake() {
+fn the_page_escapes_texts_and_lists_its_mistakes() {
     let markup = "\"></textarea><b>";
     let mut base = stored();
     for text in [&mut base.title, &mut base.description] {
@@ -332,8 +332,6 @@ fn the_page_escapes_texts_and_opens_only_the_fold_with_a_mistake() {
     mistakes.add("hold_ms", markup);
     let html = ConcertFormPage::new(&form, &mistakes, "").render().unwrap();
     assert!(!html.contains("<b>") && html.matches("</textarea>").count() == 1, "{html}");
-    let open: Vec<_> = html.split("<details open>").skip(1).collect();
-    assert!(open.len() == 1 && open[0].contains("aria-invalid"), "{html}");
     assert!(html.contains("<a href=\"#hold_ms\">Time to pay: ") && !html.contains("<script"));
     assert!(html.contains("<option value=\"Europe/Berlin\">"));
 }

@@ -235,7 +235,7 @@ impl FormLayout<'_> {
             FormField { is_fixed, ..self.name_field(row) }.into(),
         ];
         let removal = (!is_fixed).then_some("Remove this class");
-        parts.extend(self.categories(row, "Price of each leg", removal));
+        parts.extend(self.categories(row, "Price of each leg", removal, None));
         group(GroupKind::Row, &format!("Class {position}"), parts)
     }
 

@@ -96,6 +96,10 @@ pub enum LedgerKind {
     Sell,
     /// From sold to available.
     Refund,
+    /// Sold tickets leave their seats, which become free. Changes no counter.
+    Unseat,
+    /// The same tickets get free seats, in the same transaction.
+    Reseat,
 }
 
 /// A ticket movement.

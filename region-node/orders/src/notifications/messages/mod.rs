@@ -1,4 +1,4 @@
-//! Messages to all buyers of a concert, and reminders.
+//! Messages to the buyers of a concert, of one tier or on the waiting list, and reminders.
 //!
 //! A region first lists its recipients, then turns them into notifications, a batch at a time. Each
 //! batch commits with its position, so any node continues after a crash. An address that has
@@ -9,6 +9,7 @@ mod preview;
 mod sender;
 pub(crate) mod sql;
 
+pub use mail::write_example;
 pub use preview::preview_mails;
 pub use sender::MessageSender;
 pub use sql::{find_recipients, load_progress};

@@ -1,6 +1,6 @@
 //! The task that lists the recipients of messages and stores their mails.
 
-use super::sql::{self, BuyerContactRow, OpenMessageRow};
+use super::sql::{self, BuyerContactRow, OpenMessageRow, OrderAudience};
 use crate::limits::{MESSAGE_CONTACTS_PER_BATCH, MESSAGE_PEER_WAIT};
 use common::reloaded::Reloaded;
 use futures::future::join_all;
@@ -17,6 +17,7 @@ use store::db::clock_watch::ClockNeed;
 use store::db::due_work::WorkKind;
 use store::db::{Db, DbError};
 use store::node_keys::NodeKeys;
+use store::notifications::event::NotificationEvent;
 use tokio_postgres::types::ToSql;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
@@ -66,6 +67,7 @@ impl MessageSender {
         for row in &rows {
             let message = OpenMessageRow::read(row);
             let step = match message.listed_to_entry {
+                Some(_) if message.is_for_list => self.list_entries(&message).await,
                 Some(after) => self.list_recipients(&message, after).await,
                 None => self.store_mails(&message).await,
             };
@@ -82,7 +84,9 @@ impl MessageSender {
     async fn list_recipients(&self, message: &OpenMessageRow, after: i64) -> anyhow::Result<()> {
         let (db, most) = (&self.db, MESSAGE_CONTACTS_PER_BATCH as i64);
         let (id, start) = (message.concert_id, message.is_reminder.then_some(message.at));
-        let rows = db.query(sql::NEXT_CONTACTS.sql, &[&id, &after, &most, &start]).await?;
+        let products = message.products.clone();
+        let values: [&(dyn ToSql + Sync); 5] = [&id, &after, &most, &start, &products];
+        let rows = db.query(sql::NEXT_CONTACTS.sql, &values).await?;
         let mut contacts: Vec<_> = rows.iter().map(BuyerContactRow::read).collect();
         let position = contacts.get(MESSAGE_CONTACTS_PER_BATCH - 1).map(|last| last.entry);
         contacts.retain(|contact| contact.is_recipient);
@@ -90,9 +94,31 @@ impl MessageSender {
         let ids = self.mail_ids(message, &contacts)?;
         let (entries, users): (Vec<i64>, Vec<Uuid>) =
             contacts.iter().map(|contact| (contact.entry, contact.user_hash)).unzip();
-        let values: [&(dyn ToSql + Sync); 6] =
-            [&message.message_id, &after, &position, &ids, &entries, &users];
+        let has_cancelled_days = products.is_some();
+        let audience = OrderAudience { holds: &[], products, start, has_cancelled_days };
+        let without_address = match message.without_address {
+            Some(counted) => counted,
+            None => audience.count(db, id).await?.without_address,
+        };
+        let values: [&(dyn ToSql + Sync); 7] =
+            [&message.message_id, &after, &position, &ids, &entries, &users, &without_address];
         db.execute(sql::ADD_RECIPIENTS.sql, &values).await?;
+        Ok(())
+    }
+
+    /// Like [`Self::list_recipients`], for the waiting list.
+    async fn list_entries(&self, message: &OpenMessageRow) -> anyhow::Result<()> {
+        let OpenMessageRow { message_id, concert_id, listed_to_user: after, .. } = message;
+        let (db, most) = (&self.db, MESSAGE_CONTACTS_PER_BATCH as i64);
+        let rows = db.query(sql::NEXT_LIST_ENTRIES.sql, &[concert_id, after, &most]).await?;
+        let mut entries: Vec<_> = rows.iter().map(BuyerContactRow::read).collect();
+        let position = entries.get(MESSAGE_CONTACTS_PER_BATCH - 1).map(|last| last.user_hash);
+        entries.retain(|entry| entry.is_recipient);
+
+        let ids = self.mail_ids(message, &entries)?;
+        let users = Vec::from_iter(entries.iter().map(|entry| entry.user_hash));
+        let values: [&(dyn ToSql + Sync); 5] = [message_id, after, &position, &ids, &users];
+        db.execute(sql::ADD_LIST_RECIPIENTS.sql, &values).await?;
         Ok(())
     }
 
@@ -135,8 +161,12 @@ impl MessageSender {
             return Ok(());
         }
         let (ids, entries): (Vec<Uuid>, Vec<i64>) = mails.into_iter().unzip();
-        let values: [&(dyn ToSql + Sync); 6] =
-            [message_id, mailed_to, &position, &is_answered, &ids, &entries];
+        let event = match message.is_for_list {
+            true => NotificationEvent::ListMessage.as_str(),
+            false => NotificationEvent::ConcertMessage.as_str(),
+        };
+        let values: [&(dyn ToSql + Sync); 7] =
+            [message_id, mailed_to, &position, &is_answered, &ids, &entries, &event];
         db.execute(sql::ADD_MAILS.sql, &values).await?;
         Ok(())
     }

@@ -23,7 +23,7 @@ statements! {
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
        r.state::text, r.quantity, r.amount, r.lines, c.time_zone,
-       c.seat_map, r.first_seat, t.wheelchair IS TRUE AS wheelchair,
+       c.seat_map, r.first_seat, r.changed_seats, t.wheelchair IS TRUE AS wheelchair,
        CASE WHEN r.first_seat IS NOT NULL THEN
            (SELECT array_agg(i.number)
                        FILTER (WHERE i.refund_id IS NOT NULL OR i.owner_hash <> r.user_hash)

@@ -217,6 +217,12 @@ impl PaymentBalance {
         remainders
     }
 
+    /// The money that has to be sent for one debt.
+    pub(crate) fn missing_of(&self, id: Uuid) -> i64 {
+        let mut all = self.debts.iter().zip(self.remainders());
+        all.find(|(debt, _)| debt.id == id).map_or(0, |(_, left)| left.missing)
+    }
+
     /// State of a debt with this remainder; `None` if it is paid.
     pub(crate) fn status(
         &self,

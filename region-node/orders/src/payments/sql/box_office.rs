@@ -102,6 +102,7 @@ pub async fn sell_hold(
     store(&tx, db.enabled_channels(), NotificationEvent::OrderPaid, order).await?;
     let details = json!({
         "concert_id": concert_id, "entry": entry, "tickets": quantity, "paid_by": paid_by,
+        "amount": (paid_by != PaidBy::Guest).then(|| hold.get::<_, i64>("amount")),
         "reason": reason,
     });
     concert_lock::record_operator_action(&tx, operator, "issue tickets", &details).await?;

@@ -48,9 +48,10 @@ impl StripeClient {
         let list: Value = self.send(request.query(&[("payment_intent", intent)])).await?;
         let page = &list["data"][0];
         let email = page["customer_details"]["email"].as_str().or(page["customer_email"].as_str());
-        let all = PageLanguage::all();
-        let language = all.iter().find(|it| page["locale"] == locale(Some(it.tag.as_str())));
-        let language = language.filter(|_| page["locale"] != "auto").unwrap_or(&all[0]);
+        let mut all = PageLanguage::offered().into_iter().chain(PageLanguage::all());
+        let language = all.find(|it| page["locale"] == locale(Some(it.tag.as_str())));
+        let language = language.filter(|_| page["locale"] != "auto");
+        let language = language.unwrap_or_else(PageLanguage::shop_default);
         Ok(email.map(|email| PayerContact { email: email.to_owned(), language }))
     }
 

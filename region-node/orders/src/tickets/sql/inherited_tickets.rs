@@ -73,6 +73,18 @@ ON CONFLICT (ticket_id) DO UPDATE SET owner_hash = excluded.owner_hash, code = e
 WHERE excluded.transfers > coalesce(known.transfers, 0)
 RETURNING ticket_id";
 
+    /// The side with more former seats has the present one.
+    MERGE_SEATS finds [] = "
+INSERT INTO ticket_copy AS known
+SELECT DISTINCT ON (ticket_id) * FROM json_populate_recordset(NULL::ticket_copy, $1::json) copied
+WHERE former_seats IS NOT NULL
+    AND (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
+ORDER BY ticket_id, jsonb_array_length(former_seats) DESC
+ON CONFLICT (ticket_id) DO UPDATE SET seat = excluded.seat, former_seats = excluded.former_seats
+WHERE jsonb_array_length(excluded.former_seats)
+    > coalesce(jsonb_array_length(known.former_seats), 0)
+RETURNING ticket_id";
+
     /// Adds refunded parts of prices.
     MERGE_PARTS finds [] = "
 INSERT INTO ticket_copy AS known
@@ -193,6 +205,7 @@ pub async fn merge(
     let transferred = ids(query(&tx, MERGE_TRANSFERS.sql, &[&tickets]).await?);
     let reopened = admitted_codes::reopen_copies(&tx, &transferred).await?;
     let mut others = ids(query(&tx, MERGE_COPIES.sql, &[&tickets]).await?);
+    others.extend(ids(query(&tx, MERGE_SEATS.sql, &[&tickets]).await?));
     others.extend(ids(query(&tx, MERGE_PARTS.sql, &[&tickets]).await?));
 
     let changed = BTreeSet::from_iter(transferred.iter().chain(&others)).len() as u64;

@@ -27,7 +27,9 @@ statements! {
         "ticket_pkey(ticket_id)",
     ] = "
 SELECT t.*, CASE WHEN t.status = 'void' THEN
-    (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at
+    (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at,
+    CASE WHEN t.seat IS NOT NULL THEN
+    (SELECT former_seats FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS former_seats
 FROM ticket_with_seat t
 WHERE changed_in > $1
 ORDER BY changed_in FETCH FIRST ($2) ROWS WITH TIES";
@@ -95,7 +97,7 @@ SELECT ticket_id, status FROM ticket_copy
 WHERE concert = $1 AND status <> 'valid' AND region = $2 AND issued_at <= $3";
 
     /// The selling region sends a ticket again after it has recorded a reported use.
-    /// An older copy of its database takes back neither a refund nor a transfer.
+    /// An older copy of its database takes back no refund, transfer or change of the seat.
     STORE finds [] = "
 INSERT INTO ticket_copy AS known
 SELECT * FROM json_populate_recordset(NULL::ticket_copy, $1::text::json) copied
@@ -105,6 +107,12 @@ ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = exclud
     refund_id = excluded.refund_id, owner_hash = excluded.owner_hash,
     holder_hash = excluded.holder_hash, transfers = excluded.transfers,
     voided_at = coalesce(known.voided_at, excluded.voided_at),
+    (seat, former_seats) = (
+        SELECT * FROM (
+            VALUES (excluded.seat, excluded.former_seats), (known.seat, known.former_seats)
+        ) either (seat, former_seats)
+        ORDER BY jsonb_array_length(either.former_seats) DESC NULLS LAST,
+                 either.former_seats -> -1 ->> 'until' DESC LIMIT 1),
     line = CASE WHEN has_more_parts(known.line, excluded.line) THEN known.line
                 ELSE coalesce(excluded.line, known.line) END
 WHERE known.use_to_report IS NULL AND (excluded.refunded, coalesce(excluded.transfers, 0))

@@ -3,9 +3,8 @@
 //! [`crate::payments::sql`] issues tickets and voids them; [`super::ticket_copies`] records uses
 //! that the backup region reports.
 
-use region_api::wire::OrderLine;
-use region_api::wire::PaidBy;
 use region_api::wire::ticket::TicketStatus;
+use region_api::wire::{FormerSeat, OrderLine, PaidBy};
 use region_api::{Entry, IdentityHash, Timestamp, UserHash};
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
@@ -19,7 +18,9 @@ pub use crate::deprecated::tickets::{check_in, check_in_scan};
 statements! {
     READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
 SELECT asked.n, t.*, CASE WHEN t.status = 'void' THEN
-    (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at
+    (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at,
+    CASE WHEN t.seat IS NOT NULL THEN
+    (SELECT former_seats FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS former_seats
 FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
 CROSS JOIN LATERAL (
     SELECT * FROM ticket_with_seat t WHERE t.ticket_id = asked.ticket_id LIMIT 1
@@ -67,6 +68,9 @@ pub struct TicketRow {
     pub number: u16,
     /// Number of its seat in the concert's map, if its tier has seats.
     pub seat: Option<u32>,
+    /// Its earlier seats, if staff have changed it.
+    #[doc(hidden)]
+    pub former_seats: Option<Vec<FormerSeat>>,
     /// Whether the ticket is valid, used or void.
     pub status: TicketStatus,
     /// Its refund, if it was refunded.
@@ -127,6 +131,7 @@ impl TicketRow {
             tier_no: row.get("tier_no"),
             number: row.small("number"),
             seat: row.seat("seat"),
+            former_seats: row.json_or_null("former_seats")?,
             status: status(row)?,
             refund_id: row.get("refund_id"),
             issued_at: Timestamp::from_datetime(row.try_get("issued_at").map_err(corrupt)?),

@@ -1,6 +1,7 @@
 //! Tickets that an operator refunds, or that their buyer returns. They become void and are for sale
 //! again, and their money goes back like that of a late payment.
 
+use super::reconcile::load_stored_balance;
 use super::refundable_order::{IS_SETTLED, RefundableOrder, SOLD_TICKETS};
 use super::ticket_refunds::{
     OrdersToRefund, RefundCause, TicketRefund, lock_tickets, notify_refunds, refund_locked_tickets,
@@ -94,9 +95,9 @@ pub async fn refund_order(
         return Err(ManualRefundError::Settled);
     }
     let order = query_opt(&tx, LOCK_RESERVATION.sql, &[&concert_id, &entry]).await?;
-    if order.is_none_or(|order| order.get::<_, &str>("state") != "sold") {
+    let Some(sold) = order.filter(|order| order.get::<_, &str>("state") == "sold") else {
         return Ok(None);
-    }
+    };
     lock_tickets(&tx, concert_id, &[entry]).await?;
     let tickets = query(&tx, SOLD_TICKETS.sql, &[&concert_id, &[entry].as_slice()]).await?;
 
@@ -111,19 +112,27 @@ pub async fn refund_order(
     }
 
     let cause = match requester {
-        RefundRequester::Operator { name, why, .. } => {
-            let details = json!({
-                "concert_id": concert_id, "entry": entry, "tickets": tickets, "reason": why,
-            });
-            concert_lock::record_operator_action(&tx, name, "refund order", &details).await?;
-            RefundCause::Operator
-        }
+        RefundRequester::Operator { .. } => RefundCause::Operator,
         RefundRequester::Buyer { .. } => RefundCause::Buyer,
     };
     let (entries, refund_ids) = (&[entry], &[Uuid::now_v7()]);
     let order = OrdersToRefund { concert_id, entries, refund_ids, only: Some(&tickets), cause };
     let refunds = refund_locked_tickets(&tx, locked.commit_seq, &order).await?;
     notify_refunds(&tx, db, concert_id, &refunds).await?;
+
+    if let RefundRequester::Operator { name, why, .. } = requester {
+        let amount = match sold.get::<_, Option<&str>>("intent") {
+            Some(intent) => load_stored_balance(&tx, intent, sold.get("amount"))
+                .await?
+                .missing_of(refund_ids[0]),
+            None => refunds.iter().map(|refund| refund.amount.amount).sum(),
+        };
+        let details = json!({
+            "concert_id": concert_id, "entry": entry, "tickets": tickets, "amount": amount,
+            "reason": why,
+        });
+        concert_lock::record_operator_action(&tx, name, "refund order", &details).await?;
+    }
     tx.commit().await.map_err(DbError::from)?;
     let commit_seq = to_u64(locked.commit_seq);
     Ok(refunds.first().map(|&refund| CommittedRefund { commit_seq, refund }))

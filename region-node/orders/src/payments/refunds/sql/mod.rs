@@ -7,6 +7,7 @@
 //!   `return_batch` (by buyers) and [`cancellation`] (of a concert). `refundable_order`: the rules.
 //! - `part_refunds`: pays back parts of prices, for `amount_refund` (by an operator) and
 //!   `day_cancellation` (of one tier).
+//! - `preview`: the money of a refund before it is made.
 //! - [`waiting_buyers`]: whether somebody wants returned tickets.
 //! - [`written_off`]: payments to regions that were written off. [`copy_refund`]: their tickets.
 
@@ -19,6 +20,8 @@ pub mod disputes;
 pub mod manual_refund;
 pub mod open_refunds;
 pub(crate) mod part_refunds;
+#[doc(hidden)]
+pub mod preview;
 pub(crate) mod price;
 pub(crate) mod reconcile;
 pub(crate) mod refundable_order;

@@ -2,6 +2,7 @@
 //! that failed.
 
 use crate::limits::OPEN_REFUNDS_PAGE;
+use crate::payments::sql::settle::FIND;
 use region_api::wire::reversal::{OpenRefund, OpenRefundList};
 use serde_json::json;
 use store::concerts::concert_lock::record_operator_action;
@@ -108,10 +109,16 @@ pub async fn decide(
         FailedRefundDecision::PaidOtherwise(how) => (RECORD_PAID, "record paid refund", Some(how)),
     };
     tx.execute(update.sql, &[&refund_id]).await?;
-    let details = json!({
-        "refund": refund_id, "intent": refund.get::<_, &str>("intent"), "reason": reason,
+    let intent: &str = refund.get("intent");
+    let mut details = json!({
+        "refund": refund_id, "intent": intent, "reason": reason,
         "amount": refund.get::<_, i64>("missing"), "currency": refund.get::<_, &str>("currency"),
     });
+    // Without a row of the payment, the refund's entry may be another buyer's.
+    if let Some(payment) = query_opt(&tx, FIND.sql, &[&intent]).await? {
+        details["concert_id"] = payment.get::<_, i32>("concert_id").into();
+        details["entry"] = payment.get::<_, i64>("entry").into();
+    }
     record_operator_action(&tx, operator, action, &details).await?;
     tx.commit().await?;
     Ok(true)

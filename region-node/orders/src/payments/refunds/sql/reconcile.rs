@@ -266,6 +266,25 @@ async fn load_reversals(
     Ok(reversals)
 }
 
+/// The rows of a payment's debts, the oldest first.
+async fn lock_debts(tx: &Transaction<'_>, intent: &str) -> Result<Vec<Row>, DbError> {
+    let mut rows = query(tx, LOCK_DEBTS.sql, &[&intent]).await?;
+    rows.sort_by_key(|row| -> (OffsetDateTime, Uuid) {
+        (row.get("created_at"), row.get("refund_id"))
+    });
+    Ok(rows)
+}
+
+/// Locks the stored debts of a payment, and reads the reversals that the provider has reported.
+pub(super) async fn load_stored_balance(
+    tx: &Transaction<'_>,
+    intent: &str,
+    charged: i64,
+) -> Result<PaymentBalance, DbError> {
+    let debts = lock_debts(tx, intent).await?.iter().map(read_debt).collect();
+    Ok(PaymentBalance { charged, debts, reversals: load_reversals(tx, intent).await? })
+}
+
 /// Locks the stored debts, and adds those whose rows were lost with a region or archived.
 async fn load_balance(
     tx: &Transaction<'_>,
@@ -273,10 +292,7 @@ async fn load_balance(
     order: &ReversedOrder<'_>,
 ) -> Result<PaymentBalance, DbError> {
     let reversals = load_reversals(tx, &reading.intent).await?;
-    let mut rows = query(tx, LOCK_DEBTS.sql, &[&reading.intent]).await?;
-    rows.sort_by_key(|row| -> (OffsetDateTime, Uuid) {
-        (row.get("created_at"), row.get("refund_id"))
-    });
+    let rows = lock_debts(tx, &reading.intent).await?;
     let debts = rows.iter().map(read_debt).collect();
     let mut balance = PaymentBalance { charged: reading.charged, debts, reversals };
 

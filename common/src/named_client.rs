@@ -17,7 +17,7 @@ const BINARY_START_BYTES: usize = 16;
 const LINE_MAX_BYTES: usize = 107;
 
 /// Reads a header of the PROXY protocol. `None` if it names no client, as for a health check.
-pub(super) async fn read_proxy_header(stream: &mut TcpStream) -> io::Result<Option<IpAddr>> {
+pub async fn read_proxy_header(stream: &mut TcpStream) -> io::Result<Option<IpAddr>> {
     let (mut header, mut arrived) = (Vec::new(), vec![0; 256]);
     loop {
         let (before, count) = (header.len(), stream.peek(&mut arrived).await?);
@@ -71,7 +71,7 @@ fn parse_source(header: &[u8]) -> io::Result<Option<IpAddr>> {
 
 /// The last address in the header, or the one before it if the last is a trusted proxy too. Reads
 /// bytes from the end, because the client may have written anything in front.
-pub(super) fn client_in_header(
+pub fn client_in_header(
     headers: &HeaderMap,
     name: &HeaderName,
     is_trusted: impl Fn(IpAddr) -> bool,

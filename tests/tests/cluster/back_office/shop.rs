@@ -1,0 +1,131 @@
+//! The shop's settings reach pages, mails and invoices of all regions without a restart.
+
+use super::office::Office;
+use crate::support::{run_ops, run_ops_json, run_ops_text};
+use image::{ImageFormat, Rgb, RgbImage};
+use serde_json::json;
+use tests::{raw_http, wait_until};
+
+const PAGE: &str = "/console/shop";
+
+pub(super) async fn run(office: &mut Office) {
+    let tier = json!({ "tier": "A", "price": { "amount": 900, "currency": "EUR" }, "total": 90 });
+    office.open_concert("brand", json!({ "tiers": [tier], "vat_rate": 19 })).await;
+    office.buy(0, "brand", "A", 1, "before@example.org").await;
+    wait_for_invoices(office, &["Hall Ltd"]).await;
+
+    a_command_changes_all_regions(office).await;
+    the_form_keeps_a_colleague_s_change_and_the_seller_of_invoices(office).await;
+    invoices_wait_for_an_address(office).await;
+
+    office.cluster.arbiters[0].kill();
+    office.cluster.regions[1].node.kill();
+    office.cluster.restart_node(1).unwrap();
+    let url = format!("http://{}/", office.cluster.regions[1].node.public);
+    wait_until("a node has the settings without the arbiters", async || {
+        let Ok(answer) = office.cluster.http().get(&url).send().await else { return false };
+        answer.text().await.is_ok_and(|page| page.contains("Tide &#38; Co"))
+    })
+    .await;
+    office.cluster.restart_arbiter(1).unwrap();
+    office.cluster.wait_until_ready().await.unwrap();
+
+    change(office, &["--unset", "name,logo,colour,languages,vat_id"]).await;
+    wait_for_pages(office, "Hall Ltd").await;
+}
+
+/// Repeats, because a new leader takes no change until all regions have reported.
+async fn change(office: &Office, flags: &[&str]) {
+    let line = [&["shop", "change"], flags].concat();
+    let is_done = async || run_ops(&office.cluster, &line).await.status.success();
+    wait_until("the settings are changed", is_done).await;
+}
+
+/// Returns the first page of the last region.
+async fn wait_for_pages(office: &Office, words: &str) -> String {
+    let mut page = String::new();
+    for region in &office.cluster.regions {
+        let get = async || raw_http::ask(region.node.public, "GET", "/", &[], b"").await.text();
+        wait_until(words, async || get().await.contains(words)).await;
+        page = get().await;
+    }
+    page
+}
+
+async fn wait_for_invoices(office: &Office, sellers: &[&str]) {
+    let names =
+        "SELECT array(SELECT document -> 'seller' ->> 'name' FROM invoice WHERE concert_id =
+                   (SELECT concert_id FROM concert WHERE concert = 'brand'))";
+    let sql = office.cluster.sql(0).await.unwrap();
+    wait_until("the invoices name their sellers", async || {
+        let mut found: Vec<String> = sql.query_one(names, &[]).await.unwrap().get(0);
+        found.sort();
+        found == sellers
+    })
+    .await;
+}
+
+async fn a_command_changes_all_regions(office: &Office) {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let noise = |x: u32, y: u32| Rgb([(x * y % 251) as u8, (x * x % 241) as u8, (y * y) as u8]);
+    RgbImage::from_fn(900, 300, noise).save_with_format(file.path(), ImageFormat::Png).unwrap();
+    assert!(file.as_file().metadata().unwrap().len() > 100_000);
+    let logo = file.path().to_str().unwrap();
+    let look = ["--logo", logo, "--colour", "d6336c", "--languages", "de,en", "--vat-id", ""];
+    change(office, &[&["--name", "Tide & Co"], &look[..]].concat()).await;
+
+    let page = wait_for_pages(office, "Tide &#38; Co").await;
+    assert!(page.contains("<html lang=\"de\"") && page.contains("?lang=en"), "{page}");
+    assert!(page.contains("Street 1") && !page.contains("XX000") && !page.contains("?lang=fr"));
+    let path = page.split('"').find(|part| part.starts_with("/assets/logo.")).unwrap();
+    let served = raw_http::ask(office.cluster.regions[0].node.public, "GET", path, &[], b"").await;
+    assert!(served.status == 200 && served.body.len() <= 100_000);
+
+    let shown = run_ops_text(&office.cluster, &["shop", "show"]).await;
+    assert!(shown.contains("instead of the file's Hall Ltd"), "{shown}");
+    for (flags, reason) in [
+        (["--languages", "nl", "--contact", "a"], "there are no texts in"),
+        (["--if-revision", "0", "--contact", "a"], "somebody else has changed"),
+    ] {
+        let refused = run_ops(&office.cluster, &[&["shop", "change"], &flags[..]].concat()).await;
+        assert!(String::from_utf8_lossy(&refused.stderr).contains(reason), "{refused:?}");
+    }
+    let values = &run_ops_json(&office.cluster, &["shop", "show"]).await["values"];
+    assert_eq!(json!([values["address"], values["contact"]]), json!(["Street 1", ""]));
+}
+
+async fn the_form_keeps_a_colleague_s_change_and_the_seller_of_invoices(office: &Office) {
+    let admin = office.log_in("admin").await;
+    admin.get(PAGE).await.assert_shows(200, "Test mode");
+    admin.get("/console/shop/preview").await.assert_shows(200, "--seller:#d6336c");
+    let stale = admin.post(PAGE, &[("was-name", "Hall Ltd"), ("name", "Ebb")]).await;
+    stale.assert_shows(400, "somebody else has changed this");
+    assert_eq!(stale.field("name"), "Ebb");
+    let cleared = admin.post(PAGE, &[("was-address", "Street 1")]).await;
+    cleared.assert_shows(400, "is needed for the invoices");
+    let damaged = admin.upload(PAGE, &[("contact", "a")], ("file-logo", "a.pdf", b"%PDF")).await;
+    damaged.assert_shows(400, "is a PDF file");
+
+    let tested = admin.post(PAGE, &[("do", "test-mail"), ("mail_to", "own@example.org")]).await;
+    tested.assert_shows(200, "has taken a mail");
+    let mail = office.mail.mails_to("own@example.org").remove(0);
+    assert!(mail.text.contains("Tide & Co") && mail.html.contains("#d6336c"), "{mail:?}");
+    assert!(mail.html.contains("cid:logo.jpg"), "{}", mail.html);
+    mail.save_for_review("test-mail").unwrap();
+}
+
+async fn invoices_wait_for_an_address(office: &Office) {
+    let cleared = run_ops(&office.cluster, &["shop", "change", "--address", ""]).await;
+    assert!(String::from_utf8_lossy(&cleared.stderr).contains("invoices wait"), "{cleared:?}");
+    let admin = office.log_in("admin").await;
+    wait_until("the readiness list leads to the address", async || {
+        let list = admin.get("/console/concerts/brand/readiness").await.text;
+        list.contains("address is missing in east") && list.contains("/console/shop#address")
+    })
+    .await;
+
+    office.buy(0, "brand", "A", 1, "after@example.org").await;
+    wait_for_invoices(office, &["Hall Ltd"]).await;
+    change(office, &["--unset", "address"]).await;
+    wait_for_invoices(office, &["Hall Ltd", "Tide & Co"]).await;
+}
