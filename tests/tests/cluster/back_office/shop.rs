@@ -110,7 +110,7 @@ async fn the_form_keeps_a_colleague_s_change_and_the_seller_of_invoices(office: 
     tested.assert_shows(200, "has taken a mail");
     let mail = office.mail.mails_to("own@example.org").remove(0);
     assert!(mail.text.contains("Tide & Co") && mail.html.contains("#d6336c"), "{mail:?}");
-    assert!(mail.html.contains("cid:logo.jpg"), "{}", mail.html);
+    assert!(mail.html.contains("<img src=\"data:image/jpeg"), "no logo: {}", mail.html);
     mail.save_for_review("test-mail").unwrap();
 }
 
@@ -120,10 +120,15 @@ async fn invoices_wait_for_an_address(office: &Office) {
     let admin = office.log_in("admin").await;
     wait_until("the readiness list leads to the address", async || {
         let list = admin.get("/console/concerts/brand/readiness").await.text;
-        list.contains("address is missing in east") && list.contains("/console/shop#address")
+        list.contains("address is missing") && list.contains("/console/shop#address")
     })
     .await;
 
+    let east = office.cluster.regions[0].node.public;
+    wait_until("east has no address", async || {
+        !raw_http::ask(east, "GET", "/", &[], b"").await.text().contains("Street 1")
+    })
+    .await;
     office.buy(0, "brand", "A", 1, "after@example.org").await;
     wait_for_invoices(office, &["Hall Ltd"]).await;
     change(office, &["--unset", "address"]).await;
