@@ -23,6 +23,8 @@ pub mod key_pairs;
 pub mod keys;
 pub mod legacy;
 pub mod limits;
+#[doc(hidden)]
+pub mod list_search;
 mod master_keys;
 pub mod names;
 #[doc(hidden)]

@@ -34,7 +34,9 @@ pub(crate) async fn preview_guests(
 
     let tiers = view.parts().concert.definition.tiers.iter().zip(0..);
     let unsold = tiers.map(|(tier, no)| {
-        (tier.tier.clone(), view.stock(no).unsold_anywhere().unwrap_or(tier.total))
+        // A tier has no stock until the arbiters give out its first tickets.
+        let stock = view.parts().snapshot.stock.iter().find(|stock| stock.tier == no);
+        (tier.tier.clone(), stock.and_then(|it| it.unsold_anywhere()).unwrap_or(tier.total))
     });
     let sends_mails = app.mailer.is_some();
     let answer = GuestAnswer { guests, unsold_at_most: unsold.collect(), sends_mails };

@@ -175,7 +175,7 @@ async fn guests_are_imported_once_and_a_narrowed_message_reaches_only_its_audien
     }
     let mails = |name: &str, subject: &str| {
         let all = server.mails_to(&format!("{name}@example.org"));
-        Vec::from_iter(all.into_iter().filter(|it| it.header("Subject") == subject))
+        Vec::from_iter(all.into_iter().filter(|it| it.text.lines().next() == Some(subject)))
     };
     for (subject, expected) in [
         ("sat", "sam wes ola"),

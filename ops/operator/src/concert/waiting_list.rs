@@ -7,10 +7,8 @@ use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::client::AdminClient;
+use region_api::list_search::{FoundListEntry, ListEntryPage, ListEntryRemoval, ListEntrySearch};
 use region_api::wire::list_counts::WaitingListCounts;
-use region_api::wire::list_search::{
-    FoundListEntry, ListEntryPage, ListEntryRemoval, ListEntrySearch,
-};
 use region_api::{ConcertName, EmailAddress, RegionName};
 use serde_json::{Value, json};
 

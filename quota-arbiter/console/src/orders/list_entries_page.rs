@@ -11,7 +11,7 @@ use region_api::{
     RegionName, Timestamp,
     body::Checked as _,
     export::ExportedListEntry,
-    wire::list_search::{ListEntryPage, ListEntryRemoval, ListEntrySearch},
+    list_search::{ListEntryPage, ListEntryRemoval, ListEntrySearch},
 };
 use serde_json::Value;
 

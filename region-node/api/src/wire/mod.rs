@@ -40,8 +40,6 @@ pub mod ledger;
 pub mod list_counts;
 mod list_entry;
 #[doc(hidden)]
-pub mod list_search;
-#[doc(hidden)]
 pub mod messages;
 mod order_details;
 pub mod order_history;
