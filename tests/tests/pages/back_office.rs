@@ -175,7 +175,7 @@ async fn try_preview(browser: &mut WebPhone) {
     browser.find(".notice", "This is a preview").await;
     browser.wait_for_heading(TITLE).await;
     // The map moves the steppers when it appears.
-    browser.find("seat-picker [role=option][class^=tier-]", "").await;
+    browser.find("#seat-0.tier-1", "").await;
     browser.tap("button", "More: Stalls").await;
     // The page begins with two tickets.
     browser.find("#total", "€148.50").await;
