@@ -25,7 +25,7 @@ start_machine "$package" --publish 127.0.0.1::443 \
 inside "$(manual install.md 'One machine')"
 inside "$curl -L https://office.example.org/ | grep -q passkey
     $curl https://tickets.example.org/v1/concerts
-    ! ls /etc/boxoffice-node/console-* /etc/boxoffice-proxy/console-* 2>/dev/null"
+    ! ls /etc/boxoffice-node /etc/boxoffice-proxy | grep ^console-"
 inside 'sh ~/.local/share/boxoffice/sites/east-1/install.sh
     test -f /etc/boxoffice-arbiter/console-public.pem
     boxoffice doctor'
