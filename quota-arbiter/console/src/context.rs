@@ -6,14 +6,14 @@ use arbiter_api::CommandReply;
 use arbiter_common::{
     backend::{ConsoleBackend, ConsoleCommand},
     commands::new_id,
-    view::wall_ms,
+    view::{ReadConsistency, wall_ms},
 };
 use arbiter_state::{
     log_entry::{OperatorCommand, OperatorRequestId},
     team::TeamCommand,
 };
 use common::http::Refusal;
-use region_api::Timestamp;
+use region_api::{Timestamp, VenueZone, shop::ShopKey};
 
 use crate::{contents::memory::ConsoleMemory, session_store::ConsoleSessions};
 
@@ -35,6 +35,14 @@ impl ConsoleContext {
         command: OperatorCommand,
     ) -> Result<CommandReply, Refusal> {
         self.arbiter.clone().propose(operator, ConsoleCommand::Single(id, Box::new(command))).await
+    }
+
+    /// The time zone that was saved in the shop's settings, if it can be read.
+    pub(crate) async fn shop_zone(&self) -> Option<VenueZone> {
+        let read = self.arbiter.read(ReadConsistency::Leader, |view| {
+            view.state().shop().settings.get(ShopKey::TIME_ZONE)?.parse().ok()
+        });
+        read.await.ok()?
     }
 
     pub(crate) async fn change_team(&self, who: &str, command: TeamCommand) -> Result<(), Refusal> {

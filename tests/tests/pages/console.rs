@@ -71,7 +71,7 @@ async fn go_through_readiness(cluster: &TestCluster, browser: &mut WebPhone, con
     browser.find("#technical h3", "Books, not known").await;
     browser.find("#technical code", "cargo ops backup create").await;
     // The page makes the regions call the provider, and shows the result by itself.
-    browser.find("#failed-checks h3", "but in test mode").await;
+    browser.find("#failed-checks h3", "They are in test mode").await;
     browser.find("#failed-checks h3", "has \u{50000} (U+50000)").await;
     let mut verify = Command::new(program("ops").unwrap());
     verify.arg("--home").arg(cluster.write_cluster_file().unwrap()).arg("verify");

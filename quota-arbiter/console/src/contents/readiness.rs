@@ -1,7 +1,10 @@
 //! The checks before a sale. Each has its result in words and, unless it passed, its fix. A check
 //! without recent knowledge never passes.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use arbiter_api::{
     ConcertOrder, advice,
@@ -14,12 +17,12 @@ use quota_protocol::{RegionId, issuer::RegionState};
 use region_api::{
     Timestamp,
     payment_provider::check_chargeable,
-    wire::{GateDefinition, VatRate},
+    wire::{GateDefinition, ServerFindingKind, VatRate},
 };
 
 use super::{
     alarms::silent_arbiters,
-    layout::{date_text, duration_text, grouped, list_text},
+    layout::{count_text, date_text, duration_text, grouped, list_text},
     plan_check,
     sale_facts::{RegionFacts, SaleFacts},
     sales_overview::health,
@@ -32,7 +35,7 @@ use crate::limits::{
 use FixPlace::{ConcertForm, ConcertOverview, Shop};
 
 /// Checks that a gate does not need, because it sells nothing.
-const CHECKS_OF_TICKETS: [&str; 4] = ["Tickets", "Fonts", "Payments", "Provider's limit"];
+const CHECKS_OF_TICKETS: [&str; 5] = ["Tickets", "Fonts", "Payments", "Mails", "Provider's limit"];
 
 /// Everything that the checks look at.
 pub(crate) struct ReadinessFacts<'a> {
@@ -71,6 +74,8 @@ pub(crate) enum FixOwner {
     Promoter(FixPlace),
     /// An operator, and buyers get no tickets until then.
     OperatorAtOnce,
+    /// An operator, if the promoter asks for it.
+    OperatorOnRequest,
     Operator,
 }
 
@@ -121,6 +126,7 @@ impl ReadinessFacts<'_> {
             ("Tickets", self.tickets()),
             ("Fonts", self.fonts()),
             ("Payments", self.payments()),
+            ("Mails", self.mails()),
             ("Provider's limit", self.provider_limit()),
             ("Regions", self.regions()),
             ("Databases", self.databases()),
@@ -150,6 +156,13 @@ impl ReadinessFacts<'_> {
     pub(crate) fn nodes(&self) -> impl Iterator<Item = (RegionId, &NodeVitals)> {
         let regions = self.selling_regions();
         regions.flat_map(|region| region.vitals.0.iter().map(|node| (region.region, node)))
+    }
+
+    /// The names of the regions in which `is_meant` is true for a node, if there are any.
+    fn regions_with(&self, is_meant: fn(&NodeVitals) -> bool) -> Option<String> {
+        let nodes = self.nodes().filter(|(_, node)| is_meant(node));
+        let regions = BTreeSet::from_iter(nodes.map(|(region, _)| region));
+        (!regions.is_empty()).then(|| list_text(regions))
     }
 
     /// An open check if a region has no node for which `knows` is true.
@@ -264,16 +277,34 @@ impl ReadinessFacts<'_> {
             return open;
         }
         let slowest_ms = calls().map(|(_, call)| call.took_ms).max().unwrap_or_default();
-        match self.nodes().find(|(_, node)| !node.provider.is_live) {
-            Some((region, _)) => failed(
-                format!("The provider answers in {slowest_ms} ms, but in test mode in {region}"),
+        match self.regions_with(|node| !node.provider.is_live) {
+            Some(regions) => failed(
+                format!("They are in test mode in {regions}"),
                 "Buyers would pay no real money. Ask your engineer to give all nodes the \
                  provider's live key.",
                 None,
             )
-            .at(Shop("services")),
+            .owned_by(FixOwner::OperatorOnRequest),
             None => CheckOutcome::Passed(format!("Live, answers within {slowest_ms} ms")),
         }
+    }
+
+    fn mails(&self) -> CheckOutcome {
+        let is_stuck =
+            |node: &NodeVitals| node.findings.iter().any(|it| it.kind == ServerFindingKind::Mail);
+        if let Some(regions) = self.regions_with(is_stuck) {
+            let fix = "The mail server takes none, so buyers get no tickets by mail.";
+            return failed(format!("They do not leave in {regions}"), fix, Some(advice::STATUS))
+                .stopping_buyers();
+        }
+        if let Some(regions) = self.regions_with(|node| !node.sends_mails) {
+            let fix = "Buyers get no tickets or messages by mail. Ask your engineer to add [mail] \
+                       to the installation.";
+            return failed(format!("There is no mail server in {regions}"), fix, None)
+                .owned_by(FixOwner::OperatorOnRequest);
+        }
+        self.lacking("mails", |_| true)
+            .unwrap_or_else(|| CheckOutcome::Passed("No region reports a fault".to_owned()))
     }
 
     fn invoices(&self, rate: VatRate) -> CheckOutcome {
@@ -331,8 +362,8 @@ impl ReadinessFacts<'_> {
             return if is_served { open } else { open.stopping_buyers() };
         }
         self.lacking("servers", |_| true).unwrap_or_else(|| {
-            let nodes = self.nodes().count();
-            CheckOutcome::Passed(format!("{count} of {count} healthy, with {nodes} nodes"))
+            let nodes = count_text(self.nodes().count() as u64, "node");
+            CheckOutcome::Passed(format!("{count} of {count} healthy, with {nodes}"))
         })
     }
 

@@ -11,7 +11,10 @@ use arbiter_api::{
         RegionFault, SettingFinding,
     },
 };
-use region_api::{Timestamp, wire::CodeSeries};
+use region_api::{
+    Timestamp,
+    wire::{CodeSeries, ServerFinding, ServerFindingKind},
+};
 use serde_json::json;
 
 use super::{readiness_page::ReadinessList, render_tests::selling};
@@ -37,8 +40,14 @@ fn ready_node() -> NodeVitals {
         // An offset that the measurement's error explains is none.
         clock: Some(ClockOffset { ahead_ms: 150, error_ms: 80 }),
         certificate_expires_at: time("2027-03-02T00:00:00Z"),
+        sends_mails: true,
         ..NodeVitals::default()
     }
+}
+
+fn stop_mails(node: &mut NodeVitals) {
+    let kind = ServerFindingKind::Mail;
+    node.findings.push(ServerFinding { kind, is_urgent: true, cause: "refused".to_owned() });
 }
 
 pub(crate) fn fsync_off(effect: FindingEffect) -> Vec<SettingFinding> {
@@ -105,6 +114,8 @@ fn the_list_shows_what_stops_buyers_then_the_promoter_s_part_and_folds_the_rest(
     let no_sales = list(|node| node.settings = fsync_off(FindingEffect::StopsSales), "");
     assert_eq!(no_sales, "2 things to fix: Regions, Description (Databases)");
     assert_eq!(list(|node| node.provider.is_live = false, "Songs"), "1 thing to fix: Payments ()");
+    assert_eq!(list(|node| node.sends_mails = false, ""), "2 things to fix: Description, Mails ()");
+    assert_eq!(list(stop_mails, ""), "2 things to fix: Mails, Description ()");
     let no_privacy = list(|node| node.shop_keys.as_mut().unwrap().truncate(3), "Songs");
     assert_eq!(no_privacy, "1 thing to fix: Privacy notice ()");
     assert!(list(|node| node.shop_keys = None, "Songs").contains("(Seller's name, Contact"));
@@ -133,7 +144,6 @@ fn a_problem_of_one_node_fails_its_check() {
 fn a_waiting_list_needs_mails_and_a_series_needs_a_valid_code() {
     let open = |sends_mails: bool, revoked: &str| {
         let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
-            sale.regions.iter_mut().for_each(|region| region.vitals.0[0].sends_mails = true);
             sale.regions[1].vitals.0[0].sends_mails = sends_mails;
             order.definition.waiting_list_hold_ms = Some(3_600_000);
             order.definition.personal_codes = vec![CodeSeries::new("fans", 9, [1; 32])];
@@ -142,7 +152,7 @@ fn a_waiting_list_needs_mails_and_a_series_needs_a_valid_code() {
         open_checks(change, |_| {})
     };
     assert_eq!(open(true, "1-8"), [""; 0]);
-    assert_eq!(open(false, ""), ["Waiting list"]);
+    assert_eq!(open(false, ""), ["Mails", "Waiting list"]);
     assert_eq!(open(true, "1-9"), ["Personal codes"]);
 }
 
@@ -230,7 +240,10 @@ fn a_concert_that_could_not_sell_fails_its_check() {
 #[test]
 fn a_check_without_recent_knowledge_never_passes() {
     let without_vitals = open_checks(|sale, _| sale.regions[0].vitals.0.clear(), |_| {});
-    assert_eq!(without_vitals, ["Payments", "Regions", "Databases", "Clocks", "Certificates"]);
+    assert_eq!(
+        without_vitals,
+        ["Payments", "Mails", "Regions", "Databases", "Clocks", "Certificates"]
+    );
     let check = |change: fn(&mut ReadinessFacts<'_>), expected: &[&str]| {
         assert_eq!(open_checks(|_, _| {}, change), expected);
     };

@@ -114,6 +114,12 @@ impl GuestListPage {
             learned.map_err(|why| unavailable(format!("Nothing was issued: {why}")))?;
         }
 
+        let addressed = self.import.guests.iter().any(|it| it.is_new() && it.email.is_some());
+        if addressed && self.import.count(|it| matches!(it, ImportState::New(_))).mails == 0 {
+            let why = format!("{seller} has no mail server: no guest gets a mail");
+            self.import.warnings.push(format!("{why}, so hand out the tickets yourself"));
+        }
+
         let (path, began) = (format!("/v1/concerts/{concert}/issue?format=json"), Instant::now());
         while !self.is_preview
             && began.elapsed() < GUEST_IMPORT_TIME
@@ -144,7 +150,8 @@ impl GuestListPage {
         let new = self.import.count(|it| matches!(it, ImportState::New(_)));
         let mails = count_text(new.mails as u64, "mail");
         let is_checked = self.import.guests.iter().all(|it| it.state != ImportState::Unchecked);
-        let label = format!("Issue {} and send {mails}", count_text(new.tickets, "ticket"));
+        let sending = if new.mails > 0 { format!(" and send {mails}") } else { String::new() };
+        let label = format!("Issue {}{sending}", count_text(new.tickets, "ticket"));
         (is_checked && new.guests > 0).then_some(label)
     }
 

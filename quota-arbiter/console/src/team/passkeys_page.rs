@@ -11,9 +11,10 @@ use axum::{
 };
 use common::http::Refusal;
 use http::StatusCode;
+use region_api::VenueZone;
 
 use crate::{
-    contents::layout::{date_text, page},
+    contents::layout::{moment_text, page},
     context::ConsoleContext,
     limits::PASSKEY_LABEL_MAX_CHARS,
     sessions::{ConsoleForm, ConsoleOperator, ConsoleSession, SessionProof, read_new_passkey},
@@ -24,6 +25,7 @@ use crate::{
 struct PasskeysPage<'a> {
     /// `None` for the session of a token.
     passkeys: Option<&'a [Passkey]>,
+    zone: Option<VenueZone>,
 }
 
 /// `GET /console/passkeys`
@@ -31,9 +33,10 @@ pub(crate) async fn show_passkeys(
     State(context): State<Arc<ConsoleContext>>,
     session: ConsoleSession,
 ) -> Response {
+    let zone = context.shop_zone().await;
     let team = context.arbiter.team();
     let account = team.account(&session.name).filter(|_| is_member(&session));
-    page(StatusCode::OK, &PasskeysPage { passkeys: account.map(|it| &it.passkeys[..]) })
+    page(StatusCode::OK, &PasskeysPage { passkeys: account.map(|it| &it.passkeys[..]), zone })
 }
 
 /// `POST /console/passkeys`, from `session.js`.

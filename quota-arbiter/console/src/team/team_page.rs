@@ -20,10 +20,10 @@ use axum::{
 };
 use common::http::Refusal;
 use http::StatusCode;
-use region_api::Code;
+use region_api::{Code, VenueZone};
 
 use crate::{
-    contents::layout::{ConfirmPage, date_text, page, role_text},
+    contents::layout::{ConfirmPage, moment_text, page, role_text},
     context::{ConsoleContext, wall_time},
     sessions::{ConsoleForm, ConsoleOperator},
 };
@@ -51,6 +51,15 @@ impl MemberForm {
         Self { name: form.text("name").to_owned(), roles, refusal: None }
     }
 
+    /// The typed name, with hyphens for its spaces.
+    fn member_name(&self) -> String {
+        Vec::from_iter(self.name.split_whitespace()).join("-")
+    }
+
+    fn has_bad_name(&self) -> bool {
+        self.refusal.is_some() && check_member_name(&self.member_name()).is_err()
+    }
+
     fn choices(&self) -> [(OperatorRole, &'static str, bool); 4] {
         ROLES.map(|(role, purpose)| (role, purpose, self.roles.contains(role)))
     }
@@ -66,6 +75,7 @@ impl MemberForm {
 struct TeamPage {
     members: Vec<MemberView>,
     has_address: bool,
+    zone: Option<VenueZone>,
     /// `changed` or `removed` after such a form.
     done: String,
     form: MemberForm,
@@ -85,10 +95,11 @@ struct InvitationLinkPage<'a> {
     link: String,
 }
 
-fn team_page(context: &ConsoleContext, done: String, form: MemberForm) -> Response {
+async fn team_page(context: &ConsoleContext, done: String, form: MemberForm) -> Response {
+    let zone = context.shop_zone().await;
     let members = context.arbiter.team().accounts().map(|it| it.view(wall_time())).collect();
     let has_address = context.arbiter.console_url().is_some();
-    page(form.status(), &TeamPage { members, has_address, done, form })
+    page(form.status(), &TeamPage { members, has_address, zone, done, form })
 }
 
 fn find_member(context: &ConsoleContext, name: &str) -> Result<MemberView, Refusal> {
@@ -101,7 +112,7 @@ pub(crate) async fn show_team(
     State(context): State<Arc<ConsoleContext>>,
     RawQuery(done): RawQuery,
 ) -> Response {
-    team_page(&context, done.unwrap_or_default(), MemberForm::default())
+    team_page(&context, done.unwrap_or_default(), MemberForm::default()).await
 }
 
 /// `POST /console/team`
@@ -112,16 +123,19 @@ pub(crate) async fn invite_member(
     form: ConsoleForm,
 ) -> Response {
     let form = MemberForm::read(&form);
-    let name = Vec::from_iter(form.name.split_whitespace()).join("-");
+    let name = form.member_name();
     // A namesake must not end the access of a colleague. A double click invites again.
     let invited = if find_member(&context, &name).is_ok_and(|it| it.last_sign_in_at.is_some()) {
         Err(Refusal::new(Code::Conflict, format!("{name} is a member already")))
     } else {
         invite(&context, &operator, origin.as_deref(), &name, form.roles).await
     };
-    invited.unwrap_or_else(|refusal| {
-        team_page(&context, String::new(), MemberForm { refusal: Some(refusal), ..form })
-    })
+    match invited {
+        Ok(link_page) => link_page,
+        Err(it) => {
+            team_page(&context, String::new(), MemberForm { refusal: Some(it), ..form }).await
+        }
+    }
 }
 
 /// `POST /console/team/{member}/invitation`
@@ -217,4 +231,21 @@ pub(crate) async fn remove_member(
     let MemberView { name, .. } = find_member(&context, path.text(0))?;
     context.change_team(&operator, TeamCommand::Remove { name, keeps_admin: true }).await?;
     Ok(Redirect::to("/console/team?removed"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bad_name_is_marked_at_its_field() {
+        for (name, is_bad) in [("Jörg Kim", true), ("Joerg Kim", false)] {
+            let refusal = Some(Refusal::new(Code::Conflict, "another reason"));
+            let form = MemberForm { name: name.to_owned(), refusal, ..MemberForm::default() };
+            let (members, done) = (Vec::new(), String::new());
+            let html = TeamPage { members, has_address: true, zone: None, done, form }.to_string();
+            assert_eq!(html.contains("aria-invalid"), is_bad, "{html}");
+            assert_eq!(html.contains("another reason"), !is_bad, "{html}");
+        }
+    }
 }

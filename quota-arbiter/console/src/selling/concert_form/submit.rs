@@ -58,20 +58,22 @@ struct FormSaver<'a> {
 type LeaderRelay = Result<Relay, Response>;
 
 /// `GET /console/new-concert`, with `?hall=ID` for a concert in that hall. Zone and currency are
-/// those of the concert that was changed last.
+/// those of the concert that was changed last. The first concert has the shop's zone.
 pub(crate) async fn show_new(
     State(context): State<Arc<ConsoleContext>>,
     _: ConsoleOperator,
     uri: Uri,
 ) -> Result<Response, Refusal> {
-    let read = context.arbiter.read(ReadConsistency::Leader, |view| {
-        let mut form = ConcertForm::create();
+    let mut form = ConcertForm::create();
+    form.values.set_optional("time_zone", context.shop_zone().await.as_ref().map(|it| it.as_str()));
+    let read = context.arbiter.read(ReadConsistency::Leader, move |view| {
         let version = view.state().concerts_version().saturating_sub(1);
         if let Some(last) = view.state().concerts_after(version).next() {
             let currency = last.definition.tiers.first().map(|tier| tier.price.currency);
             form.values.set_optional("currency", currency);
-            let zone = last.definition.time_zone.as_ref();
-            form.values.set_optional("time_zone", zone.map(|zone| zone.as_str()));
+            if let Some(zone) = &last.definition.time_zone {
+                form.values.set("time_zone", zone.as_str());
+            }
         }
         form
     });
