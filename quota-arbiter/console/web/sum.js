@@ -3,7 +3,7 @@
 // comes back with the right one, so it also works without this script.
 
 /** The fields that decide a sum. Names and addresses must not be part of an address. */
-const COUNTED = /^(count\.|ticket-|(paid_by|from|to)$)/;
+const COUNTED = /^(count\.|ticket-|(amount|paid_by|from|to)$)/;
 let latest = 0;
 
 addEventListener('input', async ({ target }) => {

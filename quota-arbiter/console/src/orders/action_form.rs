@@ -4,6 +4,7 @@ use std::str::FromStr;
 
 use common::http::Refusal;
 use region_api::{
+    Money,
     export::ExportedState,
     wire::{Invoice, OrderDetails, OrderedTicket, RefundPreview},
 };
@@ -68,9 +69,9 @@ impl OrderAction {
         }
     }
 
-    /// Whether its button names a sum that follows from the chosen tickets.
+    /// Whether its form names a sum that follows from the chosen tickets.
     pub(super) fn has_sum(self) -> bool {
-        matches!(self, Self::Refund | Self::Undo | Self::Void)
+        matches!(self, Self::Refund | Self::RefundAmount | Self::Undo | Self::Void)
     }
 
     /// The heading of the form, and its button unless that names a sum.
@@ -268,6 +269,12 @@ impl OrderActionForm {
     pub(super) fn with_sum(mut self, action: OrderAction, preview: Option<RefundPreview>) -> Self {
         let Some(preview) = preview else { return self };
         let amount = preview.amount;
+        if action == OrderAction::RefundAmount {
+            let most =
+                Money { amount: preview.price.amount - preview.refunded_parts.amount, ..amount };
+            let note = format!("The amount is in {}, and at most {most}.", most.currency);
+            return Self { sum: Some((most.amount, note)), ..self };
+        }
         self.button = match action {
             _ if preview.price.amount == 0 => self.button,
             OrderAction::Undo => format!("Undo the sale and pay back {amount}"),
@@ -275,6 +282,11 @@ impl OrderActionForm {
             _ => format!("Refund {amount}"),
         };
         Self { sum: Some((amount.amount, preview.explain().join(" "))), ..self }
+    }
+
+    /// Names a typed amount on the button.
+    pub(super) fn with_amount(self, typed: Option<Money>) -> Self {
+        Self { button: typed.map_or(self.button, |amount| format!("Refund {amount}")), ..self }
     }
 
     /// The form as it was sent, with the reason why it failed.

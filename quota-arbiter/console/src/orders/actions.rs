@@ -75,7 +75,10 @@ pub(crate) async fn show_action(
     let chosen = query.map(tickets_in_query);
     let preview = preview_sum(&named, (&region, &order), action, chosen.as_deref()).await;
     let form = OrderActionForm::new(action, named.page_path(), Some(&order), chosen.as_deref());
-    Ok(page(StatusCode::OK, &form.with_sum(action, preview)))
+    let mut fields = url::form_urlencoded::parse(query.unwrap_or_default().as_bytes());
+    let typed = fields.find(|(name, _)| name == "amount" && action == OrderAction::RefundAmount);
+    let typed = typed.and_then(|(_, it)| Money::parse_price(&it, Some(order.total.currency)).ok());
+    Ok(page(StatusCode::OK, &form.with_sum(action, preview).with_amount(typed)))
 }
 
 /// `POST /console/concerts/{concert}/orders/{number}/{action}`
@@ -125,7 +128,9 @@ impl SentOrderForm<'_> {
     /// Returns the word by which the order's page says what was done; `None` if nothing changed.
     async fn run(&self, action: OrderAction) -> Result<Option<&'static str>, Refusal> {
         let (named, request_id) = (self.named, self.form.text("request_id").parse().ok());
-        self.check_sum()?;
+        if action != OrderAction::RefundAmount {
+            self.check_sum()?;
+        }
         let by_hand = is_paid_by_hand(&self.order);
         match action {
             OrderAction::Resend => {

@@ -198,7 +198,7 @@ fn done_text(query: &str) -> Option<&'static str> {
         "contact" => "Name and address are saved. No mail was sent.",
         "refund" => "The tickets are refunded.",
         "refund-by-hand" => "The tickets are refunded. No money is sent: pay it back yourself.",
-        "amount" => "The amount is refunded. The tickets stay valid.",
+        "amount" => "The amount is being sent back. The tickets stay valid.",
         "amount-by-hand" => "The refund is recorded. No money is sent: pay it back yourself.",
         "void" => "The tickets are void. No money goes back.",
         "seats" => "The seats are changed, and the tickets are being sent.",

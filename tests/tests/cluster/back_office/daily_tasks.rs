@@ -73,6 +73,9 @@ async fn the_button_names_what_is_sent(
 async fn an_amount_goes_back_once(finance: &ConsoleClient, order: &BoughtOrder) {
     let form = format!("{}/refund-amount", order.page);
     let id = finance.get(&form).await.field("request_id");
+    let typing = finance.get(&format!("{form}?sum=&ticket-1=yes&amount=10%2C5")).await;
+    typing.assert_shows(200, "Refund €10.50");
+    typing.assert_shows(200, "in EUR, and at most €30.00");
     let send = async |amount: &str| {
         let fields = [("request_id", id.as_str()), ("ticket-1", "yes"), ("reason", "view")];
         finance.post(&form, &[&fields[..], &[("amount", amount)]].concat()).await
