@@ -113,6 +113,18 @@ impl BenchRegion {
         Ok(self.region.sql_superuser().await?.batch_execute(script).await?)
     }
 
+    /// Lets the database archive its log as that of an installation does. Returns a connection of
+    /// its superuser.
+    pub(super) async fn archive_log(&mut self) -> Result<tokio_postgres::Client> {
+        self.fill_database("ALTER SYSTEM SET archive_mode = on").await?;
+        self.region.postgres.stop();
+        self.region.postgres.start_again().await?;
+        self.region.wait_until_ready().await?;
+        let access = self.region.cluster_file_entry(None);
+        operator::backup::archive_into_folder(&access, self.region.folder()).await?;
+        self.region.sql_superuser().await
+    }
+
     /// A client of the operators' port.
     pub(super) fn admin_client(&self) -> Result<AdminClient> {
         AdminClient::of(&self.region.cluster_file().regions[0])

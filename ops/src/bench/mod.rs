@@ -135,6 +135,9 @@ pub struct BenchOptions {
     #[arg(long, value_name = "PEOPLE", conflicts_with = "invoices",
         value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub staff: Option<u32>,
+    /// Compare `purchase` with a continuous backup into a folder to the same without it
+    #[arg(long, conflicts_with_all = ["invoices", "staff"])]
+    pub(crate) backup: bool,
     /// Compare `allocate` in a stadium with numbered seats to the same without them, and to smaller
     /// halls
     #[arg(long)]
@@ -302,6 +305,9 @@ fn build_servers(options: &BenchOptions) -> Result<()> {
     if options.tls {
         packages::ensure(&[packages::HAPROXY])?;
         servers.push("edge");
+    }
+    if options.backup {
+        packages::ensure(&packages::FOR_CONTINUOUS_BACKUP)?;
     }
     continue_in_release_build(&servers)?;
     build(&servers).map(drop)

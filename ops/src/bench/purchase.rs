@@ -8,7 +8,8 @@
 //!
 //! With `--invoices`, the baseline is the same region selling a concert without a tax rate. The
 //! time of a round ends when its last invoice has a number. With `--staff`, the baseline is the
-//! same sale while nobody uses the back office.
+//! same sale while nobody uses the back office. With `--backup`, it is the same sale while
+//! PostgreSQL discards its log, and a round ends when all its log is archived.
 
 use super::bench_region::BenchRegion;
 use super::processor_time::processor_time;
@@ -37,8 +38,10 @@ const SELLER: &str = "[seller]\nname = 'Bench'\naddress = 'Example Street 1'\nva
 const INVOICE_RATIO_MIN: f64 = 0.9;
 /// The same with people in the back office.
 const STAFF_RATIO_MIN: f64 = 0.9;
-/// Longest wait for the invoices after the last purchase.
-const NUMBERING_TIME_MAX: Duration = Duration::from_secs(60);
+/// The same with a continuous backup.
+const BACKUP_RATIO_MIN: f64 = 0.9;
+/// Longest wait for the invoices or the archiver after the last purchase.
+const FOLLOW_UP_TIME_MAX: Duration = Duration::from_secs(60);
 /// Requests to the region for one purchase, the provider's webhook included.
 const REQUESTS: f64 = 7.0;
 /// Buyers who are active at the same time. Each pauses for at least 1.4 s, so fewer of them would
@@ -69,6 +72,9 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     });
     if options.invoices {
         return compare_invoices(&region, &servers, options).await;
+    }
+    if options.backup {
+        return compare_backup(&region.archive_log().await?, &servers, options).await;
     }
     if let Some(people) = options.staff {
         return compare_staff(&region, &servers, options, people).await;
@@ -165,6 +171,37 @@ async fn compare_staff(
     ])
 }
 
+/// Sells the same number of tickets with and without an archive of the log in each round.
+async fn compare_backup(
+    sql: &tokio_postgres::Client,
+    servers: &Arc<BuyerServers>,
+    options: &BenchOptions,
+) -> Result<Vec<BenchResult>> {
+    let archive: String = sql.query_one("SHOW archive_command", &[]).await?.get(0);
+    ensure!(archive.starts_with("pgbackrest"), "the database archives with {archive:?}");
+    let waiting = "SELECT FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'";
+    let measure = async |command: &str, tickets: u64| {
+        sql.batch_execute(&format!("ALTER SYSTEM SET archive_command = '{command}'")).await?;
+        sql.batch_execute("SELECT pg_reload_conf()").await?;
+        let (began, used) = (Instant::now(), processor_time()?);
+        buy_tickets(servers, CONCERT, tickets).await?;
+        sql.batch_execute("SELECT pg_switch_wal()").await?;
+        let is_archived = || async { Ok(sql.execute(waiting, &[]).await? == 0) };
+        let wait = StateWait::at_most(FOLLOW_UP_TIME_MAX).every_ms(10);
+        wait.until("the archive of the log", is_archived).await?;
+        rate_and_cost(tickets, began, used)
+    };
+
+    measure(&archive, options.tickets / 10).await?;
+    let side = async |side: usize| measure([&archive, "true"][side], options.tickets).await;
+    let [speeds, costs_ms] = alternate(options.rounds, side).await?;
+    Ok(vec![
+        BenchResult::with_baseline("purchase", "paid purchases with a backup", "1/s", &speeds)
+            .with_limit(BenchLimit::AtLeast(BACKUP_RATIO_MIN)),
+        BenchResult::with_baseline("purchase", "processor time with a backup", "ms", &costs_ms),
+    ])
+}
+
 /// Purchases per second, and milliseconds of processor time for each, since these two readings.
 fn rate_and_cost(tickets: u64, began: Instant, used: Duration) -> Result<(f64, f64)> {
     let cost_ms = processor_time()?.saturating_sub(used).as_secs_f64() * 1e3 / tickets as f64;
@@ -195,7 +232,7 @@ async fn alternate(
 async fn wait_for_invoices(sql: &tokio_postgres::Client) -> Result<()> {
     let due = "SELECT FROM invoice_due LIMIT 1";
     let are_issued = || async { Ok(sql.query_opt(due, &[]).await?.is_none()) };
-    StateWait::at_most(NUMBERING_TIME_MAX).every_ms(10).until("all invoices", are_issued).await
+    StateWait::at_most(FOLLOW_UP_TIME_MAX).every_ms(10).until("all invoices", are_issued).await
 }
 
 /// Requests that the echo server answers in a second.

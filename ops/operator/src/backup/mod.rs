@@ -16,7 +16,9 @@ mod wal_archive;
 mod writer;
 
 #[doc(hidden)]
-pub use continuous::{BackupCondition, BackupStore, BucketLogin, ContinuousStatus};
+pub use continuous::{
+    BackupCondition, BackupStore, BucketLogin, ContinuousStatus, archive_into_folder,
+};
 #[doc(hidden)]
 pub use daily::{BackupSurvey, StoredBackup};
 pub(crate) use findings::{of_continuous, of_daily};

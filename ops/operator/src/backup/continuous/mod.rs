@@ -4,6 +4,7 @@
 //! `service` steers both, and writes a `status`. The `recovery_file` alone opens the `store`.
 
 mod database;
+mod folder_archive;
 mod recovery_file;
 mod replay;
 mod service;
@@ -12,6 +13,7 @@ mod store;
 #[cfg(test)]
 mod tests;
 
+pub use folder_archive::archive_into_folder;
 pub use recovery_file::{BackupStore, BucketLogin};
 pub(super) use recovery_file::{file as recovery_file, write as write_recovery_file};
 pub(super) use replay::restore_database;
