@@ -75,10 +75,12 @@ impl BackupSurvey {
         };
         let store = if recovery_file(home).exists() { Some(download.await) } else { None };
         let planned_at = home.path().join(PLAN_FILE).metadata()?.modified()?;
+        let stored = plan.read_folder(|plan| list(&plan.folder, OffsetDateTime::now_utc())).await;
+        let stored = stored.with_context(|| format!("{} does not answer", plan.folder.display()));
         Ok(Self {
             regions,
             encryption: writer::probe_key(&key::file(home)),
-            stored: list(&plan.folder, OffsetDateTime::now_utc())?,
+            stored: stored??,
             plan_age: planned_at.elapsed().unwrap_or_default(),
             key_file: key::file_to_keep(home),
             store,
