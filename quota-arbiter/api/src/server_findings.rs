@@ -95,6 +95,12 @@ fn in_words(kind: Kind, is_urgent: bool, places: &[&str]) -> ConsoleAlarm {
             FREE_SPACE,
             None,
         ),
+        Kind::Clock if !is_urgent => (
+            "Nothing checks the clock",
+            "A wrong one would open sales early, end holds and delete data.",
+            "When the other clocks are right again, remove the key and restart the nodes.",
+            None,
+        ),
         Kind::Clock => (
             "The clock is wrong",
             "Buyers there keep their places, but get no tickets.",

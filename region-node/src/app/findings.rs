@@ -48,6 +48,10 @@ impl AppState {
     pub(crate) fn findings(&self) -> Vec<ServerFinding> {
         let mut found = Vec::from_iter(self.measured.0.lock().values().flatten().cloned());
         found.extend(self.db.clock().fault().map(|cause| urgent(Kind::Clock, cause)));
+        if self.config.accepted_risks.unchecked_clock {
+            let cause = "accepted_risks.unchecked_clock is set".to_owned();
+            found.push(ServerFinding { kind: Kind::Clock, is_urgent: false, cause });
+        }
         let mail = self.mailer.as_ref().and_then(|mailer| mailer.server_fault());
         let mail = mail.filter(|fault| fault.lasted >= MAIL_FAULT_MIN);
         found.extend(mail.map(|fault| urgent(Kind::Mail, fault.answer)));

@@ -219,6 +219,18 @@ async fn a_wrong_clock_of_the_database_opens_ends_and_deletes_nothing() {
     waiting.until(&place, &["held"]).await;
     assert_eq!(test_region.public_concert("later").await.unwrap().state, ConcertState::Announced);
     assert_eq!(query_number(&test_region, "SELECT count(*) FROM contact").await, 2);
+
+    // An operator who trusts this clock more than the provider's can sell, and is reminded.
+    set_clock(folder.path(), 60);
+    wait_for_clock_problem(&test_region, ahead).await;
+    let node = &mut test_region.nodes[0];
+    node.stop();
+    node.start_again(&[("BOXOFFICE_NODE_ACCEPTED_RISKS__UNCHECKED_CLOCK", "true")]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    let findings = test_region.status().await.unwrap().findings;
+    let reminder = findings.iter().find(|it| it.cause.contains("unchecked_clock"));
+    assert!(reminder.is_some_and(|it| !it.is_urgent), "{findings:?}");
+    waiting.payment(&place).await;
     verify_books(&test_region).await;
     assert_healthy(&mut test_region).await;
 }
