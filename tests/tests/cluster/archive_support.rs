@@ -1,10 +1,12 @@
 //! Helpers of the tests of settlement and archives: `ops`, purchases, and a search for leftovers.
 
+use crate::support::on_terminal;
 use harness::cluster::ClusterFile;
 use harness::cluster::home::ClusterHome;
 use harness::local::redis::LocalRedis;
 use harness::{operator_shell, program};
 use serde_json::{Value, json};
+use std::io::Write as _;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
@@ -33,11 +35,28 @@ impl OpsProgram {
         self.0.path().join(name)
     }
 
-    pub(crate) async fn run(&self, line: &str) -> Output {
+    fn command(&self, line: &str) -> Command {
         let mut command = Command::new(program("ops").unwrap());
         command.arg("--home").arg(self.0.path()).args(line.split(' '));
         command.current_dir(self.0.path()).stdin(Stdio::null());
+        command
+    }
+
+    pub(crate) async fn run(&self, line: &str) -> Output {
+        let mut command = self.command(line);
         tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap()
+    }
+
+    /// Runs a command that must succeed on a terminal, and returns all that it has shown.
+    pub(crate) async fn type_into(&self, line: &str, typed: &str) -> String {
+        let mut terminal = on_terminal(&self.command(line)).stdout(Stdio::piped()).spawn().unwrap();
+        let mut keyboard = terminal.stdin.take().unwrap();
+        keyboard.write_all(typed.as_bytes()).unwrap();
+        let output = tokio::task::spawn_blocking(move || terminal.wait_with_output().unwrap());
+        let output = output.await.unwrap();
+        let shown = String::from_utf8(output.stdout).unwrap();
+        assert!(output.status.success(), "{line}: {shown}");
+        shown
     }
 
     /// Runs shell lines of a document, in which `cargo ops` is this program. All must succeed.

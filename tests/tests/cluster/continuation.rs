@@ -157,7 +157,7 @@ impl RestoredRegion<'_> {
         }
     }
 
-    /// Runs it without confirmation, after an interruption, and once too often.
+    /// Runs it without confirmation, after an interruption, on a terminal, and once too often.
     async fn run_the_command(&mut self) {
         let file = self.cluster.cluster_file();
         let (ops, region) = (OpsProgram::of(&file), &file.regions[self.at]);
@@ -189,6 +189,10 @@ impl RestoredRegion<'_> {
         let first = ops.json(&format!("{command} --yes{option}")).await;
         let node = AdminClient::of(region).unwrap();
         let listed: Value = node.get("/v1/concerts").await.unwrap();
+        if self.backup_region.is_none() {
+            let shown = ops.type_into(&command, &format!("{}\nperhaps\nno\n", region.region)).await;
+            assert_eq!(shown.matches("Resume the sales now?").count(), 2, "{shown}");
+        }
         let second = ops.json(&format!("{command} --yes")).await;
         for (done, restored) in [(&first, copied), (&second, 0)] {
             assert_eq!([&done["restored"], &done["voided"]], [restored, 0], "{done}");
@@ -203,7 +207,7 @@ impl RestoredRegion<'_> {
             }
         }
         let still_paused = second["paused"].as_array().unwrap();
-        assert_eq!(still_paused.contains(&json!("again")), paused == "again", "{second}");
+        assert!(still_paused.contains(&json!("again")), "{second}");
         for name in still_paused {
             ops.text(&format!("concert resume {}", name.as_str().unwrap())).await;
         }
