@@ -22,7 +22,7 @@ pub(super) struct OrderListArgs {
     #[arg(long, value_name = "TEXT")]
     search: Option<String>,
     /// List only these orders of the concert
-    #[arg(long, value_name = "KIND", value_parser = OrderSearch::KINDS)]
+    #[arg(long, value_name = "KIND", value_parser = OrderSearch::ALL_KINDS.to_vec())]
     only: Option<String>,
     /// Most orders to show, up to 1000 [default: 50]
     #[arg(long, value_name = "N")]

@@ -52,7 +52,7 @@ struct OrderListPage {
 impl OrderListPage {
     /// Each filter's value and name, and whether it is the present one.
     fn filters(&self) -> Vec<(&'static str, &'static str, bool)> {
-        let kinds = [""].into_iter().chain(OrderSearch::KINDS);
+        let kinds = [""].into_iter().chain(OrderSearch::ALL_KINDS.iter().copied());
         let named =
             kinds.zip(["All", "Guests", "Cash and terminal", "Refunded", "Disputed", "No address"]);
         named

@@ -18,7 +18,7 @@ pub struct OrderSearch {
     pub concert: Option<ConcertName>,
     /// A number, id, code, link, e-mail address or name. Empty for all orders.
     pub search: String,
-    /// One of [`Self::KINDS`]. Needs `concert`, and excludes `search`.
+    /// One of [`Self::ALL_KINDS`]. Needs `concert`, and excludes `search`.
     pub only: Option<String>,
     /// The most orders in the answer.
     pub limit: Option<u16>,
@@ -29,9 +29,11 @@ pub struct OrderSearch {
 impl OrderSearch {
     /// The route.
     pub const PATH: &str = "/v1/orders/search";
-    /// Free orders of the box office, its paid ones, orders with any refund or an open dispute, and
-    /// those that a message would concern but that have no e-mail address.
-    pub const KINDS: [&str; 5] = ["guests", "box-office", "refunded", "disputed", "no-address"];
+    /// Free orders of the box office, its paid ones, and orders with any refund or an open dispute.
+    pub const KINDS: [&str; 4] = ["guests", "box-office", "refunded", "disputed"];
+    /// [`Self::KINDS`], whose length is part of its released type, and the orders that a message
+    /// would concern but that have no e-mail address.
+    pub const ALL_KINDS: &[&str] = &["guests", "box-office", "refunded", "disputed", "no-address"];
 
     /// `limit`, or its default.
     pub fn page_size(&self) -> u16 {
@@ -49,9 +51,10 @@ impl Checked for OrderSearch {
             return Err(InvalidField::new("search", message));
         }
         match self.only.as_deref() {
-            Some(kind) if !Self::KINDS.contains(&kind) => {
-                Err(InvalidField::new("only", format!("must be one of {}", Self::KINDS.join(", "))))
-            }
+            Some(kind) if !Self::ALL_KINDS.contains(&kind) => Err(InvalidField::new(
+                "only",
+                format!("must be one of {}", Self::ALL_KINDS.join(", ")),
+            )),
             Some(_) if self.concert.is_none() || !self.search.is_empty() => {
                 Err(InvalidField::new("only", "needs a concert, and no text to search for"))
             }
