@@ -32,12 +32,13 @@ pub(crate) async fn preview_guests(
         guests.insert(guest.id, find_state(&app, &view, guest).await?);
     }
 
-    let tiers = view.parts().concert.definition.tiers.iter().zip(0..);
-    let unsold = tiers.map(|(tier, no)| {
-        // A tier has no stock until the arbiters give out its first tickets.
-        let stock = view.parts().snapshot.stock.iter().find(|stock| stock.tier == no);
-        (tier.tier.clone(), stock.and_then(|it| it.unsold_anywhere()).unwrap_or(tier.total))
-    });
+    // The stock is unknown until the arbiters give out the first tickets.
+    let unsold = view
+        .parts()
+        .snapshot
+        .stock
+        .iter()
+        .filter_map(|stock| Some((view.tier(stock.tier)?.0.clone(), stock.unsold_anywhere()?)));
     let sends_mails = app.mailer.is_some();
     let answer = GuestAnswer { guests, unsold_at_most: unsold.collect(), sends_mails };
     Ok(json_response(StatusCode::OK, &answer))

@@ -6,8 +6,8 @@
 use crate::FileMistake;
 use crate::limits::{GUEST_FILE_MAX_BYTES, GUESTS_MAX};
 use region_api::limits::GUESTS_PER_QUESTION_MAX;
-use region_api::wire::IssueRequest;
 use region_api::wire::guest_list::{GuestAnswer, GuestQuestion, GuestState, GuestTickets};
+use region_api::wire::{ConcertDefinition, IssueRequest};
 use region_api::{RegionName, TierName};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -77,8 +77,10 @@ impl GuestImport {
     pub const ROWS_MAX: usize = GUESTS_MAX;
     pub const FILE_MAX_BYTES: usize = GUEST_FILE_MAX_BYTES;
 
-    pub(super) fn new(warnings: Vec<String>) -> Self {
-        Self { warnings, ..Self::default() }
+    /// A tier's total counts as left until a region knows better.
+    pub(super) fn new(warnings: Vec<String>, definition: &ConcertDefinition) -> Self {
+        let totals = definition.tiers.iter().map(|it| (it.tier.clone(), it.total));
+        Self { warnings, unsold_at_most: totals.collect(), ..Self::default() }
     }
 
     /// The questions for all regions.
@@ -115,7 +117,8 @@ impl GuestImport {
             self.warnings.extend((!self.warnings.contains(&warning)).then_some(warning));
         }
 
-        (self.unsold_at_most, self.sends_mails) = (own.unsold_at_most.clone(), own.sends_mails);
+        self.unsold_at_most.extend(own.unsold_at_most.clone());
+        self.sends_mails = own.sends_mails;
         for guest in &mut self.guests {
             let id = &guest.tickets.id;
             let ids = || [id].into_iter().chain(&guest.former_id);

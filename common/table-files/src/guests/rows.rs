@@ -83,7 +83,7 @@ impl GuestImport {
 
         let heading = TableHeading::new(heading.map_or(Vec::new(), |row| row.cells), Vec::new());
         let reader = RowReader { concert, definition, tiers, usual_tier, columns };
-        let (mut import, mut lines) = (Self::new(table.warnings), BTreeMap::new());
+        let (mut import, mut lines) = (Self::new(table.warnings, definition), BTreeMap::new());
         for row in &table.rows {
             let (line, first) = (row.line, &row.cells[0]);
             let is_sum = SUM_WORDS.contains(&letters(&first.text).as_str());
