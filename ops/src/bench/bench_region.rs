@@ -5,6 +5,7 @@ use super::BenchOptions;
 use super::processor_time::processor_time_of;
 use anyhow::{Context as _, Result};
 use cluster::client::AdminClient;
+use cluster::secrets::write_if_changed;
 use local::TestRegionSpec;
 use local::servers::process::{self, LaunchSpec, StartedProcess};
 use local::servers::{PostgresPurpose, ProcessLifetime};
@@ -120,7 +121,11 @@ impl BenchRegion {
         self.region.postgres.stop();
         self.region.postgres.start_again().await?;
         self.region.wait_until_ready().await?;
-        let access = self.region.cluster_file_entry(None);
+
+        let (mut access, file) =
+            (self.region.cluster_file_entry(None), self.region.folder().join("superuser"));
+        write_if_changed(&file, &self.region.postgres.superuser("postgres").password)?;
+        access.postgres.superuser_password_file = Some(file);
         operator::backup::archive_into_folder(&access, self.region.folder()).await?;
         self.region.sql_superuser().await
     }
