@@ -17,7 +17,7 @@ FROM concert WHERE concert = 'guest-night'";
 pub(super) async fn run(cluster: &TestCluster, mail: &MailServer, browser: &mut WebPhone) {
     let price = json!({ "amount": 900, "currency": "EUR" });
     let definition = json!({ "title": "Guest Night", "sale_opens_at": "2047-01-01T00:00:00Z",
-        "waiting_list_hold_ms": 600_000,
+        "waiting_list_hold_ms": 600_000, "time_zone": "Europe/Amsterdam",
         "tiers": [{ "tier": "A", "title": "Stalls", "price": price, "total": 90 },
                   { "tier": "B", "title": "Balcony", "price": price, "total": 90 }] });
     cluster.create_concert("guest-night", definition).await.unwrap();
