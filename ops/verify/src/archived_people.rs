@@ -1,6 +1,7 @@
 //! The people in the records of a concert, and their pseudonyms in its archive.
 
 use crate::account::ConcertRecords;
+use crate::box_office::is_of_staff;
 use region_api::ConcertName;
 use region_api::archive_file::pseudonym;
 use region_api::wire::ledger::ReservationRowState;
@@ -45,6 +46,9 @@ impl ConcertRecords {
                 replace(user);
                 identity.iter_mut().for_each(replace);
             }
+            // The request id of an imported guest is a hash of name and address.
+            let issued = books.reservations.iter_mut().filter(|row| is_of_staff(row.entry));
+            issued.filter_map(|row| row.request_id.as_mut()).for_each(replace);
             books.list_entries.iter_mut().for_each(|row| replace(&mut row.user_hash));
             books.tickets.iter_mut().for_each(|ticket| replace(&mut ticket.holder_hash));
             let owners = books.tickets.iter_mut().map(|ticket| &mut ticket.owner_hash);

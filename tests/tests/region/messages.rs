@@ -3,6 +3,8 @@
 use harness::cluster::client::AdminClient;
 use harness::mail_server::MailServer;
 use harness::{TestRegion, TestRegionSpec};
+use ops::test_sale::TestSale as _;
+use ops::verify::account::ConcertRecords;
 use region_api::Timestamp;
 use serde_json::{Value, json};
 use tests::buyer::Buyer;
@@ -200,6 +202,13 @@ async fn check_the_records(region: &TestRegion) {
     let older_node = "UPDATE message SET listed_to_entry = -1 WHERE subject = 'sat'";
     let refused = region.sql().await.unwrap().batch_execute(older_node).await.unwrap_err();
     assert!(format!("{refused:?}").contains("left to a newer node"), "{refused:?}");
+
+    let books = region.evidence().await.unwrap().books;
+    let guest = books[0].reservations.iter().find(|row| row.paid_by.is_some()).unwrap();
+    let guest_hash = guest.request_id.unwrap().to_string();
+    let mut archived = ConcertRecords { books, provider: None };
+    archived.replace_people(&"demo".parse().unwrap(), &Default::default());
+    assert!(!json!(archived).to_string().contains(&guest_hash));
 
     let node = AdminClient::of(&region.cluster_file().regions[0]).unwrap();
     let day = json!({ "change": { "day_cancellation": "sat" } });
