@@ -25,13 +25,17 @@ ALTER TABLE message_recipient
 CREATE INDEX message_recipient_listed ON message_recipient (list_user, concert_id)
     WHERE list_user IS NOT NULL;
 
--- The product with this name, and the passes and trips that take it. NULL without a name.
+-- The product with this name, the passes and trips that take it, and its house seats. NULL without
+-- a name. The names of house seats are those of `house_name` in region-api.
 CREATE FUNCTION tier_products(id integer, tier_name text) RETURNS smallint[]
 LANGUAGE sql STABLE STRICT AS $$
     SELECT ARRAY(
         SELECT p.tier FROM tier named, tier p
         WHERE named.concert_id = id AND named.name = tier_name AND p.concert_id = id
-            AND (named.tier = ANY (p.takes) OR named.tier = sold_as(id, p.tier)))
+            AND (named.tier = ANY (p.takes) OR named.tier = sold_as(id, p.tier)
+                OR p.name = CASE WHEN length(tier_name) <= 10 THEN 'house-' || tier_name
+                    ELSE 'house-' || left(tier_name, 5) || '-' || left(
+                        encode(sha256(convert_to('house-' || tier_name, 'UTF8')), 'hex'), 4) END))
 $$;
 
 -- Whether the owner of a ticket gets a message. One to a tier also follows its cancellation.

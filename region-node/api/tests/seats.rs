@@ -208,6 +208,19 @@ fn released_house_seats_go_back_to_the_tier_that_they_were_blocked_in() {
 }
 
 #[test]
+fn a_cancelled_tier_leaves_no_house_seats_that_admit() {
+    let mut concert = after(&with_rear(1000), HouseAction::Block, "0");
+    let now = concert.sale_opens_at;
+    let mut cancel = |name: &str| concert.cancel_tier(&name.parse().unwrap(), now);
+    assert!(cancel("front").unwrap_err().to_string().contains("house seats"));
+    assert_eq!([cancel("house-front"), cancel("front")], [Ok(true), Ok(true)]);
+
+    let (map, seat) = (read(&plan()).unwrap(), "1".parse().unwrap());
+    let refused = concert.plan_house_move(HouseAction::Block, &seat, &map);
+    assert!(refused.unwrap_err().message.contains("is cancelled"));
+}
+
+#[test]
 fn a_sold_ticket_may_get_house_seats_and_those_of_other_tiers_at_its_price() {
     for (rear_price, seats, expected) in [
         (1000, "1-2", "no move"),

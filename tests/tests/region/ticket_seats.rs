@@ -109,6 +109,11 @@ async fn staff_change_seats(east: &TestRegion, buyer: &Buyer, sold: &Value, mail
     let printed = codes(buyer, sold).await.remove(0);
     let reseat = format!("order reseat play {number} --numbers");
     run("seats block play --numbers 47").await;
+    let with_house =
+        "SELECT count(*) FROM tier WHERE cardinality(tier_products(concert_id, name)) = 2";
+    assert_eq!(query_number(east, with_house).await, 1, "a tier's message reaches its house seats");
+    let sale_times = "SELECT sum(extract(epoch FROM changed_at) * 1000)::bigint FROM reservation";
+    let times_before = query_number(east, sale_times).await;
     for (seats, expected) in [
         ("7-8", "at another price (€50.00)"),
         ("38", "must be 2, one for each ticket"),
@@ -121,6 +126,7 @@ async fn staff_change_seats(east: &TestRegion, buyer: &Buyer, sold: &Value, mail
         let said = run(&format!("{reseat} {seats}")).await;
         assert!(said.contains(expected), "{seats}: {said}");
     }
+    assert_eq!(query_number(east, sale_times).await, times_before, "the receipt keeps its time");
     let (path, token) =
         (format!("/v1/concerts/play/orders/{number}/seats"), east.admin().unwrap().token);
     let used = "SELECT details ->> 'request_id' FROM operator_action WHERE action = 'change seats'";

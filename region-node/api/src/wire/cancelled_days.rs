@@ -56,6 +56,8 @@ impl ConcertDefinition {
             "the concert is a draft; remove the tier instead"
         } else if draw_ends_at.is_some_and(|at| now < at) {
             "the concert's draw is not over; wait until twice its wait_ms after its draw_at"
+        } else if self.has_open_house_seats(name) {
+            "its house seats are a tier of their own; first cancel that one, or release them"
         } else {
             self.tiers[usize::from(product.number)].cancelled_at = Some(now);
             return Ok(true);

@@ -53,6 +53,12 @@ impl ConcertDefinition {
         self.tiers.iter().any(|it| it.tier.as_str() == name && self.house_origin(it).is_some())
     }
 
+    /// Whether this tier has house seats whose own tier is not cancelled.
+    pub(super) fn has_open_house_seats(&self, tier: &TierName) -> bool {
+        let open = self.tiers.iter().filter(|it| it.total > 0 && it.cancelled_at.is_none());
+        open.filter_map(|it| self.house_origin(it)).any(|origin| origin.tier == *tier)
+    }
+
     /// The tiers that have some of these seats, each with its part.
     pub(super) fn tiers_of(
         &self,
@@ -89,6 +95,9 @@ impl ConcertDefinition {
             return Ok(HouseMove { with_new_tier: None, moved });
         }
 
+        if origin.cancelled_at.is_some() {
+            return Err(refuse(format!("are in {}, which is cancelled", origin.title())));
+        }
         let name = house_name(&origin.tier);
         let tier = TierName::new(&name).map_err(|error| refuse(error.to_string()))?;
         let moved = SeatMove { seats, to: Some(tier.clone()) };

@@ -56,7 +56,7 @@ WHERE ticket_id = $1";
         "ticket_concert_id_entry_number_key(concert_id, entry)",
     ] = "
 WITH sold AS (
-    UPDATE reservation SET changed_at = now(), changed_seats = ARRAY(
+    UPDATE reservation SET changed_seats = ARRAY(
         SELECT seat FROM ticket WHERE concert_id = $1 AND entry = $2 ORDER BY number)
     WHERE concert_id = $1 AND entry = $2 RETURNING tier
 ), ledger_rows AS (
