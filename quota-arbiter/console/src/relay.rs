@@ -237,6 +237,8 @@ fn read_outcome(
             Refusal::new(Code::Forbidden, detail)
         }
         Ok(CallAnswer { status, body }) => match serde_json::from_slice::<Problem>(&body) {
+            // The console calls only routes that the nodes of its own release relay.
+            Ok(problem) if problem.detail.contains("no such route for") => older_release(region),
             Ok(problem) => Refusal::from(Problem { status: problem.code.status(), ..problem }),
             Err(_) => unavailable(&format!("answers with status {status}")).unknown(),
         },
@@ -244,6 +246,10 @@ fn read_outcome(
         Err(CallFailure::NotTaken) => unavailable("does not answer"),
         Err(CallFailure::Unanswered) => unavailable("does not answer").unknown(),
     })
+}
+
+pub(crate) fn older_release(region: &RegionName) -> Refusal {
+    Refusal::new(Code::Forbidden, format!("{region} runs an older release: upgrade it first"))
 }
 
 /// The parser's message is left out, because it can quote personal data.

@@ -26,7 +26,7 @@ use crate::{
         chosen_seats::{describe_refusal, read_chosen_seats},
         concert_head::ConcertHead,
     },
-    relay::RegionCall,
+    relay::{RegionCall, older_release},
     roles::ConsoleRole,
     sessions::{ConsoleForm, ConsoleOperator},
 };
@@ -60,6 +60,9 @@ impl OtherSeatsPage {
     ) -> Result<Self, Refusal> {
         let head = ConcertHead::read(context, path.get(0, "concert")?, role, "orders").await?;
         let (region, order) = named.load().await?;
+        if order.tier.is_none() {
+            return Err(older_release(&region));
+        }
         let definition = &head.order.definition;
         let seated = || definition.tiers.iter().filter(|tier| tier.seats.is_some());
         let own = seated().find(|tier| Some(&tier.tier) == order.tier.as_ref());
