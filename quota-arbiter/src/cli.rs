@@ -217,7 +217,7 @@ fn print_team(snapshot: &[u8]) -> anyhow::Result<()> {
     }
     Ok(writeln!(
         out,
-        "Repeat what has changed since: `boxoffice team remove`, `team change`, and `team invite` \
-         for a lost passkey."
+        "Repeat what has changed since: `boxoffice team remove`, `team change`, `team invite` \
+         for a lost passkey, and changes of the shop's settings."
     )?)
 }

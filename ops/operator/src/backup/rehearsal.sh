@@ -8,7 +8,7 @@ ip link set lo up
 if [ -d "$restored/arbiter" ]; then
     BOXOFFICE_ARBITER_DATA_DIR=$restored/arbiter/data "$program" serve arbiter \
         --config arbiter/config.toml restore --from "$restored/arbiter/arbiters" \
-        --regions "$(cat "$restored/arbiter/regions")" 2>"$restored/arbiter/log" ||
+        --regions "$(cat "$restored/arbiter/regions")" >"$restored/arbiter/log" 2>&1 ||
         { cat "$restored/arbiter/log"; exit 1; }
     echo "✓ the arbiters' state is complete, and has a valid signature"
 fi
