@@ -102,6 +102,11 @@ fn full_example() -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
+/// The full example without `[console]`, which Helm refuses.
+fn example_for_helm() -> String {
+    full_example().replace("[console]", "").replace("url = \"https://office", "#")
+}
+
 #[test]
 fn one_machine_opens_only_the_shop_and_has_its_own_databases() {
     let seller = SellerFolder::new();
@@ -349,10 +354,8 @@ fn the_seller_s_text_stays_text() {
     for target in ["systemd", "compose", "helm"] {
         let mut seller = SellerFolder::new();
         seller.home = ClusterHome::new(Some(seller.folder.path().join("it's $x"))).unwrap();
-        let file = full_example()
+        let file = example_for_helm()
             .replace("systemd", target)
-            .replace("[console]", "")
-            .replace("url = \"https://office", "#")
             .replace("\"east-1\"", "'east'\narbiter_host = 'arbiter.example.org'")
             .replace("\"Tickets <tickets@example.org>\"", &json!(text).to_string());
         assert!(seller.init(file).steps[0].command.contains(r"it'\''s $x/sites/east'/"));
@@ -560,7 +563,7 @@ fn the_certificate_and_the_low_ports_go_to_the_server_that_ends_tls() {
 
 #[test]
 fn a_node_with_tls_replaces_the_proxy_in_compose_and_helm() {
-    let (seller, text) = (SellerFolder::new(), with_tls_in_node(&full_example()));
+    let (seller, text) = (SellerFolder::new(), with_tls_in_node(&example_for_helm()));
     seller.init(text.replace("systemd", "compose"));
     let compose: Value = seller.files("sites")["east-1/compose.yaml"].parse().unwrap();
     assert_eq!(compose["services"]["node"]["cap_add"][0], "NET_BIND_SERVICE");
