@@ -206,7 +206,7 @@ async fn assert_archived_with_order(
     let owner: Uuid = backup.query_one(owner, &[&order.intent()]).await.unwrap().get(0);
     assert_eq!(ops.json(archive).await["deleted"], true);
     let left = leftovers(&backup, &test_cluster.regions[EAST].redis).await;
-    assert_eq!(left, ["archived_payment", "concert", "revenue"]);
+    assert_eq!(left, ["archived_payment", "box_office_revenue", "concert", "revenue"]);
     ops.refused("concert export far", "far is archived").await;
     assert!(ops.text("concert export far --invoices").await.starts_with("\u{feff}number,"));
     let period = ops.run("invoice export --from 2020-01-01 --to 2999-12-31").await;
