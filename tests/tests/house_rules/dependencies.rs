@@ -146,6 +146,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "arbiter-console",
             "arbiter-raft",
             "arbiter-state",
+            "table-files",
             "common",
             "common-api",
             "quota-protocol",

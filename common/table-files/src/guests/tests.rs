@@ -1,3 +1,5 @@
+//! Tests of the reader of guest lists, and of the plan of an import.
+
 use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
