@@ -89,7 +89,10 @@ async fn the_cached_progress_shows_the_place_a_small_order_that_passes_and_the_e
     let is_reached = |progress: &Value| {
         progress["tiers"][0]["last_served_arrival_ms"].as_u64() >= link["arrival_ms"].as_u64()
     };
-    wait_until("the document has all buyers", async || read().await["ahead"][31][1] == 2_152).await;
+    // A crowd that joins between two readings of the queue has only a few points.
+    let has_all =
+        |points: &Value| points.as_array().unwrap().last().is_some_and(|it| it[1] == 2_152);
+    wait_until("the document has all buyers", async || has_all(&read().await["ahead"])).await;
     let paused = read().await;
     assert!(paused["epoch"] == link["epoch"] && !is_reached(&paused), "{paused} {link}");
 
