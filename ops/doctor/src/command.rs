@@ -241,6 +241,11 @@ async fn examine(
     of_leader.retain(|alarm| {
         !lines.iter().any(|line: &CheckLine| line.finding.starts_with(&alarm.heading))
     });
+    // That of `alerts watch` is older than these visits, as after the start of a machine.
+    for node in &nodes {
+        let heading = format!("{} in {}", alarms::NO_NODE, node.diagnosis.region);
+        of_leader.retain(|alarm| alarm.heading != heading);
+    }
     lines.extend(of_leader.iter().map(|alarm| NamedCheck("alarm", "all").alarm(alarm)));
     lines.extend(of_arbiters.lines);
     of_arbiters.clocks.extend(nodes.iter().flat_map(VisitedNode::clocks));

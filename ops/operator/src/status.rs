@@ -207,7 +207,7 @@ fn silent_nodes(region: &RegionSummary) -> Option<ConsoleAlarm> {
     let (url, state) = region.node_states.iter().find(|(_, it)| it.starts_with(UNREACHABLE))?;
     let (heading, meaning) = match region.node {
         Some(_) => ("A node does not answer", "Its other nodes sell on."),
-        None => ("No node answers", "It sells nothing, unless only this machine is cut off."),
+        None => (alarms::NO_NODE, "It sells nothing, unless only this machine is cut off."),
     };
     Some(findings::urgent(
         format!("{heading} in {}", region.region),

@@ -6,6 +6,8 @@ use crate::support::{concert_definition, wait_until_stocked};
 use arbiter_api::advice;
 use harness::cluster::secrets::write_once;
 use harness::{TestCluster, program};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use serde_json::json;
 use tests::wait_until;
 
@@ -67,14 +69,25 @@ pub(crate) async fn all_three_name_each_fault(cluster: &mut TestCluster, ops: &O
 async fn the_console_shows_a_finding_of_the_watcher(cluster: &mut TestCluster, ops: &OpsProgram) {
     let mut watch = tokio::process::Command::new(program("ops").unwrap());
     watch.arg("--home").arg(ops.path("")).args(["alerts", "watch", "--interval", "200ms"]);
-    let _watcher = watch.kill_on_drop(true).spawn().unwrap();
+    let watcher = watch.kill_on_drop(true).spawn().unwrap();
     let is_shown = async || {
         ops.json("dashboard").await["alarms"].to_string().contains("No node answers in east")
     };
     wait_until("the console has the finding", &is_shown).await;
 
+    // Doctor believes its own visit more than a watcher that has not looked again.
+    let watcher_id = Pid::from_raw(watcher.id().unwrap().cast_signed());
+    kill(watcher_id, Signal::SIGSTOP).unwrap();
     cluster.regions[0].redis.start_again().await.unwrap();
     cluster.restart_node(0).unwrap();
+    let mut said = String::new();
+    wait_until("doctor reaches the node", async || {
+        said = String::from_utf8(ops.run("doctor --no-purchase").await.stdout).unwrap();
+        said.contains("east: runs version")
+    })
+    .await;
+    assert!(!said.contains("No node answers in east"), "{said}");
+    kill(watcher_id, Signal::SIGCONT).unwrap();
     wait_until("the console has lost the finding", async || !is_shown().await).await;
 }
 
