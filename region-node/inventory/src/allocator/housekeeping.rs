@@ -271,7 +271,15 @@ fn plan(
     let past_days = PastDays::at(&concert.definition, now_ms);
     let on_sale = past_days.leave_out(unsold.iter().copied());
     let sale_ended = has_sale_ended(concert, now_ms);
-    if sale_ended || on_sale.iter().all(|&left| left == 0) {
+    // One value for all numbers that serve every order saves a new row for every sale.
+    let cap =
+        |left: u16| if left < concert.definition.max_per_order { left } else { ENOUGH_TICKETS };
+    let capped: Vec<u16> = unsold.iter().copied().map(cap).collect();
+    // While only past days have tickets, the buyers of the others first get their own reason.
+    let awaits_sold_out = on_sale != unsold
+        && unsold.contains(&0)
+        && !without_rejection(&whole, ranges, Some(&capped)).is_empty();
+    if sale_ended || on_sale.iter().all(|&left| left == 0) && !awaits_sold_out {
         let is_closed = sale_ended || on_sale != unsold;
         let cause =
             if is_closed { RejectionCause::SaleClosed } else { RejectionCause::TooFewTickets };
@@ -293,10 +301,6 @@ fn plan(
         }
         is_complete
     };
-    // One value for all numbers that serve every order saves a new row for every sale.
-    let cap =
-        |left: u16| if left < concert.definition.max_per_order { left } else { ENOUGH_TICKETS };
-    let capped: Vec<u16> = unsold.into_iter().map(cap).collect();
     for QueueOverflow { shard_ranges, limits } in overflows.iter().rev() {
         let mut largest = capped.clone();
         for ((largest, tier), limit) in largest.iter_mut().zip(stock).zip(limits) {

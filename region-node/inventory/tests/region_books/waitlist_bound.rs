@@ -6,12 +6,14 @@ use inventory::allocator::allocate::QueuedRequest;
 use inventory::catalog::status::{StoredReservation, load_statuses};
 use inventory::holds::cancel::{CancelReason, cancel_reservation};
 use region_api::wire::{ConcertDefinition, Products};
-use store::concerts::snapshot::load_snapshot;
+use store::concerts::snapshot::{RangeReason, load_snapshot};
 
 const A: &[u8] = &[0];
 const B: &[u8] = &[1];
 const A_OR_B: &[u8] = &[0, 1];
 const A_AND_B: &[u8] = &[64];
+const END_FIRST_DAY: &str = "UPDATE concert SET version = version + 1;
+    UPDATE tier SET admits_from = '2020-01-01', admits_until = '2020-01-02' WHERE tier = 0";
 
 /// A sale with its requests in the order of arrival.
 struct BoundedSale {
@@ -155,9 +157,7 @@ async fn nobody_who_still_waits_gets_a_day_that_is_over() {
     sale.join(1, &[A, A, A_AND_B, B]).await;
     sale.decide_until("hqqh").await;
 
-    let end_day = "UPDATE concert SET version = version + 1;
-        UPDATE tier SET admits_from = '2020-01-01', admits_until = '2020-01-02' WHERE tier = 0";
-    sale.region.exec(end_day).await;
+    sale.region.exec(END_FIRST_DAY).await;
     sale.decide_until("hrrh").await;
 
     let (services, reason) = (&*sale.region.services, CancelReason::BuyerRequest);
@@ -168,4 +168,19 @@ async fn nobody_who_still_waits_gets_a_day_that_is_over() {
     let wrong = "SELECT count(*) FROM reservation
         WHERE reason = 'sold_out' OR (state = 'held' AND tier <> 1)";
     assert_eq!(sale.region.count(wrong).await, 0);
+}
+
+#[tokio::test]
+async fn the_last_day_is_sold_out_although_a_day_that_is_over_has_tickets_left() {
+    let mut sale = BoundedSale::of(&festival(&[1, 1])).await;
+    sale.join(1, &[B, B]).await;
+    sale.decide_until("hq").await;
+
+    sale.region.exec(END_FIRST_DAY).await;
+    assert!(sale.region.sell(sale.joined[0].entry).await);
+    sale.join(1, &[A]).await;
+    sale.decide_until("srr").await;
+    let now = load_snapshot(&sale.region.services.db, sale.region.id()).await.unwrap();
+    let first = now.rejected_ranges.iter().find(|it| it.rejects(sale.joined[1].entry, 1, B));
+    assert_eq!(first.unwrap().reason, RangeReason::SoldOut);
 }
