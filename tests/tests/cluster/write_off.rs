@@ -191,6 +191,7 @@ async fn assert_archived_with_order(
     test_cluster: &TestCluster,
     account: &Value,
     order: &BegunPayment,
+    kept: &[&str],
 ) {
     let ops = OpsProgram::of(&test_cluster.cluster_file());
     assert_eq!(ops.json("concert settle far").await["settled"]["far"], *account);
@@ -206,7 +207,7 @@ async fn assert_archived_with_order(
     let owner: Uuid = backup.query_one(owner, &[&order.intent()]).await.unwrap().get(0);
     assert_eq!(ops.json(archive).await["deleted"], true);
     let left = leftovers(&backup, &test_cluster.regions[EAST].redis).await;
-    assert_eq!(left, ["archived_payment", "box_office_revenue", "concert", "revenue"]);
+    assert_eq!(left, kept);
     ops.refused("concert export far", "far is archived").await;
     assert!(ops.text("concert export far --invoices").await.starts_with("\u{feff}number,"));
     let period = ops.run("invoice export --from 2020-01-01 --to 2999-12-31").await;
@@ -332,7 +333,8 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     assert_settlement_finds_wrong_refunds(test_cluster, &returned).await;
     let money = json!({"received": 6000, "refunded": 4000, "kept": 2000, "at_provider": 2000});
     let account = json!({"tickets_sold": 5, "tickets_refunded": 3, "money": {"EUR": money}});
-    assert_archived_with_order(test_cluster, &account, &returned).await;
+    let kept = ["archived_payment", "concert", "revenue"];
+    assert_archived_with_order(test_cluster, &account, &returned, &kept).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -390,7 +392,8 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
         "tickets_refunded": 1, "received": 1000, "refunded": 1000});
     let account = json!({"tickets_sold": 2, "tickets_refunded": 2, "money": {"EUR": money},
         "box_office": [cash]});
-    assert_archived_with_order(test_cluster, &account, &bought).await;
+    let kept = ["archived_payment", "box_office_revenue", "concert", "revenue"];
+    assert_archived_with_order(test_cluster, &account, &bought, &kept).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
