@@ -175,6 +175,11 @@ pub(crate) fn result_page(result: Result<CommandReply, Refusal>) -> Response {
     page(status, &MessagePage { heading: heading.to_owned(), text, reload_s: None })
 }
 
+/// The status of a page that shows a refusal.
+pub(crate) fn status_of(refusal: &Refusal) -> StatusCode {
+    StatusCode::from_u16(refusal.code().status()).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -24,6 +24,7 @@ use table_files::seats::selection::find_order_run;
 use uuid::Uuid;
 
 use crate::{
+    contents::layout::status_of,
     contents::{
         concert_state::SoldTickets,
         layout::{count_text, grouped, page},
@@ -115,7 +116,7 @@ pub(crate) async fn sell_at_box_office(
     let Err(refusal) = shown.sell(&context, &relay).await else {
         return Ok(page(StatusCode::OK, &shown));
     };
-    let status = StatusCode::from_u16(refusal.code().status()).map_err(Refusal::internal)?;
+    let status = status_of(&refusal);
     let detail = refusal.detail();
     shown.problem = Some(if status.is_server_error() || refusal.has_unknown_side_effects() {
         format!(

@@ -10,7 +10,7 @@ use region_api::{
 use uuid::Uuid;
 
 use crate::{
-    contents::layout::{date_text, page},
+    contents::layout::{date_text, page, status_of},
     relay::{RegionCall, Relay},
     sessions::ConsoleForm,
 };
@@ -71,7 +71,7 @@ pub(crate) async fn resolve_failed(relay: Relay, form: ConsoleForm) -> Response 
         true => format!("The result is not known ({}). Check the list below.", refusal.detail()),
         false => format!("Nothing was done – {}.", refusal.detail()),
     });
-    page(StatusCode::from_u16(refusal.code().status()).unwrap_or(StatusCode::BAD_REQUEST), &shown)
+    page(status_of(&refusal), &shown)
 }
 
 async fn resolve(relay: &Relay, form: &ConsoleForm) -> Result<&'static str, Refusal> {

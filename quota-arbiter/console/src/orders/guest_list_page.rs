@@ -18,7 +18,7 @@ use region_api::{
 use table_files::guests::{GuestImport, ImportState, ListedGuest};
 
 use crate::{
-    contents::layout::{count_text, grouped, page},
+    contents::layout::{count_text, grouped, page, status_of},
     context::ConsoleContext,
     limits::GUEST_IMPORT_TIME,
     parts::concert_head::ConcertHead,
@@ -66,7 +66,7 @@ pub(crate) async fn import_guest_list(
         return Ok(page(StatusCode::OK, &shown));
     };
     shown.problem = Some(refusal.detail().to_owned());
-    Ok(page(StatusCode::from_u16(refusal.code().status()).map_err(Refusal::internal)?, &shown))
+    Ok(page(status_of(&refusal), &shown))
 }
 
 impl GuestListPage {

@@ -16,7 +16,7 @@ use region_api::{
 use serde_json::Value;
 
 use crate::{
-    contents::layout::{moment_text, page},
+    contents::layout::{moment_text, page, status_of},
     context::ConsoleContext,
     parts::concert_head::ConcertHead,
     relay::{RegionCall, Relay},
@@ -96,7 +96,7 @@ pub(crate) async fn submit_entries(
     if !form.text("remove").is_empty() {
         let removed = remove(&relay, &list, form.text("remove")).await;
         if let Err(refusal) = &removed {
-            status = StatusCode::from_u16(refusal.code().status()).map_err(Refusal::internal)?;
+            status = status_of(refusal);
         }
         let failure = |it: Refusal| format!("The entry may still be there: {}.", it.detail());
         shown.outcome = Some(removed.map_err(failure));

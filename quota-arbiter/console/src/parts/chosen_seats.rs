@@ -5,7 +5,7 @@ use http::StatusCode;
 use region_api::{Code, SeatMap, SeatSet};
 use table_files::seats::selection::{check_one_section, in_blocks, in_rows};
 
-use crate::{limits::TYPED_SEAT_NAMES_MAX, sessions::ConsoleForm};
+use crate::{contents::layout::status_of, limits::TYPED_SEAT_NAMES_MAX, sessions::ConsoleForm};
 
 /// The map writes `first_seat`, and the number of seats into the field `count.TIER`.
 pub(crate) fn read_chosen_seats(form: &ConsoleForm, map: &SeatMap) -> Result<SeatSet, Refusal> {
@@ -39,7 +39,7 @@ pub(crate) fn read_chosen_seats(form: &ConsoleForm, map: &SeatMap) -> Result<Sea
 
 /// The status and the alarm of a form that is shown again.
 pub(crate) fn describe_refusal(refusal: &Refusal) -> (StatusCode, String) {
-    let status = StatusCode::from_u16(refusal.code().status()).unwrap_or(StatusCode::CONFLICT);
+    let status = status_of(refusal);
     let result = match refusal.has_unknown_side_effects() {
         true => "It is not known whether this was done; you can send it again",
         false => "This was not done",

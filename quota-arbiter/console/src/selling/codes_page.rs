@@ -20,7 +20,7 @@ use region_api::{
 };
 
 use crate::{
-    contents::layout::{count_text, grouped, page},
+    contents::layout::{count_text, grouped, page, status_of},
     context::ConsoleContext,
     limits::CODES_PER_DOWNLOAD_MAX,
     orders::export::{CSV_TYPE, attachment},
@@ -119,7 +119,7 @@ pub(crate) async fn revoke_codes(
             true => format!("This may not have been done, so try again: {}", refusal.detail()),
             false => format!("Nothing was revoked: {}", refusal.detail()),
         });
-        let status = StatusCode::from_u16(refusal.code().status()).map_err(Refusal::internal)?;
+        let status = status_of(&refusal);
         return Ok(page(status, &CodesPage { head, typed, mistake, is_revoked: false }));
     }
     Ok(Redirect::to(&format!("/console/concerts/{concert}/codes?revoked")).into_response())

@@ -23,7 +23,7 @@ use serde_json::Value;
 use uuid::Uuid;
 
 use crate::{
-    contents::layout::{moment_text, page},
+    contents::layout::{moment_text, page, status_of},
     context::ConsoleContext,
     parts::{
         concert_head::ConcertHead,
@@ -166,10 +166,6 @@ fn read_audience(value: &str) -> Result<MessageAudience, Refusal> {
         WAITING_LIST => MessageAudience::WaitingList,
         tier => MessageAudience::Tier(tier.parse().map_err(|it| Refusal::invalid("to", it))?),
     })
-}
-
-fn status_of(refusal: &Refusal) -> StatusCode {
-    StatusCode::from_u16(refusal.code().status()).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
 }
 
 /// `GET /console/concerts/{concert}/messages`

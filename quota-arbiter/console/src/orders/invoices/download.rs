@@ -16,7 +16,6 @@ use axum::{extract::State, response::Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use futures::future::try_join_all;
-use http::StatusCode;
 use region_api::{
     Code, RegionName, Timestamp,
     export::{CsvDialect, ExportFile, ExportKind, ExportPage, InvoicePeriod},
@@ -29,7 +28,7 @@ use super::{
     period::{PeriodDocuments, page_call},
 };
 use crate::{
-    contents::layout::page,
+    contents::layout::{page, status_of},
     context::ConsoleContext,
     limits::{EXPORT_FILE_MAX_BYTES, EXPORTED_DOCUMENTS_MAX, PDF_CALLS_MAX},
     orders::export::{CSV_TYPE, attachment},
@@ -67,7 +66,7 @@ pub(crate) async fn download_period(
     let (from, to) = (form.text("from").to_owned(), form.text("to").to_owned());
     let period = InvoicePeriod { from, to, after: None };
     make_file(&context, &relay, &period, &form).await.unwrap_or_else(|refusal| {
-        let status = StatusCode::from_u16(refusal.code().status()).unwrap_or(StatusCode::CONFLICT);
+        let status = status_of(&refusal);
         let problem = format!("Nothing was exported: {}.", refusal.detail());
         page(status, &InvoicesPage::new(&period, vec![problem]))
     })
