@@ -143,10 +143,31 @@ pub async fn pay(http: &reqwest::Client, sandbox_url: &str, payment: &Value) {
 
 /// Pays at the provider with one of its test cards.
 pub async fn pay_with(http: &reqwest::Client, sandbox_url: &str, payment: &Value, card: &str) {
+    confirm_with(http, sandbox_url, payment, &[("payment_method", card)]).await;
+}
+
+/// Pays at the provider. Payments with the same card number have one payer.
+#[doc(hidden)]
+pub async fn pay_by_number(
+    http: &reqwest::Client,
+    sandbox_url: &str,
+    payment: &Value,
+    number: &str,
+) {
+    let card = [("payment_method", "pm_card_visa"), ("number", number)];
+    confirm_with(http, sandbox_url, payment, &card).await;
+}
+
+async fn confirm_with(
+    http: &reqwest::Client,
+    sandbox_url: &str,
+    payment: &Value,
+    card: &[(&str, &str)],
+) {
     let intent = payment["intent"].as_str().unwrap();
     let secret = payment["client_secret"].as_str().unwrap();
     let url = format!("{sandbox_url}/v1/payment_intents/{intent}/confirm");
-    let form = [("client_secret", secret), ("payment_method", card)];
+    let form = [&[("client_secret", secret)], card].concat();
     let answer = http.post(url).form(&form).send().await.unwrap();
     assert!(answer.status().is_success(), "{}", answer.text().await.unwrap());
 }

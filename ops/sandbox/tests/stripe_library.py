@@ -199,9 +199,44 @@ def test_saved_cards():
         assert refusal.code == "resource_missing"
 
 
+def charge_of(session, **card):
+    submit(session.url, payment_method="pm_card_visa", **card)
+    session = checkout.retrieve(session.id, {"expand": ["payment_intent.latest_charge"]})
+    return session.payment_intent.latest_charge
+
+
+def test_payers():
+    """Equal numbers have one fingerprint: on the page, without it, and as a saved card."""
+    intents, number = client.v1.payment_intents, "4111111111111111"
+    expand = {"expand": ["latest_charge"]}
+    card = {"payment_method": "pm_card_visa", "number": number, "email": "b@example.org"}
+    charges = [
+        charge_of(new_session(customer_email="a@example.org"), number=number),
+        intents.confirm(intents.create({"amount": 500, "currency": "eur"}).id, card | expand),
+        intents.confirm(new_charge(save_card("good", number)).id, expand),
+        charge_of(new_session()),
+        charge_of(new_session()),
+    ]
+    charges[1:3] = [intent.latest_charge for intent in charges[1:3]]
+    cards = [charge.payment_method_details.card for charge in charges]
+    assert len({card.fingerprint for card in cards[:3]}) == 1 and cards[0].last4 == "1111", cards
+    assert len({card.fingerprint for card in cards}) == 3, cards
+    billing = [charge.billing_details for charge in charges]
+    assert [it.email for it in billing[:3]] == ["a@example.org", "b@example.org", None], billing
+
+    details = stripe.Charge.PaymentMethodDetails
+    for part, kind in [
+        (charges[0].payment_method_details, details),
+        (cards[0], details.Card),
+        (billing[0], stripe.Charge.BillingDetails),
+    ]:
+        assert isinstance(part, kind) and set(part.to_dict()) <= set(kind.__annotations__), part
+
+
 paid = test_sessions()
 test_expiry()
 test_slow_bank()
 test_lists(paid)
 test_events()
 test_saved_cards()
+test_payers()

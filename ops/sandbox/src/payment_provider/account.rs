@@ -8,7 +8,7 @@ use super::errors::ApiError;
 use super::limits;
 use super::objects::{
     AccountChange, AccountEvent, CheckoutSession, DisputeStatus, IntentEventKind, IntentStatus,
-    PaymentIntent, PaymentRefund, RefundProgress, SandboxCustomer, SavedCard, TestCard,
+    Payer, PaymentIntent, PaymentRefund, RefundProgress, SandboxCustomer, SavedCard, TestCard,
     UsedIdempotencyKey,
 };
 use super::payment_rules::check_amount;
@@ -316,6 +316,7 @@ impl ProviderAccount {
         return_url: Option<String>,
         charge: String,
         card: TestCard,
+        payer: Payer,
     ) -> Result<(PaymentIntent, AccountUpdate), ApiError> {
         let mut intent = self.intent(id)?.clone();
         if !intent.status.awaits_payment() {
@@ -323,6 +324,7 @@ impl ProviderAccount {
         }
         intent.return_url = return_url;
         intent.payment_method = None;
+        intent.payer = payer;
         Ok(self.pay_with(now_s, intent, charge, card))
     }
 
@@ -446,6 +448,7 @@ pub(super) fn unpaid_intent(
         refunds_fail: false,
         customer: new.customer,
         payment_method: new.payment_method,
+        payer: Payer::default(),
     }
 }
 
@@ -467,6 +470,10 @@ mod tests {
         account
     }
 
+    fn pay(account: &mut ProviderAccount, card: TestCard) -> Result<(), ApiError> {
+        account.confirm(8, "pi_1", None, "ch_1".into(), card, Payer::default()).map(drop)
+    }
+
     fn refund(key: Option<IdempotencyKey>) -> NewRefundRequest {
         NewRefundRequest {
             intent: "pi_1".into(),
@@ -481,7 +488,7 @@ mod tests {
     fn a_repeated_idempotency_key_returns_the_first_response() {
         let mut account = opened();
         let first = account.intent("pi_1").unwrap().clone();
-        account.confirm(8, "pi_1", None, "ch_1".into(), TestCard::Visa).unwrap();
+        pay(&mut account, TestCard::Visa).unwrap();
         let (again, _) =
             account.create_intent(9, "pi_2".into(), "t".into(), new(500, key("k", 1))).unwrap();
         assert!(again.repeated);
@@ -499,7 +506,7 @@ mod tests {
             account.create_refund(8, "re_0".into(), refund(None)).unwrap_err().code,
             Some("payment_intent_unexpected_state")
         );
-        account.confirm(8, "pi_1", None, "ch_1".into(), TestCard::Visa).unwrap();
+        pay(&mut account, TestCard::Visa).unwrap();
         let (first, _) = account.create_refund(9, "re_1".into(), refund(key("r", 3))).unwrap();
         assert!(!first.repeated && first.object.amount == 500);
         let (again, _) = account.create_refund(9, "re_2".into(), refund(key("r", 3))).unwrap();
@@ -527,12 +534,12 @@ mod tests {
     #[test]
     fn only_open_payments_can_be_cancelled_and_late_money_completes_them() {
         let mut account = opened();
-        account.confirm(8, "pi_1", None, "ch_1".into(), TestCard::Slow).unwrap();
+        pay(&mut account, TestCard::Slow).unwrap();
         let refused = account.cancel("pi_1").unwrap_err();
         assert_eq!(refused.code, Some("payment_intent_unexpected_state"));
         account.fail("pi_1").unwrap();
         account.cancel("pi_1").unwrap();
-        assert!(account.confirm(9, "pi_1", None, "ch_1".into(), TestCard::Visa).is_err());
+        assert!(pay(&mut account, TestCard::Visa).is_err());
         assert_eq!(account.succeed(9, "pi_1", "ch_1".into()).unwrap().1.events.len(), 1);
         assert!(account.succeed(9, "pi_1", "ch_2".into()).unwrap().1.events.is_empty());
         assert_eq!(account.intent("pi_1").unwrap().amount_kept(), 500);
@@ -545,7 +552,7 @@ mod tests {
             account.dispute("pi_1", DisputeStatus::NeedsResponse, None).is_err(),
             "not paid yet"
         );
-        account.confirm(8, "pi_1", None, "ch_1".into(), TestCard::Visa).unwrap();
+        pay(&mut account, TestCard::Visa).unwrap();
         for (status, kept) in [
             (DisputeStatus::WarningNeedsResponse, 500),
             (DisputeStatus::NeedsResponse, 0),
@@ -570,7 +577,7 @@ mod tests {
     #[test]
     fn replayed_changes_give_an_equal_account() {
         let mut account = opened();
-        account.confirm(8, "pi_1", None, "ch_1".into(), TestCard::Visa).unwrap();
+        pay(&mut account, TestCard::Visa).unwrap();
         account.create_refund(9, "re_1".into(), refund(key("r", 3))).unwrap();
         let mut copy = ProviderAccount::default();
         account.changes().for_each(|change| copy.replay(change));

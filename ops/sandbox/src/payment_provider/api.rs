@@ -6,8 +6,9 @@ use super::account::{
 use super::errors::ApiError;
 use super::faults::{ApiOperation, PaidAfterCancel};
 use super::limits;
-use super::objects::{DisputeStatus, IntentStatus, PaymentIntent, PaymentRefund, TestCard};
+use super::objects::{DisputeStatus, IntentStatus, Payer, PaymentIntent, PaymentRefund, TestCard};
 use super::payment_rules::take_methods;
+use super::saved_cards::EnteredCard;
 use super::state::{DelayedChange, SandboxState, WebhookJob, now_s, random_id};
 use super::stripe_form::{Expansion, ListPosition, StripeForm};
 use super::{bank_page, legacy, stripe_format};
@@ -231,6 +232,14 @@ pub(super) fn parse_card(name: &str) -> Result<TestCard, ApiError> {
         .ok_or_else(|| ApiError::invalid("payment_method", "No such PaymentMethod in the sandbox."))
 }
 
+/// Takes the sandbox's own fields `number` and `email`. Without a number, each payment has a card
+/// of its own.
+pub(super) fn take_payer(form: &mut StripeForm) -> Result<Payer, ApiError> {
+    let card =
+        EnteredCard::parse("good", &form.take("number").unwrap_or_default(), rand::random())?;
+    Ok(card.payer(form.take("email").filter(|email| !email.is_empty())))
+}
+
 async fn confirm(
     State(sandbox): State<Arc<SandboxState>>,
     Path(id): Path<String>,
@@ -258,6 +267,7 @@ async fn try_confirm(
         None => require_seller(sandbox, headers)?,
     }
     let return_url = form.url("return_url")?;
+    let payer = take_payer(&mut form)?;
     let expand = form.expansion();
     form.finish(&["key", "use_stripe_sdk"])?;
     let intent = intent?;
@@ -273,8 +283,8 @@ async fn try_confirm(
     } else {
         let missing = || ApiError::invalid("payment_method", "Missing required param.");
         let card = parse_card(&method.ok_or_else(missing)?)?;
-        let paid =
-            sandbox.change(|account| account.confirm(now_s(), id, return_url, charge, card))?;
+        let paid = sandbox
+            .change(|account| account.confirm(now_s(), id, return_url, charge, card, payer))?;
         finish_if_processing(sandbox, &paid, card);
         paid
     };

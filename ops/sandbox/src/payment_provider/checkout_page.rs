@@ -2,7 +2,7 @@
 //!
 //! Works without scripts. A paid session redirects to the seller's `success_url`.
 
-use super::api::{finish_if_processing, parse_card};
+use super::api::{finish_if_processing, parse_card, take_payer};
 use super::bank_page;
 use super::errors::ApiError;
 use super::objects::{CheckoutSession, IntentStatus, PaymentIntent, SessionStatus, TestCard};
@@ -30,6 +30,10 @@ const CARD_FORM: &str = "<p>Nothing is charged now.</p><form method=post>\
     <button name=card value=declined>Save a card that will be refused</button>\
     <button name=card value=authentication>Save a card that will ask you to confirm</button>\
     </form>";
+const NUMBER_FIELD: &str = "<p><label>Card number (optional)<input name=number \
+    inputmode=numeric autocomplete=off pattern=\"( *[0-9]){8,19} *\" title=\"8 to 19 digits\">\
+    </label></p><p class=quiet>Invent one, never a real one. Payments with the same number have \
+    one payer.</p>";
 
 /// Routes of the page.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
@@ -71,6 +75,7 @@ async fn pay(
         Ok(intent) if intent.status == IntentStatus::RequiresAction => {
             Redirect::to(&bank_page::url(&sandbox.config.base_url, &intent)).into_response()
         }
+        Err(error) if error.param == Some("number") => error.into_response(),
         // Shows what became of the payment, also if the session was paid or expired meanwhile.
         Ok(_) | Err(ApiError { status: 400, .. }) => Redirect::to(&page_path(&id)).into_response(),
         Err(error) => error.into_response(),
@@ -89,10 +94,12 @@ pub(super) fn save_card(
 }
 
 fn try_pay(sandbox: &SandboxState, id: &str, body: &[u8]) -> Result<PaymentIntent, ApiError> {
-    let card = parse_card(&StripeForm::parse(body)?.need("payment_method")?)?;
+    let mut form = StripeForm::parse(body)?;
+    let (card, payer) = (parse_card(&form.need("payment_method")?)?, take_payer(&mut form)?);
     let return_url = format!("{}{}", sandbox.config.base_url, page_path(id));
-    let intent = sandbox
-        .change(|account| account.pay_session(now_s(), id, new_payment_ids(), return_url, card))?;
+    let intent = sandbox.change(|account| {
+        account.pay_session(now_s(), id, new_payment_ids(), return_url, card, payer)
+    })?;
     finish_if_processing(sandbox, &intent, card);
     Ok(intent)
 }
@@ -164,7 +171,7 @@ fn payment_form(amount: &str, session: &CheckoutSession, declined: bool) -> Stri
     let buttons: String = session.methods.iter().map(buttons_of).collect();
     format!(
         "{problem}<p>{}</p><form method=post><fieldset><legend>Choose a test card</legend>\
-         {buttons}</fieldset></form>",
+         {buttons}</fieldset>{NUMBER_FIELD}</form>",
         Escaped(&session.description)
     )
 }

@@ -8,7 +8,7 @@ use super::account::{
 };
 use super::errors::ApiError;
 use super::objects::{
-    AccountChange, AccountEvent, CardSetup, CheckoutSession, IntentEventKind, IntentStatus,
+    AccountChange, AccountEvent, CardSetup, CheckoutSession, IntentEventKind, IntentStatus, Payer,
     PaymentIntent, SessionStatus, TestCard,
 };
 use super::payment_rules::check_amount;
@@ -127,13 +127,16 @@ impl ProviderAccount {
         ids: NewPaymentIds,
         return_url: String,
         card: TestCard,
+        mut payer: Payer,
     ) -> Result<(PaymentIntent, AccountUpdate), ApiError> {
         if self.session(id)?.status != SessionStatus::Open {
             return Err(ApiError::not_open(self.session(id)?, "paid"));
         }
+        payer.email = self.session(id)?.email.clone().or(payer.email);
         let charge = ids.charge.clone();
         let (intent, mut update) = self.find_or_create_session_intent(now_s, id, ids)?;
-        let (intent, paid) = self.confirm(now_s, &intent.id, Some(return_url), charge, card)?;
+        let (intent, paid) =
+            self.confirm(now_s, &intent.id, Some(return_url), charge, card, payer)?;
         update.changes.extend(paid.changes);
         update.events.extend(paid.events);
         Ok((intent, update))
@@ -259,7 +262,9 @@ mod tests {
         number: u32,
         card: TestCard,
     ) -> Result<PaymentIntent, ApiError> {
-        account.pay_session(8, "cs_1", ids(number), String::new(), card).map(|(intent, _)| intent)
+        let paid =
+            account.pay_session(8, "cs_1", ids(number), String::new(), card, Payer::default());
+        paid.map(|(intent, _)| intent)
     }
 
     #[test]

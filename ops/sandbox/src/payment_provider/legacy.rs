@@ -2,7 +2,7 @@
 //! `/control/payments`.
 
 use super::account::ProviderAccount;
-use super::api::{finish_if_processing, parse_card, parse_query, require_buyer};
+use super::api::{finish_if_processing, parse_card, parse_query, require_buyer, take_payer};
 use super::control::ProviderPaymentsPage;
 use super::errors::ApiError;
 use super::objects::{IntentStatus, PaymentIntent};
@@ -105,7 +105,9 @@ fn confirm(
     form: &mut StripeForm,
 ) -> Result<PaymentIntent, ApiError> {
     let (card, charge) = (parse_card(&form.need("payment_method")?)?, random_id("ch_"));
-    let intent = sandbox.change(|account| account.confirm(now_s(), id, None, charge, card))?;
+    let payer = take_payer(form)?;
+    let intent =
+        sandbox.change(|account| account.confirm(now_s(), id, None, charge, card, payer))?;
     finish_if_processing(sandbox, &intent, card);
     Ok(intent)
 }

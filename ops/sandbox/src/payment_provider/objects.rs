@@ -143,6 +143,20 @@ pub(crate) struct PaymentIntent {
     /// The saved card that pays, `pm_…`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) payment_method: Option<String>,
+    /// Who made the last attempt to pay.
+    #[serde(default)]
+    pub(crate) payer: Payer,
+}
+
+/// What a charge shows of its payer. Empty for money that came without an attempt.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Payer {
+    /// As in [`SavedCard`].
+    pub(crate) fingerprint: Option<String>,
+    /// The card's last digits.
+    pub(crate) last4: Option<String>,
+    /// The address in the billing details.
+    pub(crate) email: Option<String>,
 }
 
 impl PaymentIntent {

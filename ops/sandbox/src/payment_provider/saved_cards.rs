@@ -6,8 +6,8 @@
 use super::account::{AccountUpdate, CreatedObject, IdempotencyKey, ProviderAccount};
 use super::errors::ApiError;
 use super::objects::{
-    AccountChange, AccountEvent, CheckoutSession, IntentEventKind, PaymentIntent, SandboxCustomer,
-    SavedCard, SessionStatus, TestCard,
+    AccountChange, AccountEvent, CheckoutSession, IntentEventKind, Payer, PaymentIntent,
+    SandboxCustomer, SavedCard, SessionStatus, TestCard,
 };
 use sha2::{Digest, Sha256};
 
@@ -57,8 +57,17 @@ impl EnteredCard {
         })
     }
 
+    /// The payer who enters this card.
+    pub(crate) fn payer(&self, email: Option<String>) -> Payer {
+        Payer { fingerprint: Some(self.fingerprint()), last4: Some(self.last4()), email }
+    }
+
     fn fingerprint(&self) -> String {
         Sha256::digest(&self.number).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
+    }
+
+    fn last4(&self) -> String {
+        self.number[self.number.len() - 4..].to_owned()
     }
 }
 
@@ -119,7 +128,7 @@ impl ProviderAccount {
             id: id.clone(),
             customer: setup.customer.clone(),
             fingerprint: (!entered.is_link).then(|| entered.fingerprint()),
-            last4: entered.number[entered.number.len() - 4..].to_owned(),
+            last4: entered.last4(),
             behaviour: entered.behaviour,
             created_s: now_s,
         };
@@ -181,7 +190,9 @@ impl ProviderAccount {
         let Some(method) = method.filter(|_| intent.status.awaits_payment()) else {
             return Err(ApiError::unexpected_state("confirm", &intent));
         };
-        let behaviour = self.usable_card(&method, intent.customer.as_deref())?.behaviour;
+        let SavedCard { behaviour, fingerprint, last4, .. } =
+            self.usable_card(&method, intent.customer.as_deref())?.clone();
+        intent.payer = Payer { fingerprint, last4: Some(last4), email: None };
         intent.payment_method = Some(method);
         if !off_session || behaviour != TestCard::NeedsConfirmation {
             return Ok(self.pay_with(now_s, intent, charge, behaviour));

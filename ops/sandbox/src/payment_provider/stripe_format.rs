@@ -2,8 +2,8 @@
 
 use super::account::ProviderAccount;
 use super::objects::{
-    AccountEvent, CheckoutSession, IntentEventKind, IntentStatus, PaymentDispute, PaymentIntent,
-    PaymentRefund, SandboxCustomer, SavedCard, SessionStatus,
+    AccountEvent, CheckoutSession, IntentEventKind, IntentStatus, Payer, PaymentDispute,
+    PaymentIntent, PaymentRefund, SandboxCustomer, SavedCard, SessionStatus,
 };
 use super::stripe_form::Expansion;
 use region_api::payment_provider::STRIPE_API_VERSION;
@@ -36,12 +36,17 @@ fn charge(intent: &PaymentIntent) -> Value {
     if intent.charge.is_none() {
         return Value::Null;
     }
+    let Payer { fingerprint, last4, email } = &intent.payer;
+    let brand = if fingerprint.is_some() { "visa" } else { "link" };
+    let card = json!({"brand": brand, "last4": last4, "fingerprint": fingerprint});
     json!({
         "id": intent.charge, "object": "charge", "amount": intent.amount,
         "amount_refunded": intent.amount_refunded,
         "currency": intent.currency, "payment_intent": intent.id, "paid": true,
         "disputed": intent.disputes.iter().any(|dispute| dispute.status.is_chargeback()),
         "refunded": intent.amount_refunded >= intent.amount, "metadata": intent.metadata,
+        "payment_method_details": {"type": "card", "card": card},
+        "billing_details": {"address": null, "email": email, "name": null, "phone": null},
         "livemode": false,
     })
 }
