@@ -62,6 +62,8 @@ impl clap::Args for ShopFlags {
                 ShopKeyKind::Colour => "COLOUR",
                 ShopKeyKind::Logo => "FILE",
                 ShopKeyKind::Languages => "TAG,TAG",
+                ShopKeyKind::Country => "CODE",
+                ShopKeyKind::Flag => "true|false",
             };
             let help = format!("{}. {}", key.label, key.hint.trim_end_matches('.'));
             let flag = Arg::new(key.name).long(&*flag_of(*key).leak());

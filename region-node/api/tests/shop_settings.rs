@@ -38,6 +38,8 @@ fn a_bad_value_is_refused_with_its_key() {
         ("logo", "AAAA", "is no PNG"),
         ("mail_logo", &svg, "is an SVG file"),
         ("languages", "de,,en", "such as de,en"),
+        ("country", "Germany", "such as DE"),
+        ("e_invoices", "yes", "must be true"),
         ("color", "#d6336c", "may have only name, "),
     ] {
         let error = change(&json!({ "settings": { key: value } })).unwrap_err();

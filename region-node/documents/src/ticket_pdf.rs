@@ -323,7 +323,7 @@ mod tests {
             ["春", "厅", "街", "座"].map(|letter| letter.repeat(200));
         let [name, address, contact] = [("司", 100), ("路", 200), ("话", 100)]
             .map(|(letter, length)| Some(letter.repeat(length)));
-        let seller = Seller { name, address, contact, vat_id: None };
+        let seller = Seller { name, address, contact, ..Seller::default() };
         let file = render_for(seller, "zh-Hans", &concert, &[ticket("A", TicketStatus::Valid)]);
         // `pdftotext` leaves out what is beyond the edge of the page.
         let text = read_text(&file);

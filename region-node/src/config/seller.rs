@@ -5,7 +5,7 @@ use common_api::{Checked, InvalidField};
 use documents::mail::{ButtonColours, MailBrand, MailPicture};
 use documents::seller::Seller;
 use region_api::VenueZone;
-use region_api::shop::{SellerColour, is_public_link, line_problem};
+use region_api::shop::{SellerColour, ShopKey, is_public_link, line_problem};
 use serde::Deserialize;
 use std::path::PathBuf;
 use url::Url;
@@ -24,10 +24,17 @@ pub struct SellerConfig {
     pub name: Option<String>,
     /// Postal address, on one line.
     pub address: Option<String>,
+    /// Code of the seller's country, such as `DE`. In the EEA and in `GB`, the checkout says that
+    /// there is no right of withdrawal.
+    #[doc(hidden)]
+    pub country: Option<String>,
     /// VAT identification number.
     pub vat_id: Option<String>,
     /// Zone in which invoices are dated, such as `Europe/Berlin`; by default `public.time_zone`.
     pub time_zone: Option<VenueZone>,
+    /// Whether each invoice with a billing address also exists as XML by EN 16931.
+    #[doc(hidden)]
+    pub e_invoices: bool,
     /// How buyers reach the seller, such as an e-mail address or a phone number.
     pub contact: Option<String>,
     /// PNG, JPEG, WebP or SVG file of at most 100 kB, also in Base64. A node reads it when it
@@ -45,6 +52,9 @@ pub struct SellerConfig {
     pub privacy_url: Option<Url>,
     /// Address of the imprint.
     pub imprint_url: Option<Url>,
+    /// Address of the information on accessibility.
+    #[doc(hidden)]
+    pub accessibility_url: Option<Url>,
     /// Hosts from which pages may load the pictures of concerts, such as `pictures.example`.
     pub picture_hosts: Vec<PictureHost>,
     /// Tags of the languages that buyers can choose; the first is the default. If empty: `en`,
@@ -63,8 +73,8 @@ pub struct SellerConfig {
 impl SellerConfig {
     /// The facts that documents name.
     pub fn seller(&self) -> Seller {
-        let Self { name, address, vat_id, contact, .. } = self.clone();
-        Seller { name, address, vat_id, contact }
+        let Self { name, address, vat_id, contact, country, e_invoices, .. } = self.clone();
+        Seller { name, address, vat_id, contact, country, e_invoices }
     }
 
     pub(super) fn read_logo(&self) -> Result<Option<SellerLogo>, ConfigError> {
@@ -115,6 +125,7 @@ impl Checked for SellerConfig {
         for (key, text, most) in [
             ("seller.name", &self.name, limits::SELLER_TEXT_MAX_CHARS),
             ("seller.address", &self.address, limits::SELLER_ADDRESS_MAX_CHARS),
+            ("seller.country", &self.country, limits::SELLER_TEXT_MAX_CHARS),
             ("seller.vat_id", &self.vat_id, limits::SELLER_TEXT_MAX_CHARS),
             ("seller.contact", &self.contact, limits::SELLER_TEXT_MAX_CHARS),
         ] {
@@ -127,6 +138,7 @@ impl Checked for SellerConfig {
             ("seller.terms_url", &self.terms_url),
             ("seller.privacy_url", &self.privacy_url),
             ("seller.imprint_url", &self.imprint_url),
+            ("seller.accessibility_url", &self.accessibility_url),
         ] {
             if url.as_ref().is_some_and(|url| !is_public_link(url)) {
                 let problem = "must be an http or https address without user or password";
@@ -134,6 +146,8 @@ impl Checked for SellerConfig {
             }
         }
 
+        let country = ShopKey::COUNTRY.check(self.country.as_deref().unwrap_or_default());
+        country.map_err(|problem| InvalidField::new("seller.country", problem))?;
         if let Some(Err(problem)) = self.time_zone.as_ref().map(VenueZone::rules) {
             return Err(InvalidField::new("seller.time_zone", problem.to_string()));
         }

@@ -21,15 +21,18 @@ impl SellerValues {
         [
             (ShopKey::NAME, &mut config.name),
             (ShopKey::ADDRESS, &mut config.address),
+            (ShopKey::COUNTRY, &mut config.country),
             (ShopKey::CONTACT, &mut config.contact),
             (ShopKey::VAT_ID, &mut config.vat_id),
             (ShopKey::TIME_ZONE, &mut config.time_zone),
+            (ShopKey::E_INVOICES, &mut config.e_invoices),
             (ShopKey::LOGO, &mut self.logo),
             (ShopKey::MAIL_LOGO, &mut self.mail_logo),
             (ShopKey::COLOUR, &mut config.colour),
             (ShopKey::TERMS_URL, &mut config.terms_url),
             (ShopKey::PRIVACY_URL, &mut config.privacy_url),
             (ShopKey::IMPRINT_URL, &mut config.imprint_url),
+            (ShopKey::ACCESSIBILITY_URL, &mut config.accessibility_url),
             (ShopKey::LANGUAGES, &mut config.languages),
         ]
     }
@@ -95,6 +98,15 @@ impl SellerField for Option<SellerLogo> {
     }
 }
 
+impl SellerField for bool {
+    fn to_text(&self) -> Option<String> {
+        self.then(|| "true".to_owned())
+    }
+    fn read_from(&mut self, settings: &ShopSettings, key: ShopKey) {
+        *self = settings.get(key) == Some("true");
+    }
+}
+
 impl SellerField for Vec<String> {
     fn to_text(&self) -> Option<String> {
         (!self.is_empty()).then(|| self.join(","))
@@ -125,6 +137,8 @@ mod tests {
                 ShopKeyKind::Colour => "#d6336c".to_owned(),
                 ShopKeyKind::Logo => logo(key.name.as_bytes()).to_text().unwrap(),
                 ShopKeyKind::Languages => "de,en".to_owned(),
+                ShopKeyKind::Country => "DE".to_owned(),
+                ShopKeyKind::Flag => "true".to_owned(),
             };
             assert_eq!(key.check(&value), Ok(()), "{}", key.name);
             full.set(*key, value);

@@ -72,6 +72,7 @@ fn a_mistake_in_the_seller_s_table_is_explained() {
         "picture_hosts = ['*.example']".to_owned(),
         format!("picture_hosts = {:?}", ["a.example"; 11]),
         "time_zone = 'Berlin'".to_owned(),
+        "country = 'Germany'".to_owned(),
     ];
     let expected = [
         "seller.name: is empty: write a text, or leave the key out",
@@ -85,6 +86,7 @@ fn a_mistake_in_the_seller_s_table_is_explained() {
         "seller.picture_hosts.0: \"*.example\" is no host such as pictures.example",
         "seller.picture_hosts: may name at most 10 hosts",
         "seller.time_zone: must be a time zone such as",
+        "seller.country: must be a code of ISO 3166-1",
     ];
     for (line, expected) in lines.iter().zip(expected) {
         let error = Config::from_toml(&format!("{GOOD}[seller]\n{line}"), "node.toml").unwrap_err();

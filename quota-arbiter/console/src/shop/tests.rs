@@ -55,6 +55,8 @@ fn only_changed_fields_are_saved() {
     let expected = json!({ "terms_url": "https://tide.example/terms", "colour": "#d6336c" });
     assert_eq!(completed, expected);
     assert_eq!(change(&[("languages", "fr"), ("offer-de", "")]), json!({ "languages": "fr,en" }));
+    let european = change(&[("country", "uk"), ("e_invoices", "true")]);
+    assert_eq!(european, json!({ "country": "GB", "e_invoices": "true" }));
     assert!(send(&[("name", "")]).find_cleared_seller().is_some());
     assert!(send(&[("use-file-name", "on")]).find_cleared_seller().is_none());
 }

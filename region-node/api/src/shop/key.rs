@@ -9,7 +9,8 @@ use url::Url;
 use super::{LogoFormat, SellerColour};
 use crate::VenueZone;
 use crate::limits::{SELLER_ADDRESS_MAX_CHARS, SELLER_TEXT_MAX_CHARS, SHOP_LINK_MAX_CHARS};
-use ShopKeyKind::{Colour, Languages, Line, Link, Logo, Zone};
+use crate::wire::invoice::{check_country, country_code};
+use ShopKeyKind::{Colour, Country, Flag, Languages, Line, Link, Logo, Zone};
 
 /// A key of the shop's settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,6 +36,10 @@ pub enum ShopKeyKind {
     Logo,
     /// Tags, separated by commas.
     Languages,
+    /// A code of ISO 3166-1.
+    Country,
+    /// `true`, or empty.
+    Flag,
 }
 
 const TEXT: ShopKeyKind = Line(SELLER_TEXT_MAX_CHARS);
@@ -48,6 +53,12 @@ impl ShopKey {
         "Postal address",
         "On one line. Invoices need name and address.",
     );
+    pub const COUNTRY: Self = Self::new(
+        "country",
+        Country,
+        "Country",
+        "A code such as DE. In Europe, the checkout then says that a sale is final.",
+    );
     pub const CONTACT: Self = Self::new(
         "contact",
         TEXT,
@@ -57,6 +68,12 @@ impl ShopKey {
     pub const VAT_ID: Self = Self::new("vat_id", TEXT, "VAT id", "On every page and invoice.");
     pub const TIME_ZONE: Self =
         Self::new("time_zone", Zone, "Time zone of invoices", "A name such as Europe/Berlin.");
+    pub const E_INVOICES: Self = Self::new(
+        "e_invoices",
+        Flag,
+        "Electronic invoices",
+        "Adds an XML file by EN 16931 to each invoice with a billing address.",
+    );
     pub const LOGO: Self =
         Self::new("logo", Logo, "Logo", "A PNG, JPEG, WebP or SVG file. It is shown on white.");
     pub const MAIL_LOGO: Self = Self::new(
@@ -76,6 +93,8 @@ impl ShopKey {
     pub const PRIVACY_URL: Self =
         Self::new("privacy_url", Link, "Privacy notice", "Its web address.");
     pub const IMPRINT_URL: Self = Self::new("imprint_url", Link, "Imprint", "Its web address.");
+    pub const ACCESSIBILITY_URL: Self =
+        Self::new("accessibility_url", Link, "Information on accessibility", "Its web address.");
     pub const LANGUAGES: Self = Self::new(
         "languages",
         Languages,
@@ -87,15 +106,18 @@ impl ShopKey {
     pub const ALL: &[Self] = &[
         Self::NAME,
         Self::ADDRESS,
+        Self::COUNTRY,
         Self::CONTACT,
         Self::VAT_ID,
         Self::TIME_ZONE,
+        Self::E_INVOICES,
         Self::LOGO,
         Self::MAIL_LOGO,
         Self::COLOUR,
         Self::TERMS_URL,
         Self::PRIVACY_URL,
         Self::IMPRINT_URL,
+        Self::ACCESSIBILITY_URL,
         Self::LANGUAGES,
     ];
 
@@ -125,6 +147,8 @@ impl ShopKey {
                 let tags = typed.split([',', ' ']).filter(|tag| !tag.is_empty());
                 Vec::from_iter(tags).join(",")
             }
+            Country => country_code(typed),
+            Flag if typed == "false" => String::new(),
             _ => typed.to_owned(),
         }
     }
@@ -155,6 +179,9 @@ impl ShopKey {
             }
             Languages if value.split(',').all(is_language_tag) => check_line(SHOP_LINK_MAX_CHARS),
             Languages => Err("must be tags with commas between them, such as de,en".to_owned()),
+            Country => check_country(value).map_err(|problem| problem.message),
+            Flag if value == "true" => Ok(()),
+            Flag => Err("must be true, or empty to turn it off".to_owned()),
         }
     }
 

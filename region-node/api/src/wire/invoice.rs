@@ -246,7 +246,7 @@ fn check_vat_id(vat_id: &str) -> Result<(), InvalidField> {
 }
 
 /// Also reads the two codes in which the European Union differs from ISO 3166-1.
-fn country_code(typed: &str) -> String {
+pub(crate) fn country_code(typed: &str) -> String {
     match clean_line(typed).to_ascii_uppercase().as_str() {
         "UK" => "GB".to_owned(),
         "EL" => "GR".to_owned(),
@@ -254,7 +254,7 @@ fn country_code(typed: &str) -> String {
     }
 }
 
-fn check_country(country: &str) -> Result<(), InvalidField> {
+pub(crate) fn check_country(country: &str) -> Result<(), InvalidField> {
     if country.is_empty() || COUNTRY_CODES.split_whitespace().any(|code| code == country) {
         return Ok(());
     }
