@@ -2,7 +2,15 @@
 """Installs the Helm chart under a real kubelet, and sells tickets during a rolling upgrade.
 
 Run it as root on Debian. It has accounts, a network, mounts and processes of its own, which end
-with it. docs/operations/kubernetes.md lists the programs that it needs.
+with it. It pulls no image, answers DNS itself, and installs one region as seven pods under the
+`restricted` standard. No request may fail during `helm upgrade`, `verify` must pass, and every pod
+must stop with status 0.
+
+    apt-get install containerd containernetworking-plugins nftables haproxy postgresql redis-server
+    micromamba create -p /opt/checks -c conda-forge kubernetes-helm etcd \\
+        kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34
+    PATH=/opt/checks/bin:$(ls -dv /usr/lib/postgresql/*/bin | tail -1):$PATH
+    packages/checks/helm.py target/debug/boxoffice
 """
 
 import argparse

@@ -1,6 +1,6 @@
 //! The type of the key in the shop's certificate, and its cost in a handshake.
 //!
-//! `docs/operations/public-certificate.md` has the measurements.
+//! `docs/operations/certificates.md` has the measurements.
 
 use anyhow::Context as _;
 use reqwest::tls::TlsInfo;

@@ -9,6 +9,11 @@
 //!
 //! Processor times are those of the servers. Load generator and sandbox provider run in this
 //! process. `ops plan` finds the results by their names.
+//!
+//! New guests, spread 60/25/15, each ask for two tickets: half by the API, half as a browser. One
+//! in forty leaves at once. Each has its own connection, with at most 5,000 open. With `--tls`,
+//! spread their arrival with `--over`, or the handshakes overload two cores. A slow crowd costs
+//! more per buyer, because batches stay small and periodic work counts too.
 
 use super::BenchOptions;
 use super::crowd_servers::{CrowdCluster, CrowdServers};

@@ -1,5 +1,9 @@
 //! Scans the buyers' tickets after a drill. A returned ticket must be void, a scanned one must not
 //! admit again, and a kept one must admit. The audit of the books covers the money of the returns.
+//!
+//! One buyer in seven does each of the three. Tickets from the seconds that a write-off loses are
+//! only counted. A ticket whose return is refused after a write-off must still admit. The report
+//! names the first 50 wrong tickets, and `report.json` all.
 
 use super::drill_run::{DrillRun, wait_for};
 use super::record::DoorResult;

@@ -6,6 +6,10 @@
 //!
 //! One task owns the cluster and performs the steps. Each crowd and each watcher is another task.
 //! Crowds have threads of their own, so that thousands of buyers do not delay steps and watchers.
+//!
+//! The phases are set-up, warm-up, the fault with its probes, the repair until each region has sold
+//! to a new buyer, a calm whose last seconds give the speed after the repair, the last buyers, and
+//! the checks of doors, books and metrics.
 
 use super::catalogue::Drill;
 use super::door_check::AcceptedLoss;

@@ -4,6 +4,10 @@
 //! The beacon is withheld until east is gone, so that the fault strikes in this step on any
 //! machine. The times of a draw cannot change once its entry is open, so the drill creates it while
 //! the cluster is still idle.
+//!
+//! West and south must draw with the list of east. When east returns, the three public files must
+//! be identical and pass the verifier, and every winner gets a hold. Nobody else may get tickets
+//! before the draw is done, and no entry may be lost.
 
 use super::catalogue::{Drill, EAST, EAST_SERVERS};
 use super::drill_run::{DrillRun, wait_for};

@@ -3,6 +3,15 @@
 //!
 //! These commands need root and systemd, so `packages/checks/machine-lost.sh` runs them in
 //! containers. This module packs the program, and judges the counts that the script leaves.
+//!
+//! The first machine sells seats before and after its daily backup. On the second, nothing may be
+//! held before `region continue`. After it, each ticket of the backup must admit once, each later
+//! order must be refunded, and new buyers must get exactly the other seats.
+//!
+//! The second machine gets a continuous backup, and is destroyed in the middle of a crowd while the
+//! store has newer arbiters than PostgreSQL. The third is lost with the opposite. Each payment must
+//! have a ticket or a refund, and no seat two tickets that admit. The store is a mounted folder, or
+//! a bucket of SeaweedFS if its program `weed` is in `PATH`.
 
 use super::catalogue::Drill;
 use super::judge::DrillCheck;

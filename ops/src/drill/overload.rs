@@ -1,5 +1,11 @@
 //! The drill `overload`: buyers arrive at three times the rate that the machine sells, while
 //! webhooks are a minute late. [`super::overload_judge`] has its limits.
+//!
+//! The rate first rises in steps until the sales stay behind twice; the highest sales are the full
+//! load. Regions find a late payment only when its hold ends, so the first half of the overload
+//! does not count. Then the load falls below the full load, and in rounds one new buyer pays in
+//! each region. The buyers share the processors with the servers, which lowers the ratios on a
+//! small machine.
 
 use super::catalogue::Drill;
 use super::drill_run::{DrillRun, STEADY, UNPAID_SHARE, wait_for};

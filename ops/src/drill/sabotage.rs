@@ -3,6 +3,11 @@
 //! A sabotage switches off the safeguard that its drill is about, so that only the drill's fault
 //! causes damage. Where nothing can be switched off, it changes the data of one region from
 //! outside. That tests only the audit, and the report says so.
+//!
+//! That is so for slow and flapping links, whose repeated messages are harmless because they carry
+//! totals; for wrong clocks, with which a region sells nothing; for operators' procedures; for the
+//! limits on requests, which only ask buyers to try again; for a `swizzle` that draws `node-kill`;
+//! and in containers, which listen beyond loopback.
 
 use super::books::superuser_of;
 use super::drill_run::{DrillRun, SCARCE, STEADY};

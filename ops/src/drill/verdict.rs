@@ -3,6 +3,10 @@
 //! The machine is blamed only if each failed check is a limit of time or speed, and processor time
 //! was short in a phase that this check measures. A cluster that collapses fills the processors
 //! too, so full ones count only if the machine did not keep up even before the fault.
+//!
+//! Time is also short if the host stole a tenth of it; in `overload`, only that counts. The machine
+//! is never blamed for a sabotaged drill, a buyer without an answer, a fault that was never
+//! detected, or a region that never recovered.
 
 use super::judge::{self, DrillCheck};
 use super::machine::DrillPhase::{self, Calm, Fault, Repair};

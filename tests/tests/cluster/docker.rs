@@ -1,4 +1,4 @@
-//! The commands of `docs/operations/containers.md`, on the cluster of `docker/compose.yaml`.
+//! The commands of `docs/operations/local-cluster.md`, on the cluster of `docker/compose.yaml`.
 
 use std::path::Path;
 

@@ -185,8 +185,11 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     assert!(reader.follow("The day after").await.contains("the books are correct"));
     reader.assert_restored_postgres_halts().await;
 
-    // The drill `machine-lost` follows "A new machine".
-    assert_eq!(reader.unread, [ARCHIVE, "A new machine", "Run a drill"].into());
+    // The drill `machine-lost` follows "A new machine", and `acme-renewal.sh` runs certbot.
+    assert_eq!(
+        reader.unread,
+        [ARCHIVE, "A new machine", "Run a drill", "The public certificate"].into()
+    );
     let drills = reader.cluster.run_as_operator("cargo ops drill list").await.unwrap();
     assert!(drills.contains("region-lost"), "{drills}");
     let syntax_only = commands_by_section()["Run a drill"].replace('\n', " --help\n");
