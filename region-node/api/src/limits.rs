@@ -79,6 +79,10 @@ pub(crate) const REMINDER_MS_MIN: u64 = 1000;
 /// Longest time between them. Regions keep a message for 30 days.
 #[doc(hidden)]
 pub const REMINDER_MS_MAX: u64 = 30 * 24 * 3_600_000;
+/// Shortest time between late codes and the opening of the doors.
+pub(crate) const CODES_MS_MIN: u64 = 1000;
+/// Longest time between them.
+pub(crate) const CODES_MS_MAX: u64 = 365 * 24 * 3_600_000;
 /// Hold when the definition names none: ten minutes.
 pub const HOLD_MS_DEFAULT: u64 = 600_000;
 /// Tickets per order and per person when the definition names none.

@@ -87,3 +87,15 @@ fn every_setting_passes_from_a_request_to_the_buyers() {
         assert_eq!(json!(shown)[setting.name], setting.value(&after), "{}", setting.name);
     }
 }
+
+#[test]
+fn late_codes_and_names_can_be_added_only_before_the_opening_and_removed_at_any_time() {
+    let changes = setting_changes().filter(|it| it.setting.format == 14);
+    for SettingChange { setting, before, after } in changes {
+        let (early, late) = ("2031-02-01T09:00:00Z".parse().unwrap(), before.sale_opens_at);
+        let allowed = [(&before, &after, early), (&before, &after, late), (&after, &before, late)]
+            .map(|(old, new, now)| new.check_ticket_change(Some(old), now).is_ok());
+        let is_free = !["codes_before_ms", "named"].contains(&setting.name);
+        assert_eq!(allowed, [true, is_free, true], "{}", setting.name);
+    }
+}

@@ -134,7 +134,11 @@ pub(super) fn settings(
 
     for (language, it) in &d.translations.0 {
         let short = it.texts.iter().map(|(original, text)| (original.as_str(), text));
-        let texts = [("title", &it.title), ("description", &it.description)];
+        let texts = [
+            ("title", &it.title),
+            ("description", &it.description),
+            ("conditions", &it.conditions),
+        ];
         for (name, text) in texts.into_iter().chain(short) {
             all.extend(quoted(text).map(|text| (format!("translations {language}:{name}"), text)));
         }

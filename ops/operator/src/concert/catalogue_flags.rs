@@ -74,9 +74,9 @@ pub(super) struct CatalogueFlags {
     /// Mail a reminder to all buyers this long before the start, such as 24h, or none
     #[arg(long, value_name = "DURATION", value_parser = parse_duration_or_none)]
     remind_before: Option<Setting<u64>>,
-    /// A text in another language, such as de:title=Frühling. TEXT is title, description, venue,
-    /// address, or the wording of a tier, price or proof, as in de:Child=Kind. An empty translation
-    /// removes one, and de=none the language. May be repeated
+    /// A text in another language, such as de:title=Frühling. TEXT is title, description,
+    /// conditions, venue, address, or the wording of a tier, price or proof, as in de:Child=Kind.
+    /// An empty translation removes one, and de=none the language. May be repeated
     #[arg(long, value_name = "LANGUAGE:TEXT=TRANSLATION", value_parser = parse_translation)]
     translate: Vec<TypedTranslation>,
     /// Keep a waiting list, whose buyers get this time to pay for a returned ticket: up to 24h, or
@@ -94,6 +94,21 @@ pub(super) struct CatalogueFlags {
     /// Most tickets for one personal code; with none, as many as in one order
     #[arg(long, value_name = "N", value_parser = parse_count_or_none)]
     max_per_code: Option<Setting<u16>>,
+    /// Let only buyers join who pass a check by Turnstile or hCaptcha; --human-check=false
+    /// ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    human_check: Option<bool>,
+    /// Give tickets their codes only this long before the doors open, such as 48h, or none. Cannot
+    /// be added once the sale has opened
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration_or_none)]
+    codes_before: Option<Setting<u64>>,
+    /// Ask for a guest's name on each ticket; --named=false ends that. Cannot be added once the
+    /// sale has opened
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    named: Option<bool>,
+    /// What buyers read before they pay, such as an age limit: up to 2,000 bytes; "" removes it
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+    conditions: Option<String>,
     /// The part of a tier's price that is a fee, such as A=2.50EUR, or A=none. May be repeated
     #[arg(long = "fee", value_name = "TIER=AMOUNT", value_parser = parse_fee)]
     fees: Vec<(TierName, Setting<TypedPrice>)>,
@@ -155,6 +170,9 @@ impl CatalogueFlags {
         if let Some(text) = self.description {
             d.description = clean_paragraphs(&text);
         }
+        if let Some(text) = self.conditions {
+            d.conditions = clean_paragraphs(&text);
+        }
         if let Some(address) = self.address {
             d.address = address.into();
         }
@@ -173,6 +191,9 @@ impl CatalogueFlags {
         d.draft = self.draft.unwrap_or(d.draft);
         d.unlisted = self.unlisted.unwrap_or(d.unlisted);
         d.door_search = self.door_search.unwrap_or(d.door_search);
+        d.human_check = self.human_check.unwrap_or(d.human_check);
+        d.named = self.named.unwrap_or(d.named);
+        d.codes_before_ms = self.codes_before.map_or(d.codes_before_ms, Setting::value);
         d.remind_before_ms = self.remind_before.map_or(d.remind_before_ms, Setting::value);
         d.waiting_list_hold_ms = self.waiting_list.map_or(d.waiting_list_hold_ms, Setting::value);
         d.seat_choice = self.seat_choice.map_or(d.seat_choice, Setting::value);

@@ -40,11 +40,12 @@ impl TypedTranslation {
         match original.as_str() {
             "title" => translation.title = line,
             "description" => translation.description = clean_paragraphs(&self.text),
+            "conditions" => translation.conditions = clean_paragraphs(&self.text),
             typed => {
                 let wording = find_wording(definition, &translation, typed).ok_or_else(|| {
                     lacks(format!(
-                        "text {typed:?}; name title, description, venue, address, or the wording \
-                         of a tier's title, a price's title or a proof"
+                        "text {typed:?}; name title, description, conditions, venue, address, or \
+                         the wording of a tier's title, a price's title or a proof"
                     ))
                 })?;
                 translation.texts.insert(wording, line);
@@ -97,13 +98,15 @@ mod tests {
             "de:title=E=mc²",
             "DE:venue=Alte Halle",
             "de:Stalls: front=Parkett",
+            "de:conditions=Ab 18",
             "fr:description=Un",
             "fr=none",
             "es:venue=Sala",
             "es:venue=",
         ]);
         let texts = json!({"Old  Hall": "Alte Halle", "Stalls: front": "Parkett"});
-        assert_eq!(found, Ok(json!({"de": {"title": "E=mc²", "texts": texts}})));
+        let german = json!({"title": "E=mc²", "conditions": "Ab 18", "texts": texts});
+        assert_eq!(found, Ok(json!({"de": german})));
     }
 
     #[test]

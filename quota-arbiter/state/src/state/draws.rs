@@ -215,6 +215,7 @@ impl ReplicatedState {
         let check = |is_done| new.definition.check_draw_change(new.concert, before, now, is_done);
         check(true)?;
         new.definition.check_series_change(before, now)?;
+        new.definition.check_ticket_change(before, now)?;
         if let Some(order) = order {
             let has_sales = |tier: usize| {
                 let pool =

@@ -6,6 +6,7 @@ use super::definition_checks::check_line;
 use super::setting::{CATALOGUE_FORMAT, CONCERT_SETTINGS, ConcertSetting, SettingKind};
 use crate::body::InvalidField;
 use crate::limits;
+use crate::units::Timestamp;
 
 impl ConcertDefinition {
     /// Whether it has a field of format 5.
@@ -68,6 +69,23 @@ impl ConcertDefinition {
             return Ok(());
         };
         Err(InvalidField::new(field, message))
+    }
+
+    /// Refuses late codes and names once tickets may have been sold without them.
+    #[doc(hidden)]
+    pub fn check_ticket_change(
+        &self,
+        before: Option<&Self>,
+        now: Timestamp,
+    ) -> Result<(), InvalidField> {
+        let opened = before.filter(|it| !it.draft && it.joins_open_at() <= now);
+        let Some(before) = opened else { return Ok(()) };
+        let added = first_used([
+            ("codes_before_ms", self.codes_before_ms.is_some() && before.codes_before_ms.is_none()),
+            ("named", self.named && !before.named),
+        ]);
+        let message = "cannot be added once the sale or the entry has opened";
+        added.map_or(Ok(()), |field| Err(InvalidField::new(field, message)))
     }
 
     /// Size of the texts, categories and codes from format 5 on.

@@ -137,6 +137,19 @@ pub struct Concert {
     pub guests: bool,
     /// Whether a session needs a solved challenge to join.
     pub challenge: bool,
+    /// Whether a session needs a passed check for humans to join.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub human_check: bool,
+    /// How long before the doors open, or else the start, tickets get their codes: 1 s to 365 days.
+    /// Without it, they have them at once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub codes_before_ms: Option<u64>,
+    /// Whether each ticket needs the name of its guest.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub named: bool,
+    /// What buyers agree to when they pay, such as an age limit: plain text of up to 2,000 bytes.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub conditions: String,
     /// The concert's draw; missing if it has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draw: Option<DrawSettings>,
@@ -217,6 +230,10 @@ impl Concert {
             max_per_code: definition.code_limit(),
             guests: definition.guests,
             challenge: definition.challenge,
+            human_check: definition.human_check,
+            codes_before_ms: definition.codes_before_ms,
+            named: definition.named,
+            conditions: definition.conditions.clone(),
             gate: definition.gate.clone(),
             state: ConcertState::Announced,
             paused: false,

@@ -112,6 +112,20 @@ pub struct ConcertDefinition {
     /// Whether a session needs a solved challenge to join; by default it needs none.
     #[serde(default)]
     pub challenge: bool,
+    /// Whether a session needs a passed check for humans to join.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub human_check: bool,
+    /// How long before the doors open, or else the start, tickets get their codes: 1 s to 365 days.
+    /// Without it, they have them at once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = 1000, maximum = 31536000000_u64)]
+    pub codes_before_ms: Option<u64>,
+    /// Whether each ticket needs the name of its guest.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub named: bool,
+    /// What buyers agree to when they pay, such as an age limit: plain text of up to 2,000 bytes.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub conditions: String,
     /// Whether buyers may return unused tickets; by default they may not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refundable: bool,
@@ -332,6 +346,25 @@ pub static CONCERT_SETTINGS: &[ConcertSetting] = &[
         .only_with_tickets()
         .form(Seats, 1, "Who chooses seats")
         .hint("Everybody else gets the best free seats."),
+    setting!(human_check, Flag, Always)
+        .since_format(14)
+        .form(Limits, 7, "Check for bots")
+        .hint("Buyers pass a check by Turnstile or hCaptcha. The shop needs the keys of one."),
+    setting!(codes_before_ms, Duration(limits::CODES_MS_MIN, limits::CODES_MS_MAX), Always)
+        .since_format(14)
+        .only_with_tickets()
+        .form(Limits, 8, "Send codes before the doors open")
+        .hint("Optional, such as 48h. Until then tickets have no code. Set it before the sale."),
+    setting!(named, Flag, Always)
+        .since_format(14)
+        .only_with_tickets()
+        .form(Limits, 9, "Each ticket needs a name")
+        .hint("The door shows it. Set it before the sale."),
+    setting!(conditions, Text, Always)
+        .since_format(14)
+        .only_with_tickets()
+        .form(Rules, 8, "Conditions")
+        .hint("Optional, such as an age limit. Buyers read them before they pay."),
 ];
 
 /// A tier as an operator defines it.
@@ -444,6 +477,10 @@ impl ConcertDefinition {
             max_per_identity: None,
             guests: default_guests(),
             challenge: false,
+            human_check: false,
+            codes_before_ms: None,
+            named: false,
+            conditions: String::new(),
             refundable: false,
             refundable_until: None,
             refundable_if_wanted: false,
@@ -502,6 +539,9 @@ impl ConcertDefinition {
     }
 
     fn format_of_other_fields(&self) -> u32 {
+        if self.translations.0.values().any(|it| !it.conditions.is_empty()) {
+            return 14;
+        }
         if self.tiers.iter().any(|tier| tier.cancelled_at.is_some())
             || self.has_route_of_format_12()
             || self.has_code_pairs()

@@ -16,8 +16,12 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
-static UNTRANSLATED: Translation =
-    Translation { title: String::new(), description: String::new(), texts: BTreeMap::new() };
+static UNTRANSLATED: Translation = Translation {
+    title: String::new(),
+    description: String::new(),
+    conditions: String::new(),
+    texts: BTreeMap::new(),
+};
 
 /// A concert's texts by the tag of their language, such as `de` or `zh-Hans`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -33,6 +37,9 @@ pub struct Translation {
     /// Plain text of up to 2,000 bytes.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
+    /// The conditions of the concert.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub conditions: String,
     /// Venue, address, stops, proofs, and the titles of tiers, passes, classes and prices, each
     /// under its original wording.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -81,10 +88,12 @@ impl Translations {
 
     /// Cleans the texts that have control characters, as for the originals.
     pub(super) fn clean(&mut self) {
-        for Translation { title, description, texts } in self.0.values_mut() {
+        for Translation { title, description, conditions, texts } in self.0.values_mut() {
             texts.values_mut().chain([title]).for_each(clean_invalid_line);
-            if check_paragraphs("description", description).is_err() {
-                *description = clean_paragraphs(description);
+            for text in [description, conditions] {
+                if check_paragraphs("text", text).is_err() {
+                    *text = clean_paragraphs(text);
+                }
             }
         }
     }
@@ -103,6 +112,11 @@ impl Translation {
     /// The title of the concert.
     pub fn title<'a>(&'a self, original: &'a str) -> &'a str {
         or_original(&self.title, original)
+    }
+
+    /// The conditions of the concert. A translation does not outlast its original.
+    pub fn conditions<'a>(&'a self, original: &'a str) -> &'a str {
+        if original.is_empty() { original } else { or_original(&self.conditions, original) }
     }
 
     /// A venue, an address, the title of a tier or a price, or a proof.
@@ -162,6 +176,7 @@ impl Translation {
     pub fn check(&self) -> Result<(), InvalidField> {
         check_line("title", &self.title)?;
         check_paragraphs("description", &self.description)?;
+        check_paragraphs("conditions", &self.conditions)?;
         for (original, text) in &self.texts {
             if original.is_empty() {
                 return Err(InvalidField::new("texts", "an original must not be empty"));
@@ -211,6 +226,12 @@ impl ConcertDefinition {
                     &new.description,
                     &old.description,
                 ),
+                (
+                    "conditions",
+                    self.conditions != before.conditions,
+                    &new.conditions,
+                    &old.conditions,
+                ),
             ] {
                 if has_changed && !text.is_empty() && text == old_text {
                     doubt(format!("still have the former {name} in {tag}"));
@@ -243,6 +264,7 @@ impl Concert {
         let translation = self.translations.of(language);
         self.title = translation.title(&self.title).to_owned();
         self.description = or_original(&translation.description, &self.description).to_owned();
+        self.conditions = translation.conditions(&self.conditions).to_owned();
         translation.translate(&mut self.venue);
         translation.translate(&mut self.address);
         self.stops.iter_mut().for_each(|stop| translation.translate(stop));

@@ -64,6 +64,7 @@ pub(super) async fn check_change(
     let old = before.map(|row| &row.definition);
     new.definition.check_draw_change(new.concert, old, now, is_done)?;
     new.definition.check_series_change(old, now)?;
+    new.definition.check_ticket_change(old, now)?;
 
     let Some(draw) = new.definition.draw_name(new.concert) else { return Ok(()) };
     if let Some(before) = before {

@@ -34,6 +34,7 @@ impl FormValues {
             self.set(&row.field("tag"), tag);
             self.set(&row.field("title"), &translation.title);
             self.set(&row.field("description"), &translation.description);
+            self.set(&row.field("conditions"), &translation.conditions);
             for (original, text) in &translation.texts {
                 self.set(&text_field(&row, original), text);
             }
@@ -82,6 +83,10 @@ impl FormLayout<'_> {
                 self.field(&row.field("title"), WideLine, "Title", ""),
                 self.field(&row.field("description"), Paragraphs, "Description", ""),
             ];
+            let conditions = row.field("conditions");
+            if !values.text("conditions").is_empty() || !values.text(&conditions).is_empty() {
+                fields.push(self.field(&conditions, Paragraphs, "Conditions", ""));
+            }
             for original in &originals {
                 let label = format!("“{original}”");
                 fields.push(self.field(&text_field(&row, original), Line, &label, ""));
@@ -137,6 +142,13 @@ impl FormReader<'_> {
             form.values.text(&field).clone_into(&mut translation.description);
             self.note(&field, translation.check());
         }
+        let field = row.field("conditions");
+        if !self.is_untouched(&field) {
+            let conditions = form.values.text(&field).to_owned();
+            let alone = Translation { conditions, ..Translation::default() };
+            self.note(&field, alone.check());
+            translation.conditions = alone.conditions;
+        }
         translation
     }
 }
@@ -188,6 +200,7 @@ mod tests {
             ("language-1-tag", "DE", "Another row"),
             ("language-0-title", long.as_str(), "Longer than"),
             ("language-0-description", long.as_str(), "Has 2001 bytes"),
+            ("language-0-conditions", long.as_str(), "Has 2001 bytes"),
         ] {
             let mut form = german_form();
             form.values.set(field, text);
