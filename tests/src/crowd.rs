@@ -31,6 +31,7 @@ pub fn crowd(concert: &str, users: u64, over: Duration) -> LoadOptions {
         poll_every: Some(Duration::from_millis(700)),
         codes: None,
         waiting_list: None,
+        touts: 0,
         mail_viewer: None,
         expects_drain: false,
         until: Duration::from_secs(150),

@@ -12,11 +12,14 @@ mod same_place;
 use crate::buyer_client::{
     BuyerClient, CallError, JoinParameters, JoinResponse, PolledReservation,
 };
+use crate::concert_answer::ConcertNeeds;
 use crate::crowd_codes::CrowdCodes;
 use crate::crowd_control::CrowdControl;
 use crate::crowd_draw::CrowdDraw;
 use crate::crowd_journal::{CrowdJournal, CrowdRecord};
 use crate::crowd_list::CrowdList;
+use crate::crowd_orders::CrowdOrders;
+use crate::crowd_people::CrowdPeople;
 use crate::crowd_plan::{BuyerBehaviour, PlannedBuyer};
 use crate::crowd_tally::{BuyerOutcome, CrowdTally};
 use crate::dns_routing::DnsRouting;
@@ -53,6 +56,9 @@ pub struct CrowdState {
     pub draw: Option<CrowdDraw>,
     pub(crate) codes: CrowdCodes,
     pub(crate) list: Option<CrowdList>,
+    pub(crate) needs: ConcertNeeds,
+    pub(crate) people: CrowdPeople,
+    pub(crate) orders: CrowdOrders,
     /// Records joins, payments and final states.
     pub journal: CrowdJournal,
     /// Counts and latencies.
@@ -123,6 +129,7 @@ macro_rules! retry {
 }
 
 // Below the macro, which they use.
+mod payment;
 pub(crate) mod tour_visit;
 mod waiting_list;
 
@@ -183,8 +190,10 @@ async fn simulate_visit(
     }
     let ended = buyer.join_and_finish(&session.user_id, &session.home_region).await;
     match &crowd.list {
-        Some(list) => Box::pin(buyer.continue_on_list(list, ended)).await,
-        None => ended,
+        Some(list) if !crowd.people.is_tout(user.number) => {
+            Box::pin(buyer.continue_on_list(list, ended)).await
+        }
+        _ => ended,
     }
 }
 
@@ -327,14 +336,6 @@ impl<'a> Buyer<'a> {
         self.record_end(ended)
     }
 
-    async fn save_card(&mut self, reservation: &str) -> Result<(), CallError> {
-        match retry!(self, self.client.save_card(&self.session, reservation, self.user.seed)) {
-            // The entry has closed meanwhile.
-            Err::<_, CallError>(error) if error.code() == "conflict" => Ok(()),
-            saved => saved,
-        }
-    }
-
     /// Does the buyer's action, if any, with the first ticket of an order, and records the result.
     async fn use_ticket(&mut self, uses: &TicketUses, order: &PolledReservation) {
         let action = TicketAction::of_buyer(self.user.number);
@@ -455,17 +456,19 @@ impl<'a> Buyer<'a> {
                 .mul_f64(self.retries.rng.random_range(1.0..1.2));
             let wait = wait.max(self.time_until_result(wait));
             if self.must_leave_within(wait) {
-                return self.poll(&joined.reservation).await;
+                return self.poll(&joined.reservation).await.inspect(|it| self.note_if_paid(it));
             }
             sleep(wait).await;
             let mut seen = self.poll(&joined.reservation).await?;
             if seen.status == "held" && !acted {
                 acted = true;
+                Box::pin(self.fill_in_forms(&joined.reservation, seen.quantity)).await?;
                 if let Some(after) = Box::pin(self.act_on_hold(&joined.reservation)).await? {
                     seen = after;
                 }
             }
             if seen.is_final() {
+                self.note_if_paid(&seen);
                 return Ok(seen);
             }
             wait_ms = seen.poll_after_ms.unwrap_or(1_000);
@@ -496,46 +499,6 @@ impl<'a> Buyer<'a> {
             }
         }
         Ok(None)
-    }
-
-    /// Starts the payment; `None` if the hold has ended.
-    async fn start_payment(
-        &mut self,
-        reservation: &str,
-    ) -> Result<Option<crate::buyer_client::StartedPayment>, CallError> {
-        match retry!(self, self.client.start_payment(&self.session, reservation)) {
-            Ok(payment) => Ok(Some(payment)),
-            Err::<_, CallError>(error) if error.code() == "conflict" => Ok(None),
-            Err(error) => Err(error),
-        }
-    }
-
-    async fn pay(&mut self, reservation: &str, methods: &[&str]) -> Result<(), CallError> {
-        let Some(payment) = self.start_payment(reservation).await? else { return Ok(()) };
-        if payment.is_free() {
-            return Ok(());
-        }
-        self.may_leave = false;
-        for method in methods {
-            // The provider may have received the money without answering. The region finds out when
-            // the hold ends.
-            match retry!(self, self.client.confirm(&payment, method)) {
-                Ok(true) => {
-                    self.crowd.tally.record_payment(self.joined_at.elapsed());
-                    self.record(CrowdRecord::Paid {
-                        reservation: reservation.into(),
-                        intent: payment.intent.clone(),
-                    })?;
-                    return Ok(());
-                }
-                Ok(false) => {}
-                Err::<_, CallError>(error) => {
-                    self.crowd.tally.count_error(&error);
-                    return Ok(());
-                }
-            }
-        }
-        Ok(())
     }
 
     fn record_end(&self, seen: PolledReservation) -> Result<BuyerOutcome, CallError> {

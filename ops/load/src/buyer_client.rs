@@ -3,7 +3,10 @@
 //! Has its own response types, written after the API documentation, in order to detect responses
 //! that break it.
 
+mod sandbox;
 mod waiting_list;
+
+pub(crate) use self::sandbox::card_number;
 
 use crate::buyer_connection::BuyerConnection;
 use crate::buyer_request::BuyerRequest;
@@ -11,7 +14,6 @@ use crate::connection_pool::ConnectionPool;
 use crate::join_timer::JoinTimer;
 use crate::limits::BUYER_REQUEST_TIMEOUT;
 use common::errors::root_cause;
-use region_api::wire::CardAnswer;
 use reqwest::{Client, Method, StatusCode};
 use serde::Deserialize;
 use serde_json::json;
@@ -314,15 +316,17 @@ impl BuyerClient {
         parse_expected(status, &[StatusCode::OK], &body)
     }
 
-    pub(crate) async fn set_contact(
+    /// Stores a part of a reservation, such as `contact`.
+    pub(crate) async fn fill_in(
         &self,
         session: &str,
         reservation: &str,
-        contact: &serde_json::Value,
+        part: &str,
+        content: &serde_json::Value,
     ) -> Result<(), CallError> {
-        let url = format!("{}/v1/reservations/{reservation}/contact", self.region_url);
+        let url = format!("{}/v1/reservations/{reservation}/{part}", self.region_url);
         let request = BuyerRequest::new(Method::PUT, url).bearer_auth(session);
-        self.call(&self.places.admitted, &request.json(contact.clone())).await.map(drop)
+        self.call(&self.places.admitted, &request.json(content.clone())).await.map(drop)
     }
 
     /// Starts the payment of a held reservation.
@@ -335,33 +339,6 @@ impl BuyerClient {
         let (status, body) =
             self.call(&self.places.admitted, &BuyerRequest::post(url).bearer_auth(session)).await?;
         parse_expected(status, &[StatusCode::OK], &body)
-    }
-
-    /// Saves a card for a draw on the sandbox's page. Each `seed` gives another card.
-    pub async fn save_card(
-        &self,
-        session: &str,
-        reservation: &str,
-        seed: u64,
-    ) -> Result<(), CallError> {
-        let url = format!("{}/v1/reservations/{reservation}/card", self.region_url);
-        let request = BuyerRequest::post(url).bearer_auth(session).json(json!({}));
-        let (status, body) = self.call(&self.places.admitted, &request).await?;
-        let answer: CardAnswer = parse_expected(status, &[StatusCode::OK], &body)?;
-        let Some(page) = answer.checkout_url else { return Ok(()) };
-        if self.sandbox_url.is_none() {
-            return Err(CallError::Broken("this cluster has no sandbox provider".into()));
-        }
-
-        let number = format!("4{:015}", seed % 10u64.pow(15));
-        let form = BuyerRequest::post(page.clone()).form(&[("card", "good"), ("number", &number)]);
-        let _place = self.places.admitted.acquire().await;
-        // Without a pool, which would send the form again after its redirect to the shop.
-        let answer = form.to_reqwest(&self.http).send().await.map_err(no_answer)?;
-        if answer.status().is_success() || answer.url().as_str() != page {
-            return Ok(());
-        }
-        Err(CallError::NoAnswer(format!("the payment provider answered {}", answer.status())))
     }
 
     /// Reads the code that a ticket shows at the door.
@@ -400,43 +377,6 @@ impl BuyerClient {
         let request = BuyerRequest::post(url).bearer_auth(door_token).json(json!({"code": code}));
         let (status, body) = self.call(&self.places.admitted, &request).await?;
         parse_expected(status, &[StatusCode::OK], &body)
-    }
-
-    /// Confirms a payment at the provider. Returns false if the card was declined.
-    pub async fn confirm(&self, payment: &StartedPayment, method: &str) -> Result<bool, CallError> {
-        let Some(sandbox) = &self.sandbox_url else {
-            return Err(CallError::Broken("this cluster has no sandbox provider".into()));
-        };
-        let url = format!("{sandbox}/v1/payment_intents/{}/confirm", payment.intent);
-        let form = [("client_secret", payment.client_secret.as_str()), ("payment_method", method)];
-        match self.send(&self.places.admitted, &BuyerRequest::post(url).form(&form)).await?.0 {
-            StatusCode::OK => Ok(true),
-            StatusCode::PAYMENT_REQUIRED => Ok(false),
-            // The intent is closed: cancelled, or paid by a request whose response was lost.
-            StatusCode::BAD_REQUEST => self.is_paid(sandbox, payment).await,
-            other => Err(CallError::NoAnswer(format!("the payment provider answered {other}"))),
-        }
-    }
-
-    /// True if the payment succeeded or is processing.
-    async fn is_paid(&self, sandbox: &str, payment: &StartedPayment) -> Result<bool, CallError> {
-        #[derive(Deserialize)]
-        struct Intent {
-            status: String,
-        }
-        let url = format!("{sandbox}/v1/payment_intents/{}", payment.intent);
-        let request =
-            BuyerRequest::get(url).query(&[("client_secret", payment.client_secret.as_str())]);
-        let (status, body) = self.send(&self.places.admitted, &request).await?;
-        if !status.is_success() {
-            return Err(CallError::NoAnswer(format!("the payment provider answered {status}")));
-        }
-        let intent: Intent = serde_json::from_slice(&body).map_err(|error| {
-            CallError::NoAnswer(format!(
-                "the payment provider's response cannot be parsed: {error}"
-            ))
-        })?;
-        Ok(matches!(intent.status.as_str(), "succeeded" | "processing"))
     }
 
     /// Sends a request and returns the response, whatever its status.

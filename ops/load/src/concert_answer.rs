@@ -21,6 +21,16 @@ pub(crate) struct ConcertAnswer {
     draw: Option<DrawSettings>,
     gate: Option<serde::de::IgnoredAny>,
     as_of: Option<Timestamp>,
+    #[serde(flatten)]
+    pub(crate) needs: ConcertNeeds,
+}
+
+/// The settings that add steps to a purchase.
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+pub(crate) struct ConcertNeeds {
+    pub(crate) named: bool,
+    pub(crate) codes_before_ms: Option<u64>,
 }
 
 #[derive(serde::Deserialize)]

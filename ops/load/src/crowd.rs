@@ -12,6 +12,8 @@ use crate::crowd_control::CrowdControl;
 use crate::crowd_draw::CrowdDraw;
 use crate::crowd_journal::CrowdJournal;
 use crate::crowd_list::{CrowdList, ListTally};
+use crate::crowd_orders::{CrowdOrders, ToutTally};
+use crate::crowd_people::CrowdPeople;
 use crate::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
 use crate::crowd_tally::{BuyerOutcome, CrowdReport, CrowdTally};
 use crate::dns_routing::{DnsRouting, DnsTargets};
@@ -116,6 +118,12 @@ pub struct LoadOptions {
     #[arg(long, value_name = "DURATION", value_parser = humantime::parse_duration)]
     #[doc(hidden)]
     pub waiting_list: Option<Duration>,
+    /// Add this many sessions of touts, who come first. Each 60 share a card and a mailbox, and
+    /// every sixth never pays. Some other buyers then share a card or an address within the limit
+    #[arg(long, value_name = "N", default_value_t = 0,
+        value_parser = clap::value_parser!(u64).range(..=1_000_000))]
+    #[doc(hidden)]
+    pub touts: u64,
     /// Base URL of the viewer in which buyers read their mails
     #[arg(skip)]
     #[doc(hidden)]
@@ -141,6 +149,9 @@ pub struct LoadResult {
     pub record: PathBuf,
     /// Time from the first arrival to the last buyer's end.
     pub elapsed: Duration,
+    /// `None` for a crowd without touts.
+    #[doc(hidden)]
+    pub touts: Option<ToutTally>,
 }
 
 impl LoadResult {
@@ -216,6 +227,7 @@ pub(crate) async fn run_crowd(
         (options.mail_viewer.as_deref(), concert.waiting_list_hold_ms.is_some());
     let list = options.waiting_list.map(|it| CrowdList::new(it, viewer, has_list)).transpose()?;
     let spec = describe_crowd(options, spread, &concert, draw);
+    let people = describe_people(options, &concert);
     let record = new_record_path(&target.records, &options.concert)?;
     let client = |url: &String| {
         BuyerClient::new(http.clone(), places.clone(), url.clone(), target.sandbox.clone())
@@ -235,15 +247,21 @@ pub(crate) async fn run_crowd(
         draw,
         codes,
         list,
+        needs: concert.needs,
+        people,
+        orders: CrowdOrders::default(),
         journal: CrowdJournal::create(&record)?,
         tally: CrowdTally::default(),
     });
     tokio::select! {
         ended = run_buyers(&crowd, &spec, uses, control, arrivals_end) => ended?,
-        () = show_progress(&crowd, options.users), if progress => {}
+        () = show_progress(&crowd, options.users + options.touts), if progress => {}
     }
     crowd.journal.flush()?;
-    Ok(LoadResult { crowd, record, elapsed: started.elapsed() })
+
+    let elapsed = started.elapsed();
+    let kept = crowd.orders.count_kept(&crowd.clients, &crowd.tally).await;
+    Ok(LoadResult { crowd, record, elapsed, touts: (options.touts > 0).then_some(kept) })
 }
 
 /// The buyers that [`run`] sends with these options.
@@ -251,7 +269,17 @@ pub async fn fetch_plan(target: &LoadTarget, options: &LoadOptions) -> Result<Ve
     let spread = parse_spread(target, options.spread.as_deref())?;
     let (http, codes) = (build_http_client(0)?, CrowdCodes::read(options.codes.as_deref())?);
     let concert = fetch_concert(&http, &target.regions, &spread, &options.concert, &codes).await?;
-    Ok(describe_crowd(options, spread, &concert, concert.plan_draw(options.until)?).plan())
+    let spec = describe_crowd(options, spread, &concert, concert.plan_draw(options.until)?);
+    Ok(describe_people(options, &concert).plan(&spec))
+}
+
+fn describe_people(options: &LoadOptions, concert: &ConcertAnswer) -> CrowdPeople {
+    CrowdPeople {
+        fans: options.users,
+        tout_sessions: options.touts,
+        max_per_person: concert.max_per_person,
+        run: rand::random(),
+    }
 }
 
 fn describe_crowd(
@@ -291,7 +319,7 @@ async fn run_buyers(
             let mut plan = spec.endless_plan();
             return control.pace_arrivals(|| plan.by_ref().take(1).for_each(&mut arrive)).await;
         }
-        for user in spec.plan() {
+        for user in crowd.people.plan(spec) {
             let arrival = crowd.started + user.arrives_after;
             if arrival > Instant::now() {
                 tokio::time::sleep_until(arrival.into()).await;

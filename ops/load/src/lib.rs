@@ -2,7 +2,7 @@
 //!
 //! - [`run`] sends a crowd. [`crowd_plan`] plans its buyers, [`buyer`] is one of them,
 //!   [`crowd_tally`] counts their outcomes, and [`crowd_journal`] records them for `ops verify`.
-//!   For a concert with a draw, [`crowd_draw`] has their times.
+//!   For a concert with a draw, [`crowd_draw`] has their times. `crowd_people` adds touts.
 //! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
 //! - [`opening`] sends new guests on connections of their own, who return in [`opening_visits`].
 //! - `visit` sends buyers who act like Chromium, from the first page through the wait.
@@ -27,6 +27,9 @@ pub mod crowd_draw;
 pub mod crowd_journal;
 #[doc(hidden)]
 pub mod crowd_list;
+#[doc(hidden)]
+pub mod crowd_orders;
+mod crowd_people;
 pub mod crowd_plan;
 pub mod crowd_tally;
 mod deprecated;

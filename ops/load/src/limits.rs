@@ -21,6 +21,8 @@ pub(crate) const DISMISSAL_READ_INTERVAL: Duration = Duration::from_secs(1);
 pub(crate) const LIST_READ_INTERVAL: Duration = Duration::from_secs(1);
 /// Wait for the mail that confirms an entry. The viewer may have dropped it for newer ones.
 pub(crate) const LIST_MAIL_WAIT: Duration = Duration::from_secs(120);
+/// Orders that a crowd with touts reads at once at its end: one query of a node, and no overload.
+pub(crate) const ORDER_READS_AT_ONCE: usize = 64;
 
 /// Connections of an opening. HAProxy needs two files for each, which usual limits allow.
 pub(crate) const OPEN_MAX: usize = 5_000;

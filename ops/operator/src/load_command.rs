@@ -6,6 +6,7 @@ use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
 use cluster::ClusterFile;
 use load::crowd_list::ListTally;
+use load::crowd_orders::ToutTally;
 use load::crowd_tally::{CrowdReport, JoinTimes};
 use load::dns_routing::RoutingReport;
 use load::{LoadOptions, LoadTarget};
@@ -21,6 +22,8 @@ struct LoadOutput<'a> {
     join_times: JoinTimes,
     #[serde(skip_serializing_if = "Option::is_none")]
     waiting_list: Option<ListTally>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tickets: Option<ToutTally>,
 }
 
 /// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
@@ -34,7 +37,8 @@ pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     output::note("auditing the sale");
     let concert = ConcertName::new(&options.concert)?;
     let verdict = verify_command::audit_cluster(&cluster, Some(concert), Vec::new()).await;
-    let mut report = done.report(options.users, verdict.as_ref().is_ok_and(|verdict| verdict.ok));
+    let mut report = done
+        .report(options.users + options.touts, verdict.as_ref().is_ok_and(|verdict| verdict.ok));
     if verdict.is_err() {
         report.books = "not read";
     }
@@ -44,9 +48,10 @@ pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     crate::readiness::report(&cluster, OperatorCheck::LoadTest, passed, summary).await;
     let join_times = done.crowd.tally.join_times();
     if context.json {
-        output::json(&LoadOutput { report: &report, join_times, waiting_list: done.list_tally() })?;
+        let (waiting_list, tickets) = (done.list_tally(), done.touts);
+        output::json(&LoadOutput { report: &report, join_times, waiting_list, tickets })?;
     } else {
-        print_report(&report, join_times, done.list_tally());
+        print_report(&report, join_times, done.list_tally(), done.touts);
     }
     for (code, count, first) in done.crowd.tally.problems() {
         output::note(format_args!("{count} × {code}, such as: {first}"));
@@ -118,7 +123,12 @@ fn print_routing(routing: &RoutingReport) {
     }
 }
 
-fn print_report(report: &CrowdReport, join_times: JoinTimes, list: Option<ListTally>) {
+fn print_report(
+    report: &CrowdReport,
+    join_times: JoinTimes,
+    list: Option<ListTally>,
+    touts: Option<ToutTally>,
+) {
     if let Some(routing) = &report.via_dns {
         print_routing(routing);
     }
@@ -143,6 +153,17 @@ fn print_report(report: &CrowdReport, join_times: JoinTimes, list: Option<ListTa
     if let Some(ListTally { entered, confirmed, offered }) = list {
         output::line(format_args!(
             "waiting list: {entered} entered, {confirmed} confirmed, {offered} got an offer"
+        ));
+    }
+    if let Some(ToutTally { touts, fans, share }) = touts {
+        output::line(format_args!(
+            "touts bought {} tickets and keep {}, which is {:.1} % of all; fans bought {} and \
+             keep {}",
+            touts.bought,
+            touts.kept,
+            share * 100.0,
+            fans.bought,
+            fans.kept
         ));
     }
     let latency = &report.latency_ms;

@@ -152,6 +152,7 @@ impl SaleCrowd {
             poll_every: Some(POLL_EVERY),
             codes: None,
             waiting_list: None,
+            touts: 0,
             mail_viewer: None,
             expects_drain: false,
             until: SALE_MAX,

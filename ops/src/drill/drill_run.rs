@@ -431,6 +431,7 @@ impl<'a> DrillRun<'a> {
                 .then(|| self.hold_time(concert) / POLLS_PER_HOLD),
             codes: None,
             waiting_list: None,
+            touts: 0,
             mail_viewer: None,
             expects_drain: false,
             until: DRILL_TIME_MAX,

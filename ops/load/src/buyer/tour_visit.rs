@@ -227,7 +227,7 @@ impl TourVisit<'_> {
             _ if is_offer => {}
             _ => {
                 let contact = json!({"name": plan.name, "email": plan.email});
-                retry!(buyer, buyer.client.set_contact(&buyer.session, reservation, &contact))?;
+                buyer.fill_in(reservation, "contact", &contact).await?;
             }
         }
         buyer.act_on_hold(reservation).await

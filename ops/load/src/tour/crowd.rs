@@ -290,6 +290,9 @@ fn prepare_date(date: &TourDate, records: &Path) -> Result<CrowdState> {
         draw: None,
         codes: CrowdCodes::default(),
         list: None,
+        needs: Default::default(),
+        people: Default::default(),
+        orders: Default::default(),
         journal: CrowdJournal::create(&records.join(format!("{}.jsonl", date.concert)))?,
         tally: CrowdTally::default(),
     })
