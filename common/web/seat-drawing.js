@@ -10,6 +10,7 @@ import { STEP, cheapest, rowsOf } from './seat-hall.js';
  * @typedef {object} DrawingOwner
  * @property {(seat: number) => Attributes} describeSeat
  * @property {(name: string, free: number[]) => Attributes} describeSection
+ * @property {(tier: number) => string} classOfTier
  * @property {(seat: number) => void} tap
  */
 
@@ -88,19 +89,36 @@ export class SeatDrawing {
 
   /** @param {Block[]} blocks @param {number} index */
   addSection(blocks, index) {
-    const { x, y } = this.hall, area = this.hall.areaOf(blocks);
-    const at = (/** @type {number} */ seat) => `${x[seat] | 0} ${y[seat] | 0} `;
-    let d = '';
-    for (const { first, end } of blocks) {
-      d += 'M';
-      // Every eighth seat is enough for the curve of a row.
-      for (let seat = first; seat < end; seat += 8) d += at(seat);
-      d += at(end - 1);
-    }
-    const id = `section-${index}`, name = blocks[0].section ?? '';
-    const shape = addShape(this.sectionLayer, 'path', { d, id, role: 'option' });
+    const area = this.hall.areaOf(blocks), name = blocks[0].section ?? '';
+    const shape = addShape(this.sectionLayer, 'g', { id: `section-${index}`, role: 'option' });
+    addShape(shape, 'path', { d: blocks.map((it) => this.traceRow(it.first, it.end)).join('') });
     const centre = { x: (area.left + area.right) / 2, y: (area.top + area.bottom) / 2 };
-    return { blocks, name, shape, centre };
+    /** @type {Map<number, Element>} The area of each tier, above the grey of the section. */
+    const areas = new Map();
+    return { blocks, name, shape, centre, areas };
+  }
+
+  /** @param {number} first @param {number} end */
+  traceRow(first, end) {
+    const { x, y } = this.hall;
+    const at = (/** @type {number} */ seat) => `${x[seat] | 0} ${y[seat] | 0} `;
+    let d = 'M';
+    // Every eighth seat is enough for the curve of a row.
+    for (let seat = first; seat < end; seat += 8) d += at(seat);
+    return d + at(end - 1);
+  }
+
+  /** @param {ReturnType<SeatDrawing['addSection']>} section */
+  paintTiers({ blocks, shape, areas }) {
+    const lines = new Map([...areas.keys()].map((tier) => [tier, '']));
+    for (const { tier, first, end } of this.hall.stretchesIn(blocks)) {
+      lines.set(tier, (lines.get(tier) ?? '') + this.traceRow(first, end));
+    }
+    lines.forEach((d, tier) => {
+      const area = areas.get(tier) ?? addShape(shape, 'path');
+      setAttributes(area, { d, class: this.owner.classOfTier(tier) });
+      areas.set(tier, area);
+    });
   }
 
   showsSeats() {
@@ -109,8 +127,10 @@ export class SeatDrawing {
 
   /** Shows new states of the seats. */
   update() {
-    for (const { shape, name, blocks } of this.sections) {
+    for (const section of this.sections) {
+      const { shape, name, blocks } = section;
       setAttributes(shape, this.owner.describeSection(name, this.hall.freeIn(blocks)));
+      this.paintTiers(section);
     }
     this.seats.forEach((shape, seat) => setAttributes(shape, this.owner.describeSeat(seat)));
   }

@@ -155,6 +155,26 @@ export class Hall {
     return seats;
   }
 
+  /**
+   * The parts of rows whose free seats are of one tier. Taken seats do not divide a part, so that
+   * a stadium that is half sold has no more of them than an empty one.
+   * @param {Block[]} blocks
+   */
+  stretchesIn(blocks) {
+    /** @type {{tier: number, first: number, end: number}[]} */
+    const stretches = [];
+    for (const { first, end } of blocks) {
+      let last = { tier: 0, first, end };
+      for (let seat = first; seat < end; seat++) {
+        const tier = this.free[seat];
+        if (!tier) continue;
+        if (tier !== last.tier) stretches.push(last = { tier, first: seat, end });
+        last.end = seat + 1;
+      }
+    }
+    return stretches;
+  }
+
   /** @param {number} seat */
   pointOf(seat) {
     return { x: this.x[seat], y: this.y[seat] };

@@ -129,13 +129,18 @@ class SeatChoice {
 
   /** @param {string} name @param {number[]} free */
   describeSection(name, free) {
-    const count = this.data.count?.replace('%', String(free.length)), tier = this.tierOf(free[0]);
-    const parts = [withWord(this.data.section, name), tier?.textContent, count];
-    return {
-      class: tier?.className ?? 'taken',
-      'aria-label': parts.filter(Boolean).join(', '),
-      'aria-disabled': !tier,
-    };
+    const counts = this.tiers.map(() => 0);
+    for (const seat of free) counts[this.hall.free[seat] - 1]++;
+    const inWords = (/** @type {number} */ count) => this.data.count?.replace('%', String(count));
+    const offers = this.tiers.flatMap((tier, index) =>
+      (counts[index] ? [tier.textContent, inWords(counts[index])] : []));
+    const parts = [withWord(this.data.section, name), ...free.length ? offers : [inWords(0)]];
+    return { 'aria-label': parts.filter(Boolean).join(', '), 'aria-disabled': !free.length };
+  }
+
+  /** @param {number} tier counted from 1 */
+  classOfTier(tier) {
+    return this.tiers[tier - 1].className;
   }
 
   /** @param {Run} run */

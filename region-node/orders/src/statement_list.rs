@@ -51,6 +51,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("notifications::order", crate::notifications::sql::order::STATEMENTS),
     ("notifications::moved_concerts", crate::notifications::sql::moved_concerts::STATEMENTS),
     ("notifications::order_links", crate::notifications::sql::order_links::STATEMENTS),
+    ("notifications::payer_contact", crate::notifications::payer_contact::STATEMENTS),
     ("notifications::ticket_mail", crate::notifications::sql::ticket_mail::STATEMENTS),
     ("notifications::webhook_messages", crate::notifications::sql::webhook_messages::STATEMENTS),
     ("order_access", crate::order_access::STATEMENTS),

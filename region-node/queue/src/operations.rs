@@ -59,6 +59,22 @@ impl Queue {
         Ok(Some(place))
     }
 
+    /// Whether the user would get a cool-down if the present hold ended unpaid.
+    #[doc(hidden)]
+    pub async fn is_lapse_penalised(
+        &self,
+        concert: ConcertQueue,
+        user: UserHash,
+    ) -> Result<bool, QueueError> {
+        let intake = self.intake(concert, shard_of(&user, concert.shards));
+        let mut query = redis::cmd("HGET");
+        query.arg(&intake.keys.users).arg(&user.0[..]);
+        let Value::BulkString(stored) = self.call(intake.keys.slot, query).await? else {
+            return Ok(false);
+        };
+        Ok(wire_format::read_lapses(&stored) + 1 >= LAPSES_MAX)
+    }
+
     /// Returns the state of every shard that has a generation, ordered by shard. If shards are
     /// missing, Redis is new or was emptied: see [`Queue::begin_generation`].
     pub async fn shards(&self, concert: ConcertQueue) -> Result<Vec<ShardState>, QueueError> {

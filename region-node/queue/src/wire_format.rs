@@ -221,6 +221,11 @@ pub(crate) fn find_stored(
     }
 }
 
+/// The number of lapsed holds in the stored entry of a user.
+pub(crate) fn read_lapses(stored: &[u8]) -> u32 {
+    stored.first().map_or(0, |kind| u32::from(kind % 16))
+}
+
 /// Reads the stored entry of a user. `None` if it is final.
 pub(crate) fn read_place(
     stored: Vec<u8>,

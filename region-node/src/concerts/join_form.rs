@@ -35,6 +35,8 @@ pub(crate) struct JoinForm {
     pub(crate) any_quantity: bool,
     /// Reservation that the buyer gives up for these tickets. May be empty.
     pub(crate) instead_of: String,
+    /// Whether the buyer also gives it up if it has tickets on hold.
+    pub(crate) give_back: bool,
     /// Name on the identity document, where the concert requires one.
     pub(crate) identity_name: String,
     /// Number of that document.
@@ -126,6 +128,7 @@ impl JoinForm {
         let given = typed.into_iter().filter(|(_, value)| !value.is_empty());
         fields.extend(given.map(|(name, value)| (name, value.clone())));
         fields.extend(self.code_seen.then(|| ("code_seen", "true".to_owned())));
+        fields.extend(self.give_back.then(|| ("give_back", "true".to_owned())));
         fields.extend(self.early.then(|| ("early", "true".to_owned())));
         let fields = fields.into_iter().map(|(name, value)| (name.to_owned(), value));
         fields.chain(self.counts.fields()).collect()

@@ -8,6 +8,7 @@ mod draw_size;
 pub(crate) mod identity_document;
 pub(crate) mod list_checks;
 mod open_stock;
+mod other_choice;
 pub(crate) mod page;
 pub(crate) mod requirements;
 mod sale_window;

@@ -21,6 +21,7 @@ use std::sync::Arc;
 
 use super::action;
 use super::checked_form::CheckedForm;
+use super::other_choice::{RepeatedJoin, check_replacement};
 use super::requirements::{self, ChallengeStep, JoinRequirements};
 use super::takeover::{self, ReceivedJoin};
 use crate::app::AppState;
@@ -29,7 +30,7 @@ use crate::concerts::lookup;
 use crate::concerts::page::show_concert;
 use crate::contact;
 use crate::limits::{CHOICES_QUERY_MAX_BYTES, PLAIN_FORM_MAX_BYTES};
-use crate::pages::frame::{PageRequest, query_value, redirect, redirect_with};
+use crate::pages::frame::{PageRequest, private_page, query_value, redirect, redirect_with};
 use crate::pages::order_page::order_page;
 use crate::pages::public_pages::page_of_code;
 use crate::problems::{cookies_needed, overloaded_join};
@@ -161,14 +162,29 @@ async fn leave_former_place(
     // Tickets that have sold out meanwhile or lack their code are not worth the place.
     let page = PageRequest::of(app, parts).for_user(&session.user).about_view(&owned.view);
     let checked = CheckedForm::new(app, parts, &owned.view, form, page.language());
-    if let Err(problems) = checked.request {
-        return respond_with_problems(app, parts, &page, &checked.concert, &checked.form, problems)
-            .map(Some);
+    let request = match checked.request {
+        Ok(request) => request,
+        Err(problems) => {
+            let (concert, form) = (&checked.concert, &checked.form);
+            return respond_with_problems(app, parts, &page, concert, form, problems).map(Some);
+        }
+    };
+    if form.give_back {
+        // The join then finds the hold, and says why it stays.
+        if check_replacement(app, &owned.view, &owned.id, &request).is_err() {
+            return Ok(None);
+        }
+        match reservation::action::cancel_owned(app, &owned, former.clone()).await {
+            Err(refusal) if refusal.code() != Code::Conflict => return Err(refusal),
+            _ => {}
+        }
     }
-    if reservation::action::leave_queue(app, &owned).await? {
+    // The steppers are a choice of their own, about which a buyer with a hold is asked.
+    let has_left = reservation::action::leave_queue(app, &owned).await?;
+    if has_left || !(form.give_back || form.counts.is_empty()) {
         return Ok(None);
     }
-    // The buyer got tickets in the meantime. The page of the former place shows them.
+    // The buyer got tickets in the meantime, or has paid. The page of the former place shows them.
     Ok(Some(redirect(&page.link(&format!("/r/{former}")))?))
 }
 
@@ -245,8 +261,15 @@ async fn join_with_form(
             return respond_with_problems(app, parts, page, &concert, form, problems);
         }
     };
-    let refusal = match action::join_as(app, parts, session, name, request).await {
-        Ok((_, joined)) => {
+    let refusal = match action::join_as(app, parts, session, name, request.clone()).await {
+        Ok((status, joined)) => {
+            let (request, reservation) = (&request, joined.reservation.as_str());
+            let join = RepeatedJoin { view: &view, concert: &concert, form, request, reservation };
+            if status == StatusCode::OK
+                && let Some(html) = Box::pin(join.ask(app, page)).await?
+            {
+                return Ok(private_page(app, StatusCode::OK, html));
+            }
             keep_prices(app, &view, &concert, form, &joined).await;
             let path = format!("/r/{}", joined.reservation);
             let has_contact =

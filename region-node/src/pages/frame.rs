@@ -533,6 +533,9 @@ impl<'a> PageFrame<'a> {
     pub(crate) fn takes_contact(&self) -> bool {
         self.contact_form().is_some_and(|form| form != ContactForm::NoMail)
     }
+    pub(crate) fn requires_address(&self) -> bool {
+        self.state.starts_with("held") && self.contact_form() != Some(ContactForm::Given)
+    }
     pub(crate) fn draft(&self) -> ContactDraft {
         self.request.draft.cloned().unwrap_or_default()
     }

@@ -12,6 +12,7 @@ use crate::requests::handler_helpers::PathParam;
 use crate::requests::peer_regions::SITE;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::page::{IfLost, answer_form, show_draft, show_form_again};
+use crate::reservation::reservation_lookup::{look_up, look_up_uncached};
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
@@ -20,7 +21,7 @@ use http::header::HOST;
 use http::request::Parts;
 use orders::provider::ReturnUrls;
 use region_api::Code;
-use region_api::wire::PaymentAnswer;
+use region_api::wire::{PaymentAnswer, ReservationStatus};
 use std::sync::Arc;
 use url::Url;
 
@@ -54,7 +55,9 @@ pub(crate) async fn pay(
                 _ => {}
             }
         }
-        if !draft.is_empty() && visitor.is_buyer(&app, &owned.id) {
+        if visitor.is_buyer(&app, &owned.id)
+            && (!draft.is_empty() || lacks_address(&app, &owned, &body).await?)
+        {
             let contact = match draft.check() {
                 Ok(contact) => contact,
                 Err(draft) => {
@@ -81,6 +84,22 @@ pub(crate) async fn pay(
         Ok(visitor.renewed(&app).remember(redirect(&target)?))
     })
     .await
+}
+
+/// Whether the form has the field for an address, and the hold has none yet. Without that field,
+/// the order gets the address that the provider has.
+async fn lacks_address(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+    form: &[u8],
+) -> Result<bool, Refusal> {
+    let has_field = url::form_urlencoded::parse(form).any(|(name, _)| name == "email");
+    if app.mailer.is_none() || !has_field || look_up(app, view, id).await?.has_contact() {
+        return Ok(false);
+    }
+    // Another node may have stored the address a moment ago.
+    let lookup = look_up_uncached(app, view, id).await?;
+    Ok(lookup.status() == ReservationStatus::Held && !lookup.has_contact())
 }
 
 /// Complete address of a link, for the way back from the payment page. It has the same name of this

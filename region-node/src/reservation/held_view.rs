@@ -157,6 +157,7 @@ struct HeldPage<'a> {
     choice: Option<PriceChoiceView>,
     price_notice: PriceNotice,
     price_rows: Vec<PriceRow>,
+    total: Option<HtmlText>,
     /// The total on this page, minor units. Its button pays no other.
     shown_amount: i64,
     button: PaymentButton,
@@ -224,6 +225,7 @@ pub(super) fn render_held(
         choice,
         price_notice,
         price_rows: price_rows(language, facts.concert, reservation),
+        total: amount.map(|total| language.money(total)),
         shown_amount: amount.map_or(0, |total| total.amount),
         button,
         more_time: offers_more_time.then_some(MoreTimeOffer {

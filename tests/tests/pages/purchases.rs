@@ -80,11 +80,13 @@ async fn a_phone_buys_tickets_after_a_refused_card() {
     phone.wait_for_heading("2 tickets are yours until").await;
     phone.inspect("held").await;
     let reservation = phone.address().await;
+    phone.tap("button", "Pay €240.00").await;
+    phone.find("[role=alert] + p #email[required]", "").await;
     phone.fill("#name", "Ann").await;
     phone.fill("#email", "ann@example,org").await;
     phone.tap("button", "Pay €240.00").await;
-    phone.find("[role=alert]", "Enter an e-mail address such as").await;
     phone.find("#name[value=Ann]", "").await;
+    phone.find("[role=alert]", "Enter an e-mail address such as").await;
     phone.find("#email[value='ann@example,org']", "").await;
     phone.inspect("contact").await;
 
@@ -205,6 +207,7 @@ async fn a_phone_without_scripts_buys_tickets_in_chinese() {
     phone.wait_for_heading("2 张票为您保留至").await;
     phone.inspect("held").await;
     let reservation = phone.address().await;
+    phone.fill("#email", "ann@example.org").await;
     phone.tap("button", "支付 €240.00").await;
     pay_with(&phone, "pm_card_visa").await;
     come_back(&phone, &reservation).await;

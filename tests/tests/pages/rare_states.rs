@@ -77,6 +77,7 @@ async fn pages_of_a_delayed_payment_and_its_refund_are_accessible() {
     phone.inspect("processing").await;
     set("last_payment = NULL").await;
 
+    phone.fill("#email", "ann@example.org").await;
     phone.tap("button", "Pay €240.00").await;
     pay_with(&phone, "pm_card_visa").await;
     come_back(&phone, &reservation).await;
@@ -108,6 +109,7 @@ async fn a_buyer_returns_a_ticket_and_learns_that_the_concert_is_cancelled() {
     operate(&shop, "/v1/concerts/night-ferries/resume").await;
     phone.reload_until_heading("2 tickets are yours until").await;
     let reservation = phone.address().await;
+    phone.fill("#email", "ann@example.org").await;
     phone.tap("button", "Pay €240.00").await;
     pay_with(&phone, "pm_card_visa").await;
     come_back(&phone, &reservation).await;

@@ -35,6 +35,7 @@ fn arena() -> SeatMap {
 /// Pays the hold on the page, and waits for its tickets.
 pub(super) async fn pay(phone: &WebPhone, button: &str, heading: &str) {
     let order = phone.address().await;
+    phone.fill("#email", "ann@example.org").await;
     phone.tap("button", button).await;
     pay_with(phone, "pm_card_visa").await;
     come_back(phone, &order).await;

@@ -60,6 +60,7 @@ async fn a_ticket_is_given_away_and_only_its_new_code_admits() {
     buyer.wait_for_heading("2 tickets are yours until").await;
     buyer.find("p", "You can give an unused ticket to somebody else").await;
     let order = buyer.address().await;
+    buyer.fill("#email", "ann@example.org").await;
     buyer.tap("button", "Pay €240.00").await;
     pay_with(&buyer, "pm_card_visa").await;
     come_back(&buyer, &order).await;

@@ -54,6 +54,7 @@ pub(super) fn ticket_facts(order: &OrderDetails, ticket: &OrderedTicket) -> Stri
 pub(super) fn mail_text(mail: &OrderMail) -> String {
     let subject = match mail.event.as_str() {
         "order.paid" => "The tickets",
+        "payer.asked" => "The tickets, to the address that the payment provider has",
         "tickets.held" => "Tickets on hold",
         "access.requested" => "Code for another browser",
         "link.requested" => "Link from “Find my tickets”",

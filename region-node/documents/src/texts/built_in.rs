@@ -14,7 +14,7 @@ pub(super) struct BuiltInTexts {
 macro_rules! folder {
     ($tag:literal) => {
         folder!($tag: "main" "seller" "prices" "invoices" "codes" "orders" "transfers" "seats"
-            "waiting-list"
+            "waiting-list" "checkout"
             "posters" "ticket-box" "tickets" "order-access" "mails" "wallet" "passes")
     };
     ($tag:literal: $($file:literal)*) => {

@@ -265,7 +265,6 @@ contact-wrong = Geben Sie eine E-Mail-Adresse wie name@example.org ein
 contact-accents = Geben Sie eine Adresse ein, die vor dem @ nur die Buchstaben a bis z hat, ohne Umlaute und Akzente
 contact-name = Name (optional)
 contact-name-wrong = Geben Sie einen Namen mit höchstens 100 Zeichen ein oder lassen Sie das Feld leer
-contact-optional = Ohne Adresse finden Sie Ihre Tickets nur in diesem Browser.
 contact-reloads = Jede Aktualisierung der Seite leert das Formular.
 contact-none = Dieser Shop versendet keine E-Mails. Sie finden alles auf dieser Seite.
 mail-returned = Für diese Zahlung gab es keine Tickets. Sie erhalten { $price } zurück

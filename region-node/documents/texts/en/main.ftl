@@ -266,7 +266,6 @@ contact-wrong = Enter an e-mail address such as ann@example.org
 contact-accents = Enter an address that has only the letters a to z, without accents, before the @
 contact-name = Name (optional)
 contact-name-wrong = Enter a name of at most 100 characters, or none
-contact-optional = Without an address, your tickets are only in this browser.
 contact-reloads = Each update of this page empties the form.
 contact-none = This shop sends no e-mails. You find everything on this page.
 mail-returned = This payment bought no tickets. You get { $price } back

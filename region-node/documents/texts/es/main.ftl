@@ -264,7 +264,6 @@ contact-wrong = Escriba una dirección de correo como ana@example.org
 contact-accents = Escriba una dirección que antes de la @ solo tenga letras de la a a la z, sin tildes ni eñes
 contact-name = Nombre (opcional)
 contact-name-wrong = Escriba un nombre de 100 caracteres como máximo o déjelo en blanco
-contact-optional = Sin dirección, sus entradas solo estarán en este navegador.
 contact-reloads = Cada actualización de esta página vacía el formulario.
 contact-none = Esta tienda no envía correos. Lo encontrará todo en esta página.
 mail-returned = Con este pago no se compró ninguna entrada. Le reembolsamos { $price }

@@ -268,7 +268,6 @@ contact-wrong = Saisissez une adresse e-mail, par exemple nom@example.org
 contact-accents = Saisissez une adresse dont les lettres avant le @ vont de a à z, sans accents
 contact-name = Nom (facultatif)
 contact-name-wrong = Saisissez un nom de 100 caractères au plus, ou laissez le champ vide
-contact-optional = Sans adresse, vos billets ne sont accessibles que dans ce navigateur.
 contact-reloads = Chaque actualisation de cette page vide le formulaire.
 contact-none = Cette billetterie n’envoie pas d’e-mails. Tout se trouve sur cette page.
 mail-returned = Ce paiement n’a donné lieu à aucun billet. Nous vous remboursons { $price }

@@ -218,7 +218,6 @@ contact-wrong = ann@example.org のような形式でメールアドレスを入
 contact-accents = @の前に日本語やアクセント付きの文字を含まないアドレスを入力してください
 contact-name = お名前（任意）
 contact-name-wrong = お名前は100文字以内で入力するか、空欄にしてください
-contact-optional = アドレスを入力しない場合、チケットはこのブラウザでのみ表示できます。
 contact-reloads = ページが更新されると、入力内容は消えます。
 contact-none = このショップはメールを送信しません。すべてこのページで確認できます。
 mail-returned = このお支払いでは購入が成立しませんでした。{ $price }を返金します

@@ -266,7 +266,6 @@ contact-wrong = Digite um e-mail como ana@example.org
 contact-accents = Digite um e-mail que tenha apenas letras de a a z, sem acentos, antes do @
 contact-name = Nome (opcional)
 contact-name-wrong = Digite um nome de até 100 caracteres ou deixe em branco
-contact-optional = Sem um e-mail, seus ingressos ficam só neste navegador.
 contact-reloads = Cada atualização desta página limpa o formulário.
 contact-none = Esta loja não envia e-mails. Você encontra tudo nesta página.
 mail-returned = Este pagamento não gerou ingressos. Você recebe { $price } de volta

@@ -215,7 +215,6 @@ contact-wrong = 请填写类似 ann@example.org 的邮箱地址
 contact-accents = 邮箱地址在 @ 之前不能有汉字或带重音的字母
 contact-name = 姓名（选填）
 contact-name-wrong = 姓名最多 100 个字，也可以不填
-contact-optional = 如果不填邮箱地址，您的票只能在此浏览器中查看。
 contact-reloads = 此页面每次更新都会清空表单。
 contact-none = 本站不发送邮件，所有信息都在此页面上。
 mail-returned = 这笔付款没有购得票，退款金额 { $price }

@@ -19,6 +19,7 @@ use super::mail_frame::MailFrame;
 use super::mail_posters::MailPosters;
 use super::messages::mail::MessageMail;
 use super::owner_mail;
+use super::payer_contact;
 use super::sender_probe::SenderProbe;
 use super::server_health::MailServerFault;
 use super::smtp_relay::SmtpRelay;
@@ -159,7 +160,7 @@ impl BuyerMailer {
         self.frame.replace(MailFrame { from, brand });
     }
 
-    /// Asks the payment provider for the addresses of buyers whose orders were lost.
+    /// Asks the provider for the addresses of buyers who gave none, or whose orders were lost.
     #[doc(hidden)]
     #[must_use]
     pub fn with_provider(self, provider: Arc<StripeClient>) -> Self {
@@ -503,6 +504,10 @@ impl NotificationSender for BuyerMailer {
             }
             AccessCodeRequested => return self.deliver_code(notification).await,
             NotificationEvent::OrderLost => return self.deliver_lost_order(notification).await,
+            NotificationEvent::PayerAsked => {
+                let provider = self.provider.as_deref();
+                return payer_contact::adopt(&self.db, provider, notification).await;
+            }
             NotificationEvent::ListMessage => return self.deliver_list_message(notification).await,
             NotificationEvent::ListEntered
             | NotificationEvent::ListCancelled

@@ -25,6 +25,7 @@ mod mail_posters;
 pub mod messages;
 mod order_prices;
 mod owner_mail;
+pub(crate) mod payer_contact;
 mod seller_webhook;
 pub mod seller_webhook_config;
 mod sender_probe;

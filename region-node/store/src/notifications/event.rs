@@ -108,12 +108,16 @@ pub enum NotificationEvent {
     /// A message to the waiting list.
     #[doc(hidden)]
     ListMessage,
+    /// An order was paid without an address, and the provider may have one. It is no mail itself.
+    #[doc(hidden)]
+    PayerAsked,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 32] = [
+    const ALL: [Self; 33] = [
         Self::TicketsHeld,
         Self::OrderPaid,
+        Self::PayerAsked,
         Self::ConcertMoved,
         Self::ConcertMessage,
         Self::LinkRequested,
@@ -151,6 +155,7 @@ impl NotificationEvent {
         match self {
             Self::TicketsHeld => "tickets.held",
             Self::OrderPaid => "order.paid",
+            Self::PayerAsked => "payer.asked",
             Self::ConcertMoved => "concert.moved",
             Self::ConcertMessage => "concert.message",
             Self::LinkRequested => "link.requested",
@@ -215,7 +220,7 @@ impl NotificationEvent {
             Self::TicketsHeld | Self::PaymentReturned | Self::RefundFailed => (true, false),
             Self::DrawLost | Self::DrawReserve | Self::CardRefused => (true, false),
             Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
-            Self::OrderLost | Self::ConcertMessage => (true, false),
+            Self::OrderLost | Self::ConcertMessage | Self::PayerAsked => (true, false),
             Self::ListPassed | Self::ListMoved | Self::ListMessage => (true, false),
             Self::TicketsVoided | Self::TicketGiven | Self::OwnerReceived => (true, false),
             Self::OwnerGave | Self::OwnerMoved | Self::OwnerVoided | Self::OwnerMessage => {

@@ -10,17 +10,22 @@ use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
 statements! {
-    /// Mails are stored only for reservations with an e-mail address.
-    STORE finds ["contact_pkey(concert_id, entry)"] = "
+    /// Mails are stored only for reservations with an e-mail address. A sale without one asks
+    /// for the payer's, if the buyer was on a page of the provider: then there is no client secret.
+    STORE finds ["contact_pkey(concert_id, entry)", "payment_reservation(concert_id, entry)"] = "
 INSERT INTO notification (notification_id, channel, event, concert_id, entry, refund_id)
-SELECT n.notification_id, n.channel, $6, n.concert_id, n.entry, n.refund_id
+SELECT n.notification_id, n.channel,
+       CASE WHEN n.channel = 'mail' AND c.is_given IS NULL THEN 'payer.asked' ELSE $6::text END,
+       n.concert_id, n.entry, n.refund_id
 FROM unnest($1::uuid[], $2::text[], $3::integer[], $4::bigint[], $5::uuid[])
     n (notification_id, channel, concert_id, entry, refund_id)
 LEFT JOIN LATERAL (
     SELECT email <> '' AS is_given FROM contact c
     WHERE c.concert_id = n.concert_id AND c.entry = n.entry LIMIT 1
 ) c ON true
-WHERE n.channel <> 'mail' OR c.is_given";
+WHERE n.channel <> 'mail' OR coalesce(c.is_given, $6 = 'order.paid' AND (
+    SELECT true FROM payment p
+    WHERE p.concert_id = n.concert_id AND p.entry = n.entry AND p.client_secret = '' LIMIT 1))";
 }
 
 /// The reservation that a notification is about.

@@ -55,6 +55,16 @@ impl StripeClient {
         Ok(email.map(|email| PayerContact { email: email.to_owned(), language }))
     }
 
+    /// The e-mail address in the billing details of a payment intent's charge.
+    pub(crate) async fn find_billing_email(
+        &self,
+        intent: &str,
+    ) -> Result<Option<String>, ProviderError> {
+        let request = self.client.get(self.url(&["payment_intents", intent])?);
+        let intent: Value = self.send(request.query(&[("expand[]", "latest_charge")])).await?;
+        Ok(intent["latest_charge"]["billing_details"]["email"].as_str().map(str::to_owned))
+    }
+
     /// Lists payment intents that were opened in this time (seconds since 1970), the newest first.
     /// `after` is the id of the last one on the page before.
     pub async fn list_payments(
