@@ -235,6 +235,8 @@ impl AppState {
         let settings = findings.filter(|finding| !finding.stops_sales());
         let texts = settings.map(|finding| finding.text).chain(self.backups.warnings());
         let texts = texts.chain(self.invoice_warning()).chain(self.wallets.certificate_warning());
+        let mode = self.payments.provider().key_mode();
+        let texts = texts.chain(self.config.payments.publishable_key_warning(mode));
         // The log has all warnings about the seller's texts.
         let texts = texts.chain(ShopLanguages::current().warnings.first().cloned());
         let of_concerts = [self.gate_warning(), self.picture_warning()].into_iter().flatten();

@@ -233,12 +233,25 @@ pub(crate) const CODE_EXCHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 pub(crate) const TOKEN_ANSWER_MAX_BYTES: usize = 256 * 1024;
 /// Characters of the name or the number on an identity document: longer than any that is printed.
 pub(crate) const DOCUMENT_TEXT_MAX_CHARS: usize = 200;
-/// Passes that a node makes for each wallet at once. Further buyers are asked to try again.
+/// Passes that a node makes for each wallet at once. The pages of further buyers try again.
 pub(crate) const PASSES_AT_ONCE_MAX: usize = 64;
 /// Time for a pass with its calls to Google: less than another region waits for the answer.
 pub(crate) const PASS_TIMEOUT: Duration = Duration::from_secs(8);
 /// Warning before the certificate of passes expires: 30 days, as for other certificates.
 pub(crate) const PASS_CERTIFICATE_WARNING_MS: u64 = 30 * 86_400_000;
+/// Seconds until the page of a buyer who got no turn asks for the pass again.
+pub(crate) const PASS_RETRY_S: u64 = 10;
+/// Google takes 20 calls a second: <https://developers.google.com/wallet/docs/faq>.
+pub(crate) const GOOGLE_CALL_INTERVAL: Duration = Duration::from_millis(50);
+/// Mean pauses before a call to a busy Google is repeated: together within [`PASS_TIMEOUT`].
+pub(crate) const GOOGLE_RETRY_PAUSES: [Duration; 3] =
+    [Duration::from_millis(500), Duration::from_secs(1), Duration::from_secs(2)];
+/// Interval of the search for passes at Google that are out of date.
+pub(crate) const GOOGLE_UPDATE_INTERVAL: Duration = Duration::from_secs(3);
+/// Passes that a node updates at once. A buyer's call waits for at most so many of their turns.
+pub(crate) const GOOGLE_UPDATES_AT_ONCE: u64 = 8;
+/// Longest time for an update, after which any node tries it again.
+pub(crate) const GOOGLE_UPDATE_LEASE: Duration = Duration::from_secs(60);
 /// Use of one access token of Google, which lasts an hour.
 pub(crate) const GOOGLE_SESSION_MAX: Duration = Duration::from_secs(600);
 /// Largest key set or discovery document. Keys with their certificates have 2 KB each.

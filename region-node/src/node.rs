@@ -535,6 +535,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         let peers = app.peers.clients().cloned().collect();
         spawn(Box::pin(CopyCollector { db, backups, region, peers }.run(stop())));
         spawn(Box::pin(revocations::delete_expired(app.db.clone(), stop())));
+        spawn(Box::pin(crate::tickets::google_passes::keep_current(app.clone())));
         spawn(Box::pin(crate::pictures::copier::run(app.clone())));
         for peer in app.peers.clients() {
             let (db, catalog, keys) = (app.db.clone(), app.catalog.clone(), app.keys.clone());

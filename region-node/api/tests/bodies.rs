@@ -248,6 +248,8 @@ fn golden_payment_and_ticket() {
         provider: ProviderName::Sandbox,
         intent: "pi_1".into(),
         client_secret: Some("pi_1_secret_2".into()),
+        publishable_key: None,
+        seller_name: None,
         checkout_url: None,
         expires_at: at(0),
     };

@@ -23,6 +23,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("door_events", crate::tickets::sql::door_events::STATEMENTS),
     ("export", crate::export::sql::STATEMENTS),
     ("export::waiting_list", crate::export::waiting_list::STATEMENTS),
+    ("google_passes", crate::tickets::sql::google_passes::STATEMENTS),
     ("guest_search", crate::tickets::sql::guest_search::STATEMENTS),
     ("inherited_tickets", crate::tickets::sql::inherited_tickets::STATEMENTS),
     ("invoice_copies", crate::tickets::sql::invoice_copies::STATEMENTS),

@@ -58,6 +58,7 @@ const LARGE_TABLES: &[&str] = &[
     "reversal",
     "ticket",
     "door_event",
+    "google_pass",
     "buyer_question",
     "hold_intent",
     "contact",

@@ -7,19 +7,20 @@ use documents::wallet::{
     GooglePass, PassContent, PassPictures, PassSigner, TicketFormat, WalletPassError,
     write_apple_pass,
 };
-use parking_lot::Mutex;
 use region_api::Timestamp;
 use serde_json::{Value, json};
 use std::sync::Arc;
-use tokio::sync::Semaphore;
+use tokio::sync::{Mutex, Semaphore};
 
 use crate::config::wallets::GoogleAccount;
 use crate::config::{SellerLogo, WalletKeys};
 use crate::limits;
-use crate::requests::google_wallet::{GoogleSession, assertion_claims};
+use crate::requests::google_wallet::{GoogleSession, WalletBusy, assertion_claims};
 
 /// Source: <https://developers.google.com/wallet/tickets/events/web>
 const GOOGLE_SAVE_URL: &str = "https://pay.google.com/gp/v/save";
+
+const TOO_MANY: WalletBusy = WalletBusy("too many passes at once");
 
 static SIGNING: Semaphore = Semaphore::const_new(1);
 
@@ -94,7 +95,7 @@ impl WalletService {
         poster: Option<Bytes>,
     ) -> anyhow::Result<Vec<u8>> {
         let apple = self.apple.as_ref().context("seller.apple_wallet is not set")?;
-        let _place = apple.places.try_acquire().context("too many passes at once")?;
+        let _place = apple.places.try_acquire().or(Err(TOO_MANY))?;
         let signer = apple.signer.load_full();
         let mut pictures = PassPictures::clone(&apple.pictures.load());
         sign_in_turn(move || {
@@ -106,18 +107,33 @@ impl WalletService {
         .await
     }
 
+    /// The class and the object of a pass.
+    pub(crate) fn describe_for_google(
+        &self,
+        content: &PassContent,
+        poster_url: Option<&str>,
+    ) -> anyhow::Result<GooglePass> {
+        Ok(GooglePass::new(content, &self.google()?.account.issuer_id, poster_url))
+    }
+
+    pub(crate) async fn open_google_session(&self) -> anyhow::Result<Arc<GoogleSession>> {
+        self.google()?.open_session().await
+    }
+
+    fn google(&self) -> anyhow::Result<&GoogleWallet> {
+        self.google.as_ref().context("seller.google_wallet is not set")
+    }
+
     /// Stores a pass at Google, and returns the link that saves it. The link cannot carry the pass
     /// itself, because Google calls only tokens of up to 1,800 characters safe.
     pub(crate) async fn make_google_link(
         &self,
-        content: &PassContent,
-        poster_url: Option<&str>,
+        pass: &GooglePass,
         site: &str,
     ) -> anyhow::Result<String> {
-        let google = self.google.as_ref().context("seller.google_wallet is not set")?;
-        let _place = google.places.try_acquire().context("too many passes at once")?;
-        let pass = GooglePass::new(content, &google.account.issuer_id, poster_url);
-        google.open_session().await?.store_pass(&pass).await?;
+        let google = self.google()?;
+        let _place = google.places.try_acquire().or(Err(TOO_MANY))?;
+        google.open_session().await?.store_pass(pass).await?;
 
         let object = json!({ "id": pass.object["id"], "classId": pass.class["id"] });
         let claims = json!({
@@ -134,7 +150,7 @@ impl WalletService {
 
     /// Gets a new token, and stores a draft. Google deletes no class, so it has a fixed id.
     pub(crate) async fn store_test_class(&self) -> anyhow::Result<()> {
-        let google = self.google.as_ref().context("seller.google_wallet is not set")?;
+        let google = self.google()?;
         let class = json!({
             "id": format!("{}.boxoffice-doctor", google.account.issuer_id),
             "issuerName": "Boxoffice",
@@ -147,18 +163,17 @@ impl WalletService {
 
 impl GoogleWallet {
     async fn open_session(&self) -> anyhow::Result<Arc<GoogleSession>> {
-        let known = self.session.lock().clone();
-        if let Some(session) = known.filter(|session| session.is_fresh()) {
-            return Ok(session);
+        // Held during the call, so that a crowd asks for one token.
+        let mut known = self.session.lock().await;
+        if let Some(session) = known.as_ref().filter(|session| session.is_fresh()) {
+            return Ok(session.clone());
         }
-        self.open_new_session().await
+        Ok(known.insert(Arc::new(self.open_new_session().await?)).clone())
     }
 
-    async fn open_new_session(&self) -> anyhow::Result<Arc<GoogleSession>> {
+    async fn open_new_session(&self) -> anyhow::Result<GoogleSession> {
         let assertion = self.sign(assertion_claims(&self.account, now())).await?;
-        let session = Arc::new(GoogleSession::open(&self.http, &self.account, &assertion).await?);
-        *self.session.lock() = Some(session.clone());
-        Ok(session)
+        GoogleSession::open(&self.http, &self.account, &assertion).await
     }
 
     async fn sign(&self, claims: Value) -> anyhow::Result<String> {

@@ -22,8 +22,11 @@ pub(super) fn describe_event(
     let (brand, clock) = (request.brand(), request.venue_clock(concert));
     let time = |at: Option<Timestamp>| at.map(|at| clock.iso_time(at));
     let url = format!("{}/concerts/{}", request.site, concert.concert);
+    // Google takes a previous start only together with `EventRescheduled`.
+    let previous = concert.previous_starts_at.filter(|_| concert.state != ConcertState::Cancelled);
     let status = match concert.state {
         ConcertState::Cancelled => "https://schema.org/EventCancelled",
+        _ if previous.is_some() => "https://schema.org/EventRescheduled",
         _ => "https://schema.org/EventScheduled",
     };
 
@@ -40,6 +43,7 @@ pub(super) fn describe_event(
         "url": url,
         "image": brand.picture_of(concert, request.site),
         "startDate": time(concert.starts_at),
+        "previousStartDate": time(previous),
         "endDate": time(concert.ends_at),
         "doorTime": time(concert.doors_open_at),
         "eventStatus": status,

@@ -7,6 +7,7 @@ use common::secret_versions::SecretVersions;
 use common_api::InvalidField;
 use orders::provider::stripe::check_methods;
 use region_api::wire::ConcertDefinition;
+use region_api::wire::diagnosis::ProviderKeyMode;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -41,6 +42,8 @@ pub struct PaymentProviderConfig {
     /// No default: every provider needs it.
     #[serde(default = "no_file")]
     pub webhook_secret_file: PathBuf,
+    /// Stripe's publishable key, `pk_…`, which phone apps get with a payment intent.
+    pub publishable_key: Option<String>,
     /// Calls per second that the provider accepts; by default without a limit. Only for a region
     /// without arbiters: the others get a part of `payments.calls_per_s` of the arbiters.
     pub calls_per_s: Option<u32>,
@@ -78,6 +81,7 @@ impl Default for PaymentProviderConfig {
             api_url: no_url(),
             secret_key_file: no_file(),
             webhook_secret_file: no_file(),
+            publishable_key: None,
             calls_per_s: None,
             endpoint_calls_per_s: None,
             methods: BTreeMap::new(),
@@ -95,6 +99,14 @@ impl PaymentProviderConfig {
     ) -> Result<(), NoProviderError> {
         let can_sell = self.provider != ProviderKind::None || concert.is_free();
         if can_sell { Ok(()) } else { Err(NoProviderError) }
+    }
+
+    /// A warning if the publishable key is not of the secret key's `mode`.
+    pub(crate) fn publishable_key_warning(&self, mode: ProviderKeyMode) -> Option<String> {
+        let is_test = self.publishable_key.as_ref()?.starts_with("pk_test_");
+        let text = "phone apps cannot pay: only one of payments.publishable_key and \
+                    payments.secret_key_file has a test key";
+        (is_test != (mode == ProviderKeyMode::Test)).then(|| text.to_owned())
     }
 
     /// Follows a file of secrets. Without a provider the secret is random, so that no webhook is
@@ -127,6 +139,11 @@ impl PaymentProviderConfig {
 
         let methods = check_methods(&self.methods).err();
         check_rules([
+            (
+                self.publishable_key.as_ref().is_none_or(|key| key.starts_with("pk_")),
+                "payments.publishable_key",
+                "must begin with pk_, because every buyer can read it",
+            ),
             (self.calls_per_s != Some(0), "payments.calls_per_s", "must be at least 1"),
             (
                 self.endpoint_calls_per_s

@@ -2,6 +2,7 @@
 
 use super::*;
 use expect_test::{Expect, expect};
+use region_api::wire::diagnosis::ProviderKeyMode;
 
 const GOOD: &str = r#"
 region = "east"
@@ -268,7 +269,11 @@ fn payment_settings_that_cannot_work_are_refused() {
     };
     let config = with("methods.eur = ['card', 'ideal']").unwrap();
     assert_eq!(config.payments.methods_by_currency()["EUR"], ["card", "ideal"]);
+    let payments = with("publishable_key = 'pk_test_1'").unwrap().payments;
+    let warns = |mode| payments.publishable_key_warning(mode).is_some();
+    assert_eq!([ProviderKeyMode::Test, ProviderKeyMode::Live].map(warns), [false, true]);
     for (line, cause) in [
+        ("publishable_key = 'sk_live_1'", "must begin with pk_"),
         ("methods.EUR = ['sepa_debit']", "confirm at once"),
         ("methods.USD = ['ideal']", "ideal takes only EUR"),
         ("methods.EUO = ['card']", "not a currency"),

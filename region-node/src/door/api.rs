@@ -6,7 +6,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
-use http::header::CONTENT_TYPE;
+use http::header::{ACCEPT, CONTENT_TYPE};
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use orders::tickets::refusal;
@@ -165,7 +165,10 @@ pub(crate) struct DoorListQuery {
     params(DoorListQuery),
     security(("door" = [])),
     responses(
-        (status = 200, description = "The list", body = String, content_type = "application/jose"),
+        (
+            status = 200, description = "The list; as text/plain if Accept asks for exactly that",
+            content((String = "application/jose"), (String = "text/plain")),
+        ),
         (status = 403, description = "forbidden"),
         (status = 404, description = "not_found"),
     ),
@@ -199,7 +202,9 @@ pub(crate) async fn get_door_list(
         }
     }
     let signed = app.tickets.sign_list(&list).map_err(Refusal::internal)?;
-    let headers = [(CONTENT_TYPE, "application/jose")];
+    // Generators of clients know no JOSE.
+    let wants_text = parts.headers.get(ACCEPT).is_some_and(|kind| kind == "text/plain");
+    let headers = [(CONTENT_TYPE, if wants_text { "text/plain" } else { "application/jose" })];
     Ok((headers, signed).into_response())
 }
 

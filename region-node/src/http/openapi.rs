@@ -92,10 +92,19 @@ fn path_parameter(name: &str) -> Value {
 fn complete_operation(path: &str, method: &str, operation: &mut Value) {
     let has_query = operation.get("parameters").is_some();
     let needs_token = operation.get("security").is_some();
-    let variables: Vec<_> = path.split(['{', '}']).skip(1).step_by(2).map(path_parameter).collect();
+    let mut variables: Vec<_> =
+        path.split(['{', '}']).skip(1).step_by(2).map(path_parameter).collect();
     let has_variable = !variables.is_empty();
     if has_variable {
+        variables.extend(operation["parameters"].as_array().into_iter().flatten().cloned());
         operation["parameters"] = variables.into();
+    }
+    // An optional body may be missing, but not `null` as utoipa says.
+    if let Some(schema) = operation.pointer_mut("/requestBody/content/application~1json/schema") {
+        let mut choices = schema["oneOf"].as_array().into_iter().flatten();
+        if let Some(body) = choices.find(|it| it["type"] != "null").cloned() {
+            *schema = body;
+        }
     }
     // The default tag is the name of a Rust module.
     operation["tags"] = json!([]);
@@ -190,6 +199,31 @@ mod tests {
             assert!(schemas.contains_key(name), "{name} is not defined");
         }
         assert_eq!(api["openapi"], "3.1.0");
+    }
+
+    /// The causes of the faults that `packages/checks/generated-client.sh` has found in a client.
+    #[test]
+    fn a_generator_of_clients_can_write_each_request_and_read_each_answer() {
+        let api = describe(false);
+        let paths = api["paths"].as_object().unwrap().values();
+        let mut names = BTreeSet::new();
+        for operation in paths.flat_map(|methods| methods.as_object().unwrap().values()) {
+            let name = operation["operationId"].as_str().unwrap();
+            assert!(names.insert(name), "two operations are named {name}");
+            if let Some(body) = operation.get("requestBody") {
+                let schema = &body["content"]["application/json"]["schema"];
+                assert!(schema["$ref"].is_string() || schema["type"] == "object", "{name}: {body}");
+            }
+
+            let answers = operation["responses"].as_object().unwrap().values();
+            for content in answers.filter_map(|answer| answer["content"].as_object()) {
+                let is_readable =
+                    |kind: &String| kind.starts_with("text/") || kind.ends_with("json");
+                assert!(content.keys().any(is_readable), "{name} answers neither text nor JSON");
+            }
+        }
+        let seats = &api["paths"]["/v1/concerts/{concert}/seats"]["get"]["parameters"];
+        assert_eq!([&seats[0]["name"], &seats[1]["name"]], ["concert", "format"]);
     }
 
     #[test]

@@ -38,10 +38,13 @@ pub(crate) async fn start_payment(
         let started = open_payment(&app, &owned, &text, return_urls.as_ref(), None, None).await?;
         let provider =
             if started.provider == "stripe" { ProviderName::Stripe } else { ProviderName::Sandbox };
+        let has_intent = started.checkout_url.is_none();
         let payment = PaymentAnswer {
             provider,
             intent: started.intent,
-            client_secret: started.checkout_url.is_none().then_some(started.client_secret),
+            client_secret: has_intent.then_some(started.client_secret),
+            publishable_key: app.config.payments.publishable_key.clone().filter(|_| has_intent),
+            seller_name: has_intent.then(|| app.pages.brand().name().to_owned()),
             checkout_url: started.checkout_url,
             expires_at: Timestamp::from_datetime(started.expires_at),
         };

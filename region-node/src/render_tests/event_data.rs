@@ -28,10 +28,16 @@ fn search_engines_get_the_public_facts_of_a_listed_concert() {
         Vec::from_iter(offers),
         [["1234.50", "https://schema.org/InStock"], ["45.00", "https://schema.org/SoldOut"]]
     );
+    assert_eq!(event["eventStatus"], "https://schema.org/EventScheduled");
+
+    concert.previous_starts_at = "2027-01-12T19:00:00Z".parse().ok();
+    let event = event_of(&concert).unwrap();
+    assert_eq!(event["eventStatus"], "https://schema.org/EventRescheduled");
+    assert_eq!(event["previousStartDate"], "2027-01-12T20:00:00+01:00");
 
     let event = event_of(&Concert { state: ConcertState::Cancelled, ..concert.clone() }).unwrap();
     assert_eq!(event["eventStatus"], "https://schema.org/EventCancelled");
-    assert_eq!(event.get("offers"), None);
+    assert_eq!([event.get("offers"), event.get("previousStartDate")], [None; 2]);
     assert_eq!(event_of(&Concert { unlisted: true, ..concert.clone() }), None);
     assert_eq!(event_of(&Concert { starts_at: None, ..concert }), None);
 }

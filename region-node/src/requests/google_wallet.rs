@@ -1,4 +1,4 @@
-//! Calls Google Wallet's API as a service account.
+//! Calls Google Wallet's API as a service account, at the pace that Google allows.
 //!
 //! Sources: <https://developers.google.com/wallet/reference/rest>, and
 //! <https://developers.google.com/identity/protocols/oauth2/service-account>
@@ -6,12 +6,12 @@
 use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
 use documents::wallet::GooglePass;
-use http::StatusCode;
-use parking_lot::Mutex;
+use http::{Method, StatusCode};
 use region_api::Timestamp;
 use serde_json::{Value, json};
 use std::collections::HashMap;
-use std::time::Instant;
+use tokio::sync::Mutex;
+use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::config::wallets::GoogleAccount;
 use crate::limits;
@@ -24,7 +24,13 @@ pub(crate) struct GoogleSession {
     opened_at: Instant,
     /// By id. An unchanged class is not sent again.
     classes: Mutex<HashMap<String, Value>>,
+    next_call_at: Mutex<Instant>,
 }
+
+/// A pass cannot be made now, but a later attempt may succeed.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct WalletBusy(pub(crate) &'static str);
 
 struct GoogleAnswer {
     status: StatusCode,
@@ -59,6 +65,7 @@ impl GoogleSession {
             token: answer["access_token"].as_str().context("Google sent no token")?.to_owned(),
             opened_at: Instant::now(),
             classes: Mutex::default(),
+            next_call_at: Mutex::new(Instant::now()),
         })
     }
 
@@ -67,13 +74,27 @@ impl GoogleSession {
     }
 
     pub(crate) async fn store_pass(&self, pass: &GooglePass) -> anyhow::Result<()> {
-        let class_id = id_of(&pass.class);
-        let is_stored = self.classes.lock().get(class_id) == Some(&pass.class);
-        if !is_stored {
+        // Held during the call, so that a crowd stores its class only once.
+        let (mut classes, class_id) = (self.classes.lock().await, id_of(&pass.class));
+        if classes.get(class_id) != Some(&pass.class) {
             self.store_class(pass.class.clone()).await?;
-            self.classes.lock().insert(class_id.to_owned(), pass.class.clone());
+            classes.insert(class_id.to_owned(), pass.class.clone());
         }
-        self.store("eventTicketObject", &pass.object).await?.accepted("the ticket").map(drop)
+        drop(classes);
+        self.store_object(&pass.object).await
+    }
+
+    pub(crate) async fn store_object(&self, object: &Value) -> anyhow::Result<()> {
+        self.store("eventTicketObject", object).await?.accepted("the ticket").map(drop)
+    }
+
+    /// Changes only these fields of an object, if Google has it.
+    pub(crate) async fn patch_object(&self, id: &str, fields: &Value) -> anyhow::Result<()> {
+        let answer = self.call(Method::PATCH, &format!("eventTicketObject/{id}"), fields).await?;
+        if answer.status == StatusCode::NOT_FOUND {
+            return Ok(());
+        }
+        answer.accepted("the ticket").map(drop)
     }
 
     /// Tries again without the poster, which Google cannot load from an overloaded or private shop.
@@ -88,14 +109,35 @@ impl GoogleSession {
 
     /// Inserts a resource, or replaces the one with its id.
     async fn store(&self, kind: &str, resource: &Value) -> anyhow::Result<GoogleAnswer> {
-        let url = format!("{}/walletobjects/v1/{kind}", self.api_url);
-        let answer = send(self.http.post(&url).bearer_auth(&self.token).json(resource)).await?;
+        let answer = self.call(Method::POST, kind, resource).await?;
         if answer.status != StatusCode::CONFLICT {
             return Ok(answer);
         }
-        let url = format!("{url}/{}", id_of(resource));
-        send(self.http.put(url).bearer_auth(&self.token).json(resource)).await
+        self.call(Method::PUT, &format!("{kind}/{}", id_of(resource)), resource).await
     }
+
+    /// Repeats a call while Google is busy: its limit is shared by all nodes of all regions.
+    async fn call(&self, method: Method, path: &str, body: &Value) -> anyhow::Result<GoogleAnswer> {
+        let url = format!("{}/walletobjects/v1/{path}", self.api_url);
+        let mut pauses = limits::GOOGLE_RETRY_PAUSES.into_iter();
+        loop {
+            wait_for_turn(&self.next_call_at).await;
+            let request = self.http.request(method.clone(), &url).bearer_auth(&self.token);
+            let answer = send(request.json(body)).await?;
+            if answer.status != StatusCode::TOO_MANY_REQUESTS && !answer.status.is_server_error() {
+                return Ok(answer);
+            }
+            let pause = pauses.next().ok_or(WalletBusy("Google is busy")).context(answer.status)?;
+            sleep(pause.mul_f64(0.5 + rand::random::<f64>())).await;
+        }
+    }
+}
+
+/// Callers get the lock in the order of their arrival, and one that gives up wastes no turn.
+async fn wait_for_turn(next_call_at: &Mutex<Instant>) {
+    let mut next_call_at = next_call_at.lock().await;
+    sleep_until(*next_call_at).await;
+    *next_call_at = Instant::now() + limits::GOOGLE_CALL_INTERVAL;
 }
 
 impl GoogleAnswer {
@@ -109,7 +151,7 @@ impl GoogleAnswer {
     }
 }
 
-fn id_of(resource: &Value) -> &str {
+pub(crate) fn id_of(resource: &Value) -> &str {
     resource["id"].as_str().unwrap_or_default()
 }
 
@@ -119,4 +161,17 @@ async fn send(request: reqwest::RequestBuilder) -> anyhow::Result<GoogleAnswer> 
     let body = Body::new(reqwest::Body::from(response));
     let body = to_bytes(body, limits::OUTSIDE_DOCUMENT_MAX_BYTES).await?;
     Ok(GoogleAnswer { status, body: serde_json::from_slice(&body).unwrap_or_default() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn simultaneous_calls_are_spread_to_twenty_a_second() {
+        let begun = Instant::now();
+        let next_call_at = Mutex::new(begun);
+        futures::future::join_all((0..5).map(|_| wait_for_turn(&next_call_at))).await;
+        assert!(begun.elapsed().as_millis() >= 200);
+    }
 }

@@ -18,7 +18,7 @@ use futures::future::BoxFuture;
 use http::header::{
     ACCEPT, ACCEPT_LANGUAGE, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_DISPOSITION,
     CONTENT_LENGTH, CONTENT_LOCATION, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, HOST,
-    IF_NONE_MATCH, LOCATION, REFERRER_POLICY, RETRY_AFTER,
+    IF_NONE_MATCH, LOCATION, REFERRER_POLICY, REFRESH, RETRY_AFTER,
 };
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri};
@@ -47,7 +47,7 @@ pub(crate) const PREFER: HeaderName = HeaderName::from_static("prefer");
 
 const FORWARDED_HEADERS: [HeaderName; 7] =
     [ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, IF_NONE_MATCH, PREFER, REQUEST_ID, TRACEPARENT];
-const RETURNED_HEADERS: [HeaderName; 13] = [
+const RETURNED_HEADERS: [HeaderName; 14] = [
     ALLOW,
     CACHE_CONTROL,
     CONTENT_DISPOSITION,
@@ -58,6 +58,7 @@ const RETURNED_HEADERS: [HeaderName; 13] = [
     ETAG,
     LOCATION,
     REFERRER_POLICY,
+    REFRESH,
     RETRY_AFTER,
     HOME,
     JOINS,

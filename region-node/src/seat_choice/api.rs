@@ -36,6 +36,7 @@ struct FreeSeatsQuery {
 /// With `?format=bits`, `free` is base 64, and seat n is bit `n % 8` of byte `n / 8`.
 #[utoipa::path(
     get, path = "/v1/concerts/{concert}/seats",
+    params(("format" = Option<String>, Query, pattern = "^(runs|bits)$")),
     responses(
         (status = 200, description = "The same for all buyers", body = ConcertSeats),
         (status = 400, description = "invalid_request"),

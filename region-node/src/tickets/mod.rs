@@ -2,7 +2,9 @@
 
 pub(crate) mod action;
 pub(crate) mod api;
+pub(crate) mod google_passes;
 pub(crate) mod page;
+mod printed_ticket;
 pub(crate) mod return_rules;
 pub(crate) mod seat_view;
 pub(crate) mod ticket_view;

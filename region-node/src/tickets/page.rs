@@ -4,7 +4,6 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use common::http::Refusal;
 use documents::order_state::OrderState;
-use documents::ticket_pdf::TicketPdf;
 use documents::wallet::TicketFormat;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
 use http::request::Parts;
@@ -16,6 +15,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 use super::action;
+use super::printed_ticket::load_printed_ticket;
 use super::seat_view::SeatsInHall;
 use super::ticket_view::{TicketOrder, render_tickets};
 use crate::app::AppState;
@@ -110,20 +110,10 @@ pub(crate) async fn ticket_file(
 ) -> Result<Response, Refusal> {
     let view = lookup::find_concert(app, sold.concert.as_str()).await?;
     let state = Box::pin(order_state::load_refunds(&app.db, std::slice::from_ref(sold))).await?;
-    let pdf = TicketPdf {
-        language: page.language().tag.clone(),
-        time_zone: app.pages.time_zone().clone(),
-        concert: view.whole_concert(app.catalog.now_ms()),
-        seller: app.seller(),
-        buyer: load_guest_name(&app.db, view.concert_id(), sold).await?,
-        tickets: vec![view.show_ticket(sold)],
-        first_number: sold.number.into(),
-        quantity: sold.quantity,
-        amount: Money { amount: sold.amount, currency: sold.currency },
-    };
+    let pdf = load_printed_ticket(app, &view, &page.language().tag, sold).await?;
     if format != TicketFormat::Pdf {
         let pdf = pdf.translated();
-        return Box::pin(super::wallet::send_pass(app, page, &pdf, &state, format)).await;
+        return Box::pin(super::wallet::send_pass(app, page, sold, &pdf, &state, format)).await;
     }
     let (name, number) = (&sold.concert, sold.number);
     let disposition = format!("inline; filename=\"{name}-{number}.pdf\"");

@@ -1,6 +1,5 @@
 //! Answers with a ticket's pass for Apple Wallet or Google Wallet.
 
-use anyhow::anyhow;
 use askama::Template;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use common::http::Refusal;
@@ -9,14 +8,15 @@ use documents::texts::HtmlText;
 use documents::ticket_pdf::TicketPdf;
 use documents::wallet::{PassContent, TicketFormat};
 use http::StatusCode;
-use http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
-use region_api::wire::ConcertState;
+use http::header::{CONTENT_DISPOSITION, CONTENT_TYPE, REFRESH};
 use region_api::wire::ticket::TicketStatus;
+use region_api::wire::{ConcertState, SoldTicket};
 use region_api::{PictureId, PictureSize};
 
 use crate::app::AppState;
 use crate::limits;
 use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
+use crate::requests::google_wallet::WalletBusy;
 
 #[derive(Template)]
 #[template(path = "no-pass.html")]
@@ -31,6 +31,7 @@ struct MissingPassPage<'a> {
 pub(super) async fn send_pass(
     app: &AppState,
     request: &PageRequest<'_>,
+    sold: &SoldTicket,
     order: &TicketPdf,
     state: &OrderState,
     format: TicketFormat,
@@ -44,42 +45,54 @@ pub(super) async fn send_pass(
     let found = order.tickets.first().zip(content);
     let (ticket, content) = found.ok_or_else(|| Refusal::not_found("ticket"))?;
 
+    let mut is_busy = false;
     let (status, why) = if order.concert.state == ConcertState::Cancelled {
         (StatusCode::GONE, language.say("concert-cancelled"))
     } else if ticket.status != TicketStatus::Valid {
         (StatusCode::GONE, state.explain_invalid(language, ticket, order.first_number))
     } else {
-        let making = make_pass(app, order, content, format);
+        let making = make_pass(app, sold, order, content, format);
         let made = tokio::time::timeout(limits::PASS_TIMEOUT, making).await;
-        let error = match made.unwrap_or_else(|_| Err(anyhow!("no pass in time"))) {
+        let error = match made.unwrap_or_else(|_| Err(WalletBusy("no pass in time").into())) {
             Ok(answer) => return Ok(answer),
-            Err(error) => format!("{error:#}"),
+            Err(error) => error,
         };
-        tracing::warn!(wallet = ?format, %error, "wallet.pass_failed");
+        is_busy = error.is::<WalletBusy>();
+        tracing::warn!(wallet = ?format, error = %format!("{error:#}"), "wallet.pass_failed");
+        let why = if is_busy {
+            language.say("wallet-busy-why")
+        } else {
+            language.say("wallet-failed-why")
+        };
         // Not 503, which other regions take for an outage of this one.
-        (StatusCode::FAILED_DEPENDENCY, language.say("wallet-failed-why"))
+        (StatusCode::FAILED_DEPENDENCY, why)
     };
 
-    let (heading, now) = (language.say("wallet-failed"), order.concert.as_of);
+    let heading = if is_busy { language.say("wallet-busy") } else { language.say("wallet-failed") };
+    let now = order.concert.as_of;
     let page = PageFrame::new(request, heading, request.brand().name(), "ended", now);
     let own_page = || super::ticket_view::ticket_link(request, ticket, "");
     let back = request.order_link().unwrap_or_else(own_page);
-    Ok(private_page(app, status, render(&MissingPassPage { page, why, back })?))
+    let mut answer = private_page(app, status, render(&MissingPassPage { page, why, back })?);
+    if is_busy {
+        answer.headers_mut().insert(REFRESH, limits::PASS_RETRY_S.into());
+    }
+    Ok(answer)
 }
 
 async fn make_pass(
     app: &AppState,
+    sold: &SoldTicket,
     order: &TicketPdf,
     content: PassContent,
     format: TicketFormat,
 ) -> anyhow::Result<Response> {
-    let (concert, site) = (&order.concert, app.public_url.as_str());
     if format == TicketFormat::GoogleWallet {
-        let poster = app.pages.brand().picture_of(concert, site);
-        let link = app.wallets.make_google_link(&content, poster.as_deref(), site).await?;
+        let link = super::google_passes::add_pass(app, sold, order).await?;
         return Ok(Redirect::to(&link).into_response());
     }
 
+    let concert = &order.concert;
     let picture = concert.picture.as_deref().and_then(|id| id.parse::<PictureId>().ok());
     let poster = match picture {
         Some(id) => app.pictures.get(&app.db, (id, PictureSize::Small)).await.ok(),

@@ -69,6 +69,9 @@ pub struct ConcertRow {
     pub version: u64,
     /// When title, venue, start or end last changed, or the concert was cancelled.
     pub revised_at: Timestamp,
+    /// The start that the public knew before the present one.
+    #[doc(hidden)]
+    pub previous_starts_at: Option<Timestamp>,
     /// When the sale closed and every request had its answer, milliseconds since 1970.
     pub closed_at_ms: Option<u64>,
     /// When the concert was cancelled, milliseconds since 1970.
@@ -150,6 +153,7 @@ impl From<tokio_postgres::Error> for PutConcertError {
 pub(crate) const SELECT: &str = concat!(
     "
 SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
+       (extract(epoch FROM c.previous_starts_at) * 1000)::bigint AS previous_starts_at,
        (extract(epoch FROM c.ends_at) * 1000)::bigint AS ends_at,
        (extract(epoch FROM c.doors_open_at) * 1000)::bigint AS doors_open_at,
        (extract(epoch FROM c.starts_at) * 1000)::bigint AS starts_at,
@@ -276,6 +280,7 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         definition,
         version: row.number("version"),
         revised_at: Timestamp::from_datetime(row.get("revised_at")),
+        previous_starts_at: at("previous_starts_at"),
         closed_at_ms: row.number_or_null("closed_at"),
         cancelled_at_ms: row.number_or_null("cancelled_at"),
         sale_paused: row.get("sale_paused"),

@@ -81,6 +81,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ),
     ("V38__message_audiences", include_str!("../../../migrations/V38__message_audiences.sql")),
     ("V39__other_seats", include_str!("../../../migrations/V39__other_seats.sql")),
+    (
+        "V40__outside_copies_compatible",
+        include_str!("../../../migrations/V40__outside_copies_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

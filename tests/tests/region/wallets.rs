@@ -17,7 +17,7 @@ use tests::wait_until;
 use tests::wallet_files::WalletFiles;
 use tokio::net::TcpListener;
 
-use super::fixtures::definition;
+use super::fixtures::{definition, operate};
 use super::forwarding::east_and_west_with;
 use super::mails::{ADDRESS, give_address, mail_config};
 use super::refunds::refund;
@@ -30,12 +30,15 @@ claims = JsonWebToken(['RS256']).decode(sys.argv[1], open('pass.pem').read())
 claims.validate()
 print(json.dumps(claims))";
 
-/// Stands in for Google's API. Cannot load pictures.
+/// Stands in for Google's API. Cannot load pictures. Its statuses are those of
+/// <https://developers.google.com/wallet/tickets/events/resources/error-codes>.
 #[derive(Default)]
 struct GoogleStandIn {
     assertions: Vec<String>,
     resources: BTreeMap<String, Value>,
     is_refusing: bool,
+    /// So many of the next calls are above its limit.
+    excess_calls: u32,
 }
 
 async fn answer_as_google(
@@ -53,14 +56,29 @@ async fn answer_as_google(
     if google.is_refusing || headers["authorization"] != "Bearer granted" {
         return (StatusCode::FORBIDDEN, r#"{"error": {"message": "no such issuer"}}"#);
     }
+    if google.excess_calls > 0 {
+        google.excess_calls -= 1;
+        return (StatusCode::TOO_MANY_REQUESTS, r#"{"error": {"status": "RESOURCE_EXHAUSTED"}}"#);
+    }
 
-    let resource: Value = serde_json::from_str(&body).unwrap();
-    let id = text(&resource["id"]).to_owned();
-    let kind = if resource["classId"].is_null() { "Class" } else { "Object" };
-    let rest = if method == Method::PUT { format!("/{id}") } else { String::new() };
-    assert_eq!(uri.path(), format!("/walletobjects/v1/eventTicket{kind}{rest}"));
-    if method == Method::POST && google.resources.contains_key(&id) {
-        return (StatusCode::CONFLICT, "{}");
+    let mut resource: Value = serde_json::from_str(&body).unwrap();
+    let path = uri.path().strip_prefix("/walletobjects/v1/eventTicket").unwrap();
+    let (kind, id) = path.split_once('/').unwrap_or_else(|| (path, text(&resource["id"])));
+    let id = id.to_owned();
+    match (method.as_str(), google.resources.get(&id)) {
+        ("POST", Some(_)) => return (StatusCode::CONFLICT, "{}"),
+        ("PUT" | "PATCH", None) => return (StatusCode::NOT_FOUND, "{}"),
+        ("PATCH", Some(stored)) => {
+            let mut fields = stored.as_object().unwrap().clone();
+            fields.append(resource.as_object_mut().unwrap());
+            resource = fields.into();
+        }
+        _ => assert_eq!(path.contains('/'), method == Method::PUT),
+    }
+    assert_eq!(resource["id"], id);
+    assert_eq!(kind, if resource["classId"].is_null() { "Class" } else { "Object" });
+    if resource["classId"].as_str().is_some_and(|class| !google.resources.contains_key(class)) {
+        return (StatusCode::NOT_FOUND, "{}");
     }
     if resource["logo"].is_object() {
         return (StatusCode::BAD_REQUEST, "{}");
@@ -146,6 +164,14 @@ impl TestWallets {
         let saved = &claims["payload"]["eventTicketObjects"][0];
         ["classId", "id"].map(|key| self.google.lock().resources[text(&saved[key])].clone())
     }
+
+    /// Waits until Google has this value in a field of a resource. Returns the resource.
+    async fn wait_for_google(&self, resource: &Value, field: &str, value: &str) -> Value {
+        let stored = || self.google.lock().resources[text(&resource["id"])].clone();
+        let has_value = async || stored().pointer(field).is_some_and(|it| it == value);
+        wait_until(&format!("Google has {value} in {field}"), has_value).await;
+        stored()
+    }
 }
 
 fn text(value: &Value) -> &str {
@@ -197,18 +223,25 @@ async fn only_the_holder_of_a_valid_ticket_gets_signed_passes_in_any_region() {
     let expected = ["pass.example.tickets", "TEAM123456", ticket, "2047-06-12T20:00:00-07:00"];
     assert_eq!(keys.map(|key| text(&pass[key])), expected);
     assert_eq!(pass["eventTicket"]["primaryFields"][0]["value"], first["title"]);
+    wallets.google.lock().excess_calls = 2;
     let [class, object] = wallets.add_to_google(&buyer, ticket).await;
     assert_eq!(class["eventName"]["defaultValue"]["value"], first["title"]);
     assert_eq!([&pass["barcodes"][0]["message"], &object["barcode"]["value"]], [&code; 2]);
 
+    let [_, returned] = wallets.add_to_google(&buyer, text(&sold["tickets"][1])).await;
+    assert!(refund(&buyer, &sold, &[&sold["tickets"][1]]).await.status < 300);
+    assert_no_pass(&buyer, text(&sold["tickets"][1]), 410).await;
+    wallets.wait_for_google(&returned, "/state", "INACTIVE").await;
+    assert_eq!(wallets.wait_for_google(&object, "/state", "ACTIVE").await, object);
+
     buyer.give(ticket, &friend).await;
     assert_no_pass(&buyer, ticket, 410).await;
+    let given = wallets.wait_for_google(&object, "/state", "INACTIVE").await;
+    assert_eq!(given["barcode"]["value"], code, "the buyer's phone has got the new code");
+    check_busy_google(&wallets, &friend, ticket).await;
     let [_, received] = wallets.add_to_google(&friend, ticket).await;
     assert_eq!(received["barcode"]["value"], code_of(&friend, ticket).await);
     assert_ne!(received["id"], object["id"], "the buyer's phone would get the new code");
-
-    assert!(refund(&buyer, &sold, &[&sold["tickets"][1]]).await.status < 300);
-    assert_no_pass(&buyer, text(&sold["tickets"][1]), 410).await;
 
     east.create_concert("demo", definition(100, concert("2048-01-13T04:00:00Z"))).await.unwrap();
     let is_moved = async || get(&friend, ticket, "").await.text().contains("January 2048");
@@ -218,6 +251,8 @@ async fn only_the_holder_of_a_valid_ticket_gets_signed_passes_in_any_region() {
     wait_until("the mail asks for a new pass", advises).await;
     let start = json!("2048-01-12T20:00:00-08:00");
     assert_eq!(wallets.add_to_apple(&friend, ticket).await["relevantDate"], start);
+    wallets.wait_for_google(&class, "/dateTime/start", text(&start)).await;
+    assert_eq!(wallets.wait_for_google(&received, "/state", "ACTIVE").await, received);
     let [moved, _] = wallets.add_to_google(&friend, ticket).await;
     assert_eq!([&moved["id"], &moved["dateTime"]["start"]], [&class["id"], &start]);
 
@@ -235,6 +270,19 @@ async fn only_the_holder_of_a_valid_ticket_gets_signed_passes_in_any_region() {
     assert_eq!(assertions.len(), 1, "the access token is kept");
     assert_eq!(wallets.verify_token(&assertions[0])["aud"], format!("{}/token", wallets.url));
     check_failures(&wallets, &east, &friend, ticket).await;
+
+    wallets.google.lock().is_refusing = false;
+    operate(&east, "/v1/concerts/demo/cancel").await;
+    wallets.wait_for_google(&received, "/state", "INACTIVE").await;
+}
+
+/// Google stays above its limit. The buyer's page tries again, also through another region.
+async fn check_busy_google(wallets: &TestWallets, holder: &Buyer, ticket: &str) {
+    wallets.google.lock().excess_calls = u32::MAX;
+    let delayed = get(holder, ticket, ".google").await;
+    assert_eq!((delayed.status, delayed.header("refresh")), (424, Some("10")));
+    assert!(delayed.text().contains("tries again by itself"));
+    wallets.google.lock().excess_calls = 0;
 }
 
 /// The certificate expires, and Google refuses the account. Buyer and operator learn of both.
@@ -248,7 +296,7 @@ async fn check_failures(wallets: &TestWallets, home: &TestRegion, holder: &Buyer
     assert!(!get(holder, ticket, "").await.text().contains(".pkpass"));
     assert_eq!(get(holder, ticket, ".pkpass").await.status, 404);
     let refused = get(holder, ticket, ".google").await;
-    assert_eq!(refused.status, 424);
+    assert_eq!((refused.status, refused.header("refresh")), (424, None));
     assert!(refused.text().contains("Your ticket is still valid"));
     let reason = "Google refused the ticket with 403 Forbidden: no such issuer";
     let is_logged = async || std::fs::read_to_string(home.nodes[0].log()).unwrap().contains(reason);

@@ -33,6 +33,10 @@ impl ReadinessFacts<'_> {
                 ("Description", filled(has_text, "description", "Tell buyers what to expect.")),
             ]);
         }
+        if definition.gate.is_none() && !definition.is_train() && !definition.unlisted {
+            let fix = "Without the venue's address, Google does not list the concert as an event.";
+            checks.push(("Address", filled(!definition.address.is_empty(), "address", fix)));
+        }
         for (name, key, consequence) in NEEDED_KEYS {
             if definition.gate.is_none() || key != ShopKey::TERMS_URL {
                 checks.push((name, self.shop_key(key, consequence)));

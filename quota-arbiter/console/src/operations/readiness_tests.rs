@@ -93,10 +93,11 @@ fn read_ready_cluster<T>(
 
 #[test]
 fn the_list_shows_what_stops_buyers_then_the_promoter_s_part_and_folds_the_rest() {
-    let list = |change: fn(&mut NodeVitals), description: &str| {
+    let list = |change: fn(&mut NodeVitals), text: &str| {
         let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
             order.definition.picture_url = Some("https://cdn.example/a.jpg".to_owned());
-            order.definition.description = description.to_owned();
+            order.definition.description = text.to_owned();
+            order.definition.address = text.to_owned();
             let keys = ["name", "contact", "terms_url", "privacy_url"].map(str::to_owned);
             for region in &mut sale.regions {
                 region.vitals.0[0].shop_keys = Some(keys.to_vec());
@@ -112,10 +113,13 @@ fn the_list_shows_what_stops_buyers_then_the_promoter_s_part_and_folds_the_rest(
     let unsafe_setting = list(|node| node.settings = fsync_off(FindingEffect::Warning), "Songs");
     assert_eq!(unsafe_setting, "Nothing for you to fix:  (Databases)");
     let no_sales = list(|node| node.settings = fsync_off(FindingEffect::StopsSales), "");
-    assert_eq!(no_sales, "2 things to fix: Regions, Description (Databases)");
+    assert_eq!(no_sales, "3 things to fix: Regions, Description, Address (Databases)");
     assert_eq!(list(|node| node.provider.is_live = false, "Songs"), "1 thing to fix: Payments ()");
-    assert_eq!(list(|node| node.sends_mails = false, ""), "2 things to fix: Description, Mails ()");
-    assert_eq!(list(stop_mails, ""), "2 things to fix: Mails, Description ()");
+    assert_eq!(
+        list(|node| node.sends_mails = false, ""),
+        "3 things to fix: Description, Address, Mails ()"
+    );
+    assert_eq!(list(stop_mails, ""), "3 things to fix: Mails, Description, Address ()");
     let no_privacy = list(|node| node.shop_keys.as_mut().unwrap().truncate(3), "Songs");
     assert_eq!(no_privacy, "1 thing to fix: Privacy notice ()");
     assert!(list(|node| node.shop_keys = None, "Songs").contains("(Seller's name, Contact"));

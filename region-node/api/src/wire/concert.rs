@@ -62,6 +62,9 @@ pub struct Concert {
     pub remind_before_ms: Option<u64>,
     /// When the concert starts; null if not defined.
     pub starts_at: Option<Timestamp>,
+    /// The start before the last change, if the concert was moved after its announcement.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub previous_starts_at: Option<Timestamp>,
     /// When the concert ends, if that is defined; after `starts_at`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends_at: Option<Timestamp>,
@@ -206,6 +209,7 @@ impl Concert {
             door_search: definition.door_search,
             remind_before_ms: definition.remind_before_ms,
             starts_at: definition.starts_at,
+            previous_starts_at: None,
             ends_at: definition.end_of_all_days(),
             doors_open_at: definition.doors_open_at,
             time_zone: definition.time_zone.clone(),

@@ -46,6 +46,12 @@ pub struct PaymentAnswer {
     /// on a page of the provider.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_secret: Option<String>,
+    /// Stripe's key for an app's payment sheet. Only with `client_secret`, and if it is configured.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub publishable_key: Option<String>,
+    /// The seller's name for that sheet. Only with `client_secret`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seller_name: Option<String>,
     /// Page of the provider, if the buyer pays there.
     pub checkout_url: Option<String>,
     /// End of the hold.

@@ -58,7 +58,6 @@ fn describe_concert(content: &PassContent, poster: Option<&str>) -> Value {
 }
 
 fn describe_ticket(content: &PassContent) -> Value {
-    let module = |id: &str, body: &str| json!({ "header": content.say(id), "body": body });
     without_blanks(json!({
         "state": "ACTIVE",
         "barcode": {
@@ -72,10 +71,7 @@ fn describe_ticket(content: &PassContent) -> Value {
             "row": localized(content, &content.row),
             "seat": localized(content, &content.seat),
         },
-        "textModulesData": [
-            module("wallet-details", &content.details),
-            module("wallet-changes", &content.say("wallet-changes-why")),
-        ],
+        "textModulesData": [{ "header": content.say("wallet-details"), "body": content.details }],
     }))
 }
 

@@ -434,6 +434,7 @@ impl ConcertView {
             state,
             paused: self.parts.concert.sale_paused && !is_over,
             notice: self.parts.concert.notice.clone(),
+            previous_starts_at: self.parts.concert.previous_starts_at,
             draw: draw.map(|draw| draw.settings.clone()),
             draw_state: draw.map(|draw| draw.state(Timestamp::from_ms(now_ms))),
             tiers: self.listed_tiers().to_vec(),

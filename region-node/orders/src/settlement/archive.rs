@@ -111,6 +111,7 @@ SELECT count(*) FROM batch");
     BUYER_QUESTIONS finds ["buyer_question_pkey(concert)"] =
         delete_batch!("buyer_question", by_name!());
     DOOR_EVENTS finds ["door_event_concert(concert)"] = delete_batch!("door_event", by_name!());
+    GOOGLE_PASSES finds ["google_pass_concert(concert_id)"] = delete_batch!("google_pass");
     HOLD_INTENTS finds ["hold_intent_pkey(concert_id)"] = delete_batch!("hold_intent");
     CARD_CHARGES finds ["card_charge_pkey(concert_id)"] = delete_batch!("card_charge");
     DRAW_ENTRIES finds ["draw_entry_pkey(concert_id)"] = delete_batch!("draw_entry");
@@ -167,6 +168,7 @@ const DELETIONS: &[SaleStatement] = &[
     COPIES,
     BUYER_QUESTIONS,
     DOOR_EVENTS,
+    GOOGLE_PASSES,
     HOLD_INTENTS,
     CARD_CHARGES,
     DRAW_ENTRIES,

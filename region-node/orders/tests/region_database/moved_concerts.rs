@@ -13,6 +13,34 @@ VALUES ('may', 'May', 'Bay Hall', 'Quay 1-2', '2047-06-12 18:00Z', '2047-06-12 1
     'Europe/Berlin', now(), 60000, 4, 4, true, false, 1)";
 
 #[tokio::test]
+async fn a_concert_keeps_the_last_other_start_that_was_public() {
+    let database = testing::database().await.unwrap();
+    let db = connect(&database).await;
+    db.migrate(&east()).await.unwrap();
+
+    let hidden = json!({ "announce_at": june("01T10") });
+    for (start, more, previous) in [
+        ("10T18", json!({ "draft": true }), None),
+        ("11T18", hidden, None),
+        ("12T18", json!({}), None),
+        ("13T18", json!({}), Some("12T18")),
+        ("13T18", json!({ "venue": "Other hall" }), Some("12T18")),
+        ("12T18", json!({}), Some("13T18")),
+    ] {
+        let mut fields = json!({
+            "title": "May", "starts_at": june(start), "sale_opens_at": june("02T10"),
+            "tiers": [{ "tier": "A", "price": { "amount": 900, "currency": "EUR" }, "total": 9 }],
+        });
+        fields.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        let definition = region_api::body::parse(fields.to_string().as_bytes()).unwrap();
+        let name = "may".parse().unwrap();
+        let stored = store::concerts::define(&db, &name, &definition, 1, 1, "").await.unwrap();
+        let expected = previous.map(|at| serde_json::from_value(june(at)).unwrap());
+        assert_eq!(stored.previous_starts_at, expected, "{start} {more}");
+    }
+}
+
+#[tokio::test]
 async fn buyers_get_a_mail_only_if_their_tickets_say_a_wrong_time_or_place() {
     let database = testing::database().await.unwrap();
     let db = connect(&database).await;

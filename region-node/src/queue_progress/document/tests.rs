@@ -26,6 +26,7 @@ pub(crate) fn view(change: ViewChange) -> ConcertView {
         definition: ConcertDefinition::new("Demo".to_owned(), opening, tiers.into()),
         version: 1,
         revised_at: opening,
+        previous_starts_at: None,
         closed_at_ms: None,
         cancelled_at_ms: None,
         sale_paused: false,

@@ -28,11 +28,14 @@ enum LatestCharge {
 }
 
 /// A checkout session. Its payment intent exists from the first attempt to pay.
+///
+/// Stripe's specification lets all these fields but the id be null. Only an intent has money, so a
+/// session needs no currency. One without a status counts as open, which releases no ticket.
 #[derive(Deserialize)]
 pub(super) struct SessionResponse {
     id: String,
-    status: String,
-    currency: String,
+    status: Option<String>,
+    currency: Option<String>,
     url: Option<String>,
     payment_intent: Option<SessionIntent>,
     metadata: Option<Value>,
@@ -96,7 +99,8 @@ impl TryFrom<SessionResponse> for ProviderPayment {
             Some(SessionIntent::Expanded(intent)) => Some(Self::try_from(*intent)?),
             Some(SessionIntent::Id(_)) | None => None,
         };
-        let status = match (answer.status.as_str(), intent.as_ref().map(|intent| intent.status)) {
+        let session = answer.status.as_deref().unwrap_or("open");
+        let status = match (session, intent.as_ref().map(|intent| intent.status)) {
             // From now on the intent is the payment: refunds and disputes refer to it.
             (_, Some(ProviderStatus::Succeeded)) => {
                 return intent.ok_or_else(|| ProviderError::Unknown("no intent".to_owned()));
@@ -109,13 +113,14 @@ impl TryFrom<SessionResponse> for ProviderPayment {
                 return Err(ProviderError::Unknown(format!("unknown session status {other:?}")));
             }
         };
+        let currency = answer.currency.unwrap_or_default();
         Ok(Self {
             id: answer.id,
             status,
             received: 0,
             returned: 0,
-            unit: amount_unit(&answer.currency, answer.metadata.as_ref()),
-            currency: answer.currency.to_ascii_uppercase(),
+            unit: amount_unit(&currency, answer.metadata.as_ref()),
+            currency: currency.to_ascii_uppercase(),
             client_secret: String::new(),
             checkout_url: answer.url,
             undone: false,
@@ -176,6 +181,14 @@ mod tests {
             let dispute: DisputeResponse = serde_json::from_value(dispute).unwrap();
             assert_eq!(ProviderDispute::from(dispute).kind, Some(kind));
         }
+    }
+
+    #[test]
+    fn a_session_whose_nullable_fields_are_null_is_open() {
+        let session = serde_json::json!({"id": "cs_1", "status": null, "currency": null,
+            "url": null, "payment_intent": null, "metadata": null});
+        let session: SessionResponse = serde_json::from_value(session).unwrap();
+        assert_eq!(ProviderPayment::try_from(session).unwrap().status, ProviderStatus::Open);
     }
 
     #[test]

@@ -29,7 +29,8 @@ struct NewSetupResponse {
 /// A checkout session in the mode `setup`, with its expanded setup intent.
 #[derive(Deserialize)]
 struct SetupResponse {
-    status: String,
+    /// May be null, which counts as `open`.
+    status: Option<String>,
     setup_intent: Option<SetupIntentResponse>,
 }
 
@@ -61,7 +62,7 @@ impl From<SetupResponse> for CardPageStatus {
                 Self::Saved { payment_method: method.id, fingerprint }
             }
             Some((status, _)) if status == "processing" => Self::Open,
-            _ if answer.status == "open" => Self::Open,
+            _ if answer.status.is_none_or(|status| status == "open") => Self::Open,
             _ => Self::Closed,
         }
     }
@@ -170,17 +171,18 @@ mod tests {
             fingerprint: fingerprint.into(),
         };
         for (session, intent, fingerprint, expected) in [
-            ("complete", "succeeded", Some("f"), saved("f")),
-            ("complete", "succeeded", None, saved("")),
-            ("complete", "processing", Some("f"), CardPageStatus::Open),
-            ("open", "requires_action", Some("f"), CardPageStatus::Open),
-            ("expired", "canceled", Some("f"), CardPageStatus::Closed),
+            (Some("complete"), "succeeded", Some("f"), saved("f")),
+            (Some("complete"), "succeeded", None, saved("")),
+            (Some("complete"), "processing", Some("f"), CardPageStatus::Open),
+            (Some("open"), "requires_action", Some("f"), CardPageStatus::Open),
+            (None, "requires_action", Some("f"), CardPageStatus::Open),
+            (Some("expired"), "canceled", Some("f"), CardPageStatus::Closed),
         ] {
             let method = json!({"id": "pm_1", "card": {"fingerprint": fingerprint}});
             let answer = json!({"status": session,
                 "setup_intent": {"status": intent, "payment_method": method}});
             let answer: SetupResponse = serde_json::from_value(answer).unwrap();
-            assert_eq!(CardPageStatus::from(answer), expected, "{session} {intent}");
+            assert_eq!(CardPageStatus::from(answer), expected, "{session:?} {intent}");
         }
     }
 }

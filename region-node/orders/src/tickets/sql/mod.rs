@@ -3,6 +3,8 @@
 pub(crate) mod admitted_codes;
 pub(crate) mod days;
 pub mod door_events;
+#[doc(hidden)]
+pub mod google_passes;
 pub(crate) mod guest_search;
 pub mod inherited_tickets;
 #[doc(hidden)]
