@@ -281,6 +281,7 @@ impl AppState {
     /// Names one of the cached concerts whose invoices are missing or incomplete.
     fn invoice_warning(&self) -> Option<String> {
         let (seller, views) = (self.invoice_seller(), self.catalog.views());
+        let brand = self.pages.brand();
         views.iter().find_map(|(concert, view)| {
             let parts = view.parts();
             let definition = &parts.concert.definition;
@@ -292,6 +293,11 @@ impl AppState {
                 }
                 Some(_) if is_exempt && definition.vat_exemption.is_empty() => {
                     "--vat-exemption is not set, so the reason for 0 % is missing in the invoices"
+                }
+                Some(_) if brand.has_e_invoices() => {
+                    let gap = brand.config.check_e_invoices().err();
+                    let gap = gap.or_else(|| definition.e_invoice_gap())?;
+                    return Some(format!("the invoices for {concert} get no XML: {gap}"));
                 }
                 Some(_) => return None,
             };

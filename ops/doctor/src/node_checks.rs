@@ -47,6 +47,8 @@ fn warning_fix(warning: &str) -> &'static str {
         "start the nodes of that region, and let both regions reach each other's peer ports"
     } else if ["seller.name ", "seller.vat_id "].iter().any(|key| warning.starts_with(key)) {
         "enter it on the console's page Shop, or in [seller]"
+    } else if warning.contains(" get no XML: ") {
+        "mend that, and then correct the invoices that were issued meanwhile"
     } else if warning.starts_with("no backup region") {
         "start another region, or rely on backups of this one"
     } else if warning.contains("there is no standby") {

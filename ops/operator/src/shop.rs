@@ -113,6 +113,14 @@ pub async fn run(context: &CommandContext, args: ShopArgs) -> Result<()> {
     }
 
     let change = ShopChange { settings, if_revision };
+    if let Some(node) = node.clone() {
+        // The node's copy may lack the latest change.
+        let document: ShopDocument = arbiters.get("/v1/shop").await?;
+        let checked = NodeShop { document: document.settings, ..node }.check_change(&change);
+        checked.map_err(|it| {
+            CommandFailure::Usage(format!("--{}: {}", it.field.replace('_', "-"), it.message))
+        })?;
+    }
     let reply: CommandReply = arbiters.post("/v1/shop", &change).await?;
     for key in [ShopKey::NAME, ShopKey::ADDRESS] {
         let in_file = node.as_ref().and_then(|node| node.file.get(key)).unwrap_or_default();
@@ -129,7 +137,7 @@ fn refuse(key: ShopKey, problem: impl std::fmt::Display) -> anyhow::Error {
 }
 
 /// The report of any region. The settings can be changed without one.
-async fn fetch_node(cluster: &ClusterFile) -> Option<NodeShop> {
+pub(crate) async fn fetch_node(cluster: &ClusterFile) -> Option<NodeShop> {
     let regions = all_regions::get::<NodeShop>(cluster, "/v1/shop").await.ok()?;
     regions.answers.into_iter().next().map(|(_, shop)| shop)
 }

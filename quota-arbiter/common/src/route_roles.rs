@@ -92,6 +92,7 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /console/invoices", &[Finance]),
     ("POST /console/invoices", &[Finance]),
     ("GET /console/invoices/{number}/pdf", &[Finance, BoxOffice]),
+    ("GET /console/invoices/{number}/xml", &[Finance, BoxOffice]),
     ("POST /console/concerts/{concert}/export", &[Finance]),
     // The search tells whether an e-mail address has bought tickets.
     ("GET /console/order", &[Finance, BoxOffice]),

@@ -45,6 +45,14 @@ impl ConsoleContext {
         read.await.ok()?
     }
 
+    /// Whether a key of the shop has a value at all nodes that report. `None` if none does.
+    pub(crate) fn shop_has(&self, key: ShopKey) -> Option<bool> {
+        let vitals = self.arbiter.vitals();
+        let nodes = vitals.values().flat_map(|region| &region.0);
+        let reported = nodes.filter_map(|node| node.shop_keys.as_ref());
+        reported.map(|keys| keys.iter().any(|name| name == key.name)).min()
+    }
+
     pub(crate) async fn change_team(&self, who: &str, command: TeamCommand) -> Result<(), Refusal> {
         self.execute(who.to_owned(), new_id(), OperatorCommand::Team(command)).await.map(drop)
     }

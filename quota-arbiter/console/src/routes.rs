@@ -91,6 +91,7 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
             get(invoices::show_period).merge(post(invoices::download_period)),
         )
         .route("/console/invoices/{number}/pdf", get(invoices::download_pdf))
+        .route("/console/invoices/{number}/xml", get(invoices::download_xml))
         .route("/console/concerts/{concert}/seats", get(seats_page::show_seats))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
         .route("/console/till", get(orders::show_till))

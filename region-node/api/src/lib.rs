@@ -10,6 +10,8 @@ pub mod challenge;
 mod code_table;
 mod codec;
 #[doc(hidden)]
+pub mod country;
+#[doc(hidden)]
 pub mod door_token;
 pub mod draw;
 mod email_address;

@@ -182,6 +182,7 @@ mod tests {
                 name: "Tide".into(),
                 address: "Pier 2".into(),
                 vat_id: None,
+                country: None,
                 time_zone: None,
             },
             buyer: Some(BillingAddress {

@@ -9,6 +9,7 @@ use region_api::wire::{Invoice, InvoiceKind, InvoiceLine};
 
 /// The texts of one document.
 pub struct InvoiceView {
+    pub number: String,
     pub heading: HtmlText,
     pub parties: Vec<InvoiceParty>,
     pub facts: Vec<InvoiceRowView>,
@@ -18,6 +19,8 @@ pub struct InvoiceView {
     pub amounts: Vec<InvoiceRowView>,
     /// The exemption from the tax, if there is one, and what happens to the money.
     pub closing: Vec<HtmlText>,
+    /// The address of its XML file, on a page.
+    pub xml_link: Option<String>,
 }
 
 /// The seller or the buyer.
@@ -53,6 +56,8 @@ impl InvoiceView {
         let lines = invoice.lines.iter().map(|line| line_row(language, invoice, line));
         let exemption = invoice.vat_exemption.lines();
         Self {
+            number: invoice.number.clone(),
+            xml_link: None,
             heading: language.fill(heading, [("number", (&invoice.number).into())]),
             parties: parties(language, invoice),
             facts: facts(VenueClock { zone: invoice.date_zone(), ..clock }, invoice),

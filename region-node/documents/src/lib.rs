@@ -6,6 +6,8 @@ pub mod invoice_pdf;
 #[doc(hidden)]
 pub mod invoice_view;
 #[doc(hidden)]
+pub mod invoice_xml;
+#[doc(hidden)]
 pub mod mail;
 #[doc(hidden)]
 pub mod order_state;

@@ -70,6 +70,11 @@ impl ShopBrand {
         self.config.name.as_deref().unwrap_or(DEFAULT_NAME)
     }
 
+    /// Whether invoices also exist as XML, for which a billing address needs its country.
+    pub(crate) fn has_e_invoices(&self) -> bool {
+        self.config.e_invoices
+    }
+
     pub(crate) fn has_name(&self) -> bool {
         self.config.name.is_some()
     }

@@ -121,6 +121,11 @@ async fn reserve(
         let problem = "this concert has no tax rate, and no invoices";
         return Err(Refusal::invalid("billing_address", problem));
     }
+    let lacks_country = request.billing_address.iter().any(|it| it.trimmed().country.is_empty());
+    if lacks_country && app.seller().e_invoices {
+        let problem = "needs its country for the electronic invoice";
+        return Err(Refusal::invalid("billing_address", problem));
+    }
     if !request.anytime {
         return join(app, view, user, request, identity).await.map_err(advise_if_lifted);
     }

@@ -5,7 +5,7 @@ use common_api::{Checked, InvalidField};
 use documents::mail::{ButtonColours, MailBrand, MailPicture};
 use documents::seller::Seller;
 use region_api::VenueZone;
-use region_api::shop::{SellerColour, ShopKey, is_public_link, line_problem};
+use region_api::shop::{SellerColour, ShopKey, check_e_invoices, is_public_link, line_problem};
 use serde::Deserialize;
 use std::path::PathBuf;
 use url::Url;
@@ -32,7 +32,8 @@ pub struct SellerConfig {
     pub vat_id: Option<String>,
     /// Zone in which invoices are dated, such as `Europe/Berlin`; by default `public.time_zone`.
     pub time_zone: Option<VenueZone>,
-    /// Whether each invoice with a billing address also exists as XML by EN 16931.
+    /// Whether each invoice with a billing address also exists as XML by EN 16931. Needs
+    /// `seller.country`, and a `seller.vat_id` that begins with its country.
     #[doc(hidden)]
     pub e_invoices: bool,
     /// How buyers reach the seller, such as an e-mail address or a phone number.
@@ -75,6 +76,14 @@ impl SellerConfig {
     pub fn seller(&self) -> Seller {
         let Self { name, address, vat_id, contact, country, e_invoices, .. } = self.clone();
         Seller { name, address, vat_id, contact, country, e_invoices }
+    }
+
+    /// Checks that the seller has what e-invoices need, if they are on.
+    pub(crate) fn check_e_invoices(&self) -> Result<(), InvalidField> {
+        let [country, vat_id] =
+            [&self.country, &self.vat_id].map(|text| text.as_deref().unwrap_or_default());
+        let checked = if self.e_invoices { check_e_invoices(country, vat_id) } else { Ok(()) };
+        checked.map_err(|it| InvalidField::new(format!("seller.{}", it.field), it.message))
     }
 
     pub(super) fn read_logo(&self) -> Result<Option<SellerLogo>, ConfigError> {
@@ -148,6 +157,7 @@ impl Checked for SellerConfig {
 
         let country = ShopKey::COUNTRY.check(self.country.as_deref().unwrap_or_default());
         country.map_err(|problem| InvalidField::new("seller.country", problem))?;
+        self.check_e_invoices()?;
         if let Some(Err(problem)) = self.time_zone.as_ref().map(VenueZone::rules) {
             return Err(InvalidField::new("seller.time_zone", problem.to_string()));
         }

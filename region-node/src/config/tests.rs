@@ -74,6 +74,8 @@ fn a_mistake_in_the_seller_s_table_is_explained() {
         format!("picture_hosts = {:?}", ["a.example"; 11]),
         "time_zone = 'Berlin'".to_owned(),
         "country = 'Germany'".to_owned(),
+        "e_invoices = true".to_owned(),
+        "e_invoices = true\ncountry = 'DE'\nvat_id = '123456789'".to_owned(),
     ];
     let expected = [
         "seller.name: is empty: write a text, or leave the key out",
@@ -88,6 +90,8 @@ fn a_mistake_in_the_seller_s_table_is_explained() {
         "seller.picture_hosts: may name at most 10 hosts",
         "seller.time_zone: must be a time zone such as",
         "seller.country: must be a code of ISO 3166-1",
+        "seller.country: is needed for electronic invoices",
+        "seller.vat_id: must begin with the letters of its country",
     ];
     for (line, expected) in lines.iter().zip(expected) {
         let error = Config::from_toml(&format!("{GOOD}[seller]\n{line}"), "node.toml").unwrap_err();

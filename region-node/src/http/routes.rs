@@ -148,6 +148,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/revenue", get(crate::operators::revenue::get_revenue))
         .route("/v1/invoices", get(invoices::operators::list_period))
         .route("/v1/invoices/{number}/pdf", get(invoices::operators::get_pdf))
+        .route("/v1/invoices/{number}/xml", get(invoices::operators::get_xml))
         .route(
             "/v1/concerts/{concert}/orders/{number}/correct-invoice",
             post(invoices::operators::correct_invoice),

@@ -6,16 +6,16 @@ use axum::extract::{Path, Query, State};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use common::http::Refusal;
-use documents::invoice_pdf;
 use documents::texts::ShopLanguages;
+use documents::{invoice_pdf, invoice_xml};
 use http::{HeaderMap, StatusCode};
 use orders::export::load_period_page;
 use orders::invoices::correction::Corrector;
 use orders::invoices::{issued, numbered_order};
 use orders::limits::EXPORT_PAGE_LINES;
-use region_api::OrderNumber;
 use region_api::export::InvoicePeriod;
 use region_api::wire::InvoiceCorrection;
+use region_api::{Code, OrderNumber};
 use std::sync::Arc;
 
 use super::action;
@@ -39,6 +39,24 @@ pub(crate) async fn get_pdf(
     let file = invoice_pdf::render(invoice, language, zone).await.map_err(Refusal::internal)?;
     let headers =
         [("content-type", "application/pdf"), ("content-language", language.tag.as_str())];
+    Ok((headers, file).into_response())
+}
+
+/// `GET /v1/invoices/{number}/xml`, in the language of `Accept-Language`.
+pub(crate) async fn get_xml(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(number): PathParam,
+    headers: HeaderMap,
+) -> Result<Response, Refusal> {
+    let invoice = issued::load_for_operator(&app.db, &number, &operator).await?;
+    let invoice = invoice.ok_or_else(|| Refusal::not_found("invoice or credit note"))?;
+
+    let language = ShopLanguages::current().for_operator(&headers);
+    let file = invoice_xml::write(&invoice, language, app.pages.time_zone())
+        .map_err(|why| Refusal::new(Code::Conflict, format!("there is no XML file: {why}")))?;
+    let headers =
+        [("content-type", invoice_xml::MEDIA_TYPE), ("content-language", language.tag.as_str())];
     Ok((headers, file).into_response())
 }
 

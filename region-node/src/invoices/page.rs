@@ -63,7 +63,7 @@ pub(crate) async fn change_address(
 ) -> Result<Response, Refusal> {
     answer_form(&app, &parts, &text, &body, IfLost::ShowPage, async |visitor, owned| {
         let mut draft = BillingDraft::read(&body)?.unwrap_or_default();
-        if !draft.check() {
+        if !draft.check(app.pages.brand().has_e_invoices()) {
             return render_form(&app, &parts, &text, &owned, Some(draft));
         }
 

@@ -43,9 +43,13 @@ impl BillingDraft {
     }
 
     /// Notes the mistakes for the page. Returns whether there are none.
-    pub(crate) fn check(&mut self) -> bool {
+    pub(crate) fn check(&mut self, needs_country: bool) -> bool {
         let mistakes = self.address().map(BillingAddress::mistakes).unwrap_or_default();
         self.refused = mistakes.into_iter().map(|mistake| mistake.field).collect();
+        if needs_country && self.address().is_some_and(|it| it.trimmed().country.is_empty()) {
+            let place = self.refused.iter().take_while(|field| *field != "vat_id").count();
+            self.refused.insert(place, "country".to_owned());
+        }
         self.refused.is_empty()
     }
 

@@ -45,7 +45,7 @@ pub(crate) async fn pay(
         }
 
         let mut draft = ContactDraft::read(&body)?;
-        if draft.billing.as_mut().is_some_and(|billing| !billing.check()) {
+        if draft.billing.as_mut().is_some_and(|billing| !billing.check(app.seller().e_invoices)) {
             return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
         }
         if let Some(billing) = &draft.billing {

@@ -6,6 +6,7 @@ use axum::response::Response;
 use common::http::Refusal;
 use documents::concert_times::VenueClock;
 use documents::invoice_view::InvoiceView;
+use documents::invoice_xml::view_with_file;
 use http::StatusCode;
 use http::request::Parts;
 use orders::settlement::invoice_recipients::{BuyerCredential, load_documents};
@@ -65,7 +66,7 @@ pub(super) async fn show_or_refuse(
     let title = invoices.first().map_or("", |invoice| invoice.concert.title.as_str());
     let html = render(&KeptInvoicesPage {
         page: PageFrame::new(&request, language.say("kept-invoices"), title, "sold", now),
-        invoices: invoices.iter().map(|invoice| InvoiceView::new(clock, invoice)).collect(),
+        invoices: invoices.iter().map(|invoice| view_with_file(clock, invoice)).collect(),
     })?;
     Ok(private_page(app, StatusCode::OK, html))
 }

@@ -5,6 +5,7 @@
 
 use common::http::Refusal;
 use documents::invoice_view::InvoiceView;
+use documents::invoice_xml::view_with_file;
 use documents::order_state::{OrderNotice, OrderState};
 use documents::seat_texts::SeatTexts;
 use documents::texts::HtmlText;
@@ -79,7 +80,7 @@ pub(crate) fn render_receipt(
         paid: language.fill(paid, [("time", time.into())]),
         refunds: order.state.describe_refunds(language),
         credit: order.state.describe_credit(language),
-        invoices: invoices.iter().map(|invoice| InvoiceView::new(clock, invoice)).collect(),
+        invoices: invoices.iter().map(|invoice| view_with_file(clock, invoice)).collect(),
         is_invoice_pending: *pending,
         billing_link: may_correct.then(|| request.link_to_change(&billing_path)),
         back: request.link_with_key(&format!("/r/{}", reservation.reservation)),

@@ -10,7 +10,7 @@ use super::shop::concert_definition;
 use super::web_phone::WebPhone;
 
 const SELLER: &str = "\n[seller]\nname = 'Tide Concerts'\naddress = 'Example Pier 2, Rotterdam'\n\
-                      vat_id = 'XX000099998B57'\n";
+                      vat_id = 'NL000099998B57'\ncountry = 'NL'\ne_invoices = true\n";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_phone_without_scripts_gives_a_billing_address_and_shows_the_documents() {
@@ -30,7 +30,9 @@ async fn a_phone_without_scripts_gives_a_billing_address_and_shows_the_documents
     phone.tap("button", "Pay €240.00").await;
     phone.find("#billing[open] [role=alert]", "Enter an address").await;
     phone.find("#billing-name[value='<Ebb> & Flow']", "").await;
+    phone.find("#billing-country-wrong", "Enter the two letters of your country").await;
     phone.inspect("billing").await;
+    phone.fill("#billing-country", "be").await;
     phone.fill("#billing-address", "Example Quay 1\nRotterdam").await;
     phone.tap("button", "Pay €240.00").await;
     phone.find("button[value=pm_card_visa]", "").await;
@@ -49,18 +51,19 @@ async fn a_phone_without_scripts_gives_a_billing_address_and_shows_the_documents
     phone.tap("a", "Receipt and invoice").await;
     phone.find("h2", "Credit note east-").await;
     let text = phone.text().await;
-    for part in ["<Ebb> & Flow", "XX000099998B57", "VAT 9%", "€220.18", "€19.82", "€9.17"] {
+    for part in ["<Ebb> & Flow", "NL000099998B57", "VAT 9%", "€220.18", "€19.82", "€9.17"] {
         assert!(text.contains(part), "{part}: {text}");
     }
+    phone.find("article a[download$='.xml']", "Download for your accounting program").await;
     phone.inspect("receipt").await;
 
     phone.tap("a", "Change the address on your invoice").await;
     phone.find("#billing-address", "Example Quay 1").await;
-    phone.fill("#billing-country", "nl").await;
+    phone.fill("#billing-country", "lu").await;
     phone.inspect("billing-change").await;
     phone.tap("button", "Issue a new invoice").await;
     phone.find("article p", "No money goes back").await;
-    phone.find("article p", "NL").await;
+    phone.find("article p", "LU").await;
     phone.tap("footer summary", "Language").await;
     phone.tap("footer a[lang=zh-Hans]", "").await;
     phone.find("h2", "红字发票 east-").await;

@@ -57,7 +57,7 @@ async fn buy_for_a_company(region: &TestRegion, buyer: &Buyer, other: &Buyer) ->
 }
 
 /// The paths of a mail's links: to the order, and to its receipt.
-fn links_in(mail: &str) -> [String; 2] {
+pub(super) fn links_in(mail: &str) -> [String; 2] {
     let links = mail.lines().filter(|line| line.contains("?key="));
     let paths = links.map(|link| link[link.find("/r/").unwrap()..].replacen("=3D", "=", 1));
     paths.collect::<Vec<_>>().try_into().unwrap()
@@ -65,8 +65,11 @@ fn links_in(mail: &str) -> [String; 2] {
 
 /// The content of the file that a mail has for a document.
 fn attached_file(mail: &str, document: &Value) -> Vec<u8> {
-    let name = format!("{}.pdf", document["number"].as_str().unwrap());
-    let part = mail.split_once(&name).expect("the document is attached").1;
+    attachment(mail, &format!("{}.pdf", document["number"].as_str().unwrap()))
+}
+
+pub(super) fn attachment(mail: &str, name: &str) -> Vec<u8> {
+    let part = mail.split_once(name).expect("the document is attached").1;
     let encoded = part.split_once("\n\n").unwrap().1.split("--").next().unwrap();
     // The server takes a last `=` for a wrapped line.
     STANDARD_NO_PAD.decode(encoded.replace(['\n', '='], "")).unwrap()

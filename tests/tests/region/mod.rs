@@ -26,6 +26,7 @@ mod drafts;
 mod draw_commands;
 mod draw_routes;
 mod draws;
+mod e_invoices;
 mod endpoints;
 mod events;
 mod export;

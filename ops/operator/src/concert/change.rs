@@ -273,6 +273,7 @@ pub async fn run(
     let before = order.definition.clone().without_limit_stock();
     let to = args.apply(before.clone(), is_sale_over, map.as_ref())?;
     doubts.extend(warnings::of_values(&to, Some(&before)));
+    doubts.extend(warnings::of_invoices(cluster, &[(&to, Some(&before))]).await);
     confirmation.ask_or_warn(&doubts)?;
 
     let change = ChangeConcertRequest { from: order.definition, to };

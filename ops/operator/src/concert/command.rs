@@ -316,7 +316,9 @@ async fn create_concert(
     let maps = SeatMapStore { cluster, region: region.as_ref() };
     let map = maps.fetch_if_named(create.seat_map_after(stored.as_ref())).await?;
     let definition = definition_of(create, stored.as_ref(), map.as_ref())?;
-    create.confirmation.ask_or_warn(&create.warnings(&definition, stored.as_ref()))?;
+    let mut doubts = create.warnings(&definition, stored.as_ref());
+    doubts.extend(warnings::of_invoices(cluster, &[(&definition, stored.as_ref())]).await);
+    create.confirmation.ask_or_warn(&doubts)?;
     let concert = save_concert(cluster, region.as_ref(), name, &definition).await?;
     if let Some(map) = &map {
         seat_fields::remarks(&definition, stored.as_ref(), map).iter().for_each(output::note);

@@ -94,7 +94,11 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
 
     let concerts = file.concerts;
     let before = |new: &ConcertDefinition| stored.get(new.concert.as_ref()?);
-    let doubts: Vec<_> = concerts.iter().flat_map(|it| it.import_warnings(before(it))).collect();
+    let mut doubts = Vec::from_iter(concerts.iter().flat_map(|it| it.import_warnings(before(it))));
+    if summary.created > 0 || !summary.changed.is_empty() {
+        let pairs = Vec::from_iter(concerts.iter().map(|it| (it, before(it))));
+        doubts.extend(super::warnings::of_invoices(cluster, &pairs).await);
+    }
     let warning = (!doubts.is_empty()).then(|| format!("likely mistakes:{}", list(&doubts)));
     args.confirmation.unless(args.dry_run).ask_or_warn(warning.as_slice())?;
     if !summary.changed.is_empty() {

@@ -4,6 +4,7 @@ use super::catalogue_flags::CatalogueFlags;
 use super::dates::with_flags;
 use super::differences::differences;
 use super::typed_tiers::TypedTier;
+use cluster::ClusterFile;
 use region_api::ConcertName;
 use region_api::wire::ConcertDefinition;
 use region_api::wire::setting::CONCERT_SETTINGS;
@@ -18,6 +19,20 @@ pub(super) fn of_values(new: &ConcertDefinition, old: Option<&ConcertDefinition>
     let into_past = old.and_then(|old| new.move_into_past(old, crate::clock::now()));
     let mistakes = new.likely_mistakes(old).into_iter().chain(into_past);
     mistakes.map(|it| with_flags(it).to_string()).collect()
+}
+
+/// What the invoices of the first concert with a new tax rate will lack. Each concert comes with
+/// its stored definition. Asks a region only if there is such a concert.
+pub(super) async fn of_invoices(
+    cluster: &ClusterFile,
+    concerts: &[(&ConcertDefinition, Option<&ConcertDefinition>)],
+) -> Option<String> {
+    let changed = Vec::from_iter(concerts.iter().filter(|(new, old)| new.changes_invoices(*old)));
+    changed.first()?;
+    let shop = crate::shop::fetch_node(cluster).await?;
+    let has_key = |key| !shop.value(key).is_empty();
+    let warning = changed.iter().find_map(|(new, _)| new.invoice_warning(has_key))?;
+    Some(format!("--{}: {}", warning.field.replace('_', "-"), warning.message))
 }
 
 /// The settings that a repeated `create` takes back to their defaults.

@@ -14,7 +14,9 @@ pub struct InvoiceArgs {
 #[derive(Debug, clap::Subcommand)]
 enum InvoiceSubcommand {
     /// Write an invoice or a credit note to a PDF file
-    Pdf(pdf::InvoicePdfArgs),
+    Pdf(pdf::InvoiceFileArgs),
+    /// Write an invoice or a credit note to an XML file by EN 16931
+    Xml(pdf::InvoiceFileArgs),
     /// List the documents of a period as CSV, from all concerts and regions
     Export(export::InvoiceExportArgs),
     /// Cancel an order's invoice with a credit note, and issue a new one
@@ -24,7 +26,8 @@ enum InvoiceSubcommand {
 /// Runs the subcommand.
 pub(crate) async fn run(context: &CommandContext, args: InvoiceArgs) -> Result<()> {
     match args.command {
-        InvoiceSubcommand::Pdf(args) => pdf::run(context, args).await,
+        InvoiceSubcommand::Pdf(args) => pdf::run(context, args, "pdf").await,
+        InvoiceSubcommand::Xml(args) => pdf::run(context, args, "xml").await,
         InvoiceSubcommand::Export(args) => export::run(context, args).await,
         InvoiceSubcommand::Correct(args) => correct::run(context, *args).await,
     }

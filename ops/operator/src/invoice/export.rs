@@ -1,4 +1,4 @@
-//! `ops invoice export`: the documents of a period as CSV on standard output, and as PDF files.
+//! `ops invoice export`: the documents of a period as CSV on standard output, and as files.
 //!
 //! Nothing is written until every region has given its last document.
 
@@ -29,7 +29,11 @@ pub(super) struct InvoiceExportArgs {
     /// Also write each document as NUMBER.pdf into this folder, which must not exist
     #[arg(long, value_name = "FOLDER")]
     pdf: Option<PathBuf>,
-    /// Language of the PDF files, such as `de` or `zh-Hans`
+    /// Also write each electronic invoice as NUMBER.xml into this folder, which must not exist. It
+    /// may be that of --pdf
+    #[arg(long, value_name = "FOLDER")]
+    xml: Option<PathBuf>,
+    /// Language of the files, such as `de` or `zh-Hans`
     #[arg(long, value_name = "TAG", default_value = "en")]
     language: String,
     /// Write semicolons between cells and decimal commas, for spreadsheets that expect them
@@ -54,8 +58,12 @@ pub(super) async fn run(context: &CommandContext, args: InvoiceExportArgs) -> Re
     let period = InvoicePeriod { from: args.from, to: args.to, after: None };
     let instants =
         period.instants().map_err(|error| CommandFailure::Usage(format!("--{error}")))?;
-    if let Some(folder) = &args.pdf {
-        require_new(folder, "--pdf")?;
+    let mut folders: BTreeMap<&Path, Vec<&str>> = BTreeMap::new();
+    for (format, folder) in [("pdf", &args.pdf), ("xml", &args.xml)] {
+        if let Some(folder) = folder {
+            require_new(folder, &format!("--{format}"))?;
+            folders.entry(folder).or_default().push(format);
+        }
     }
     let cluster = ClusterFile::read(&context.home)?;
     let ExportSources { mut regions, mut write_offs } =
@@ -79,9 +87,7 @@ pub(super) async fn run(context: &CommandContext, args: InvoiceExportArgs) -> Re
         write_offs.extend(list.write_offs.get(name.as_str()).map(|at| (name.to_string(), *at)));
         all.push(RegionDocuments { region, list });
     }
-    if let Some(folder) = &args.pdf {
-        write_folder(&all, folder, &args.language).await.context("nothing was exported")?;
-    }
+    write_folders(&all, &folders, &args.language).await.context("nothing was exported")?;
 
     print_file(&file)?;
     output::note(format_args!("documents from {} to {}: {}", period.from, period.to, file.lines()));
@@ -89,10 +95,13 @@ pub(super) async fn run(context: &CommandContext, args: InvoiceExportArgs) -> Re
         let numbers = list.invoices.iter().filter_map(|line| line.number.parse().ok());
         describe_series(&numbers.collect::<Vec<_>>()).into_iter().for_each(output::note);
         note_due_invoices(&region.region, list);
+        if args.xml.is_some() {
+            note_missing_xml(list);
+        }
     }
     let lack = match args.region {
         Some(_) => "are missing",
-        None => "are listed as far as they were copied, without billing addresses and PDF files",
+        None => "are listed as far as they were copied, without billing addresses and files",
     };
     for (region, at) in write_offs.iter().filter(|(_, at)| **at >= instants.start) {
         output::note(format_args!(
@@ -133,23 +142,59 @@ async fn read_region(region: &RegionAccess, mut period: InvoicePeriod) -> Result
     }
 }
 
-/// The folder gets its name when it is complete.
-async fn write_folder(all: &[RegionDocuments<'_>], folder: &Path, language: &str) -> Result<()> {
-    let writing = || format!("writing {}", folder.display());
-    let draft = tempfile::tempdir_in(folder_of(folder)).with_context(writing)?;
+/// Writes the files of its formats into each folder. All get their names when they are complete.
+async fn write_folders(
+    all: &[RegionDocuments<'_>],
+    folders: &BTreeMap<&Path, Vec<&str>>,
+    language: &str,
+) -> Result<()> {
+    let writing = |folder: &Path| format!("writing {}", folder.display());
+    let mut drafts = Vec::new();
+    for (folder, formats) in folders {
+        let draft = tempfile::tempdir_in(folder_of(folder)).with_context(|| writing(folder))?;
+        for format in formats {
+            write_files(all, draft.path(), format, language).await?;
+        }
+        drafts.push((draft, folder));
+    }
+    for (draft, folder) in drafts {
+        std::fs::rename(draft.path(), folder).with_context(|| writing(folder))?;
+    }
+    Ok(())
+}
+
+async fn write_files(
+    all: &[RegionDocuments<'_>],
+    folder: &Path,
+    format: &str,
+    language: &str,
+) -> Result<()> {
     for RegionDocuments { region, list } in all {
         let client = DocumentClient::of(region)?;
         // Without its billing address, a copy is not the document that the buyer has.
-        let own = Vec::from_iter(list.invoices.iter().filter(|line| line.region == region.region));
-        let requests = own.iter().map(|line| client.fetch(&line.number, language));
+        let own = list.invoices.iter().filter(|line| line.region == region.region);
+        let own = Vec::from_iter(own.filter(|line| format == "pdf" || line.has_xml));
+        let requests = own.iter().map(|line| client.fetch(&line.number, format, language));
         let answers = stream::iter(requests).buffered(PDF_REQUESTS_MAX);
         let mut answers = answers.zip(stream::iter(&own));
-        while let Some((pdf, line)) = answers.next().await {
-            let file = draft.path().join(format!("{}.pdf", line.number));
-            write_new(&file, &pdf?).with_context(writing)?;
+        while let Some((content, line)) = answers.next().await {
+            let file = folder.join(format!("{}.{format}", line.number));
+            write_new(&file, &content?).with_context(|| format!("writing {}", file.display()))?;
         }
     }
-    std::fs::rename(draft.path(), folder).with_context(writing)
+    Ok(())
+}
+
+/// Names the documents that have a billing address and no XML.
+fn note_missing_xml(list: &ExportPage) {
+    let missing = list.invoices.iter().filter(|line| line.name.is_some() && !line.has_xml);
+    let numbers = Vec::from_iter(missing.map(|line| line.number.as_str())).join(", ");
+    if !numbers.is_empty() {
+        output::note(format_args!(
+            "warning: these have a billing address but no XML, and `invoice xml` says why: \
+             {numbers}"
+        ));
+    }
 }
 
 /// One line for each series in these sorted numbers.

@@ -1,4 +1,4 @@
-//! `ops invoice pdf`: writes an invoice or a credit note to a PDF file.
+//! `ops invoice pdf` and `ops invoice xml`: write an invoice or a credit note to a file.
 
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result, bail};
@@ -13,15 +13,15 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use tempfile::NamedTempFile;
 
-/// Arguments of `ops invoice pdf`.
+/// Arguments of `ops invoice pdf` and `ops invoice xml`.
 #[derive(Debug, clap::Args)]
-pub(super) struct InvoicePdfArgs {
+pub(super) struct InvoiceFileArgs {
     /// Number of the document, such as east-k7f3q2-000124
     number: DocumentNumber,
     /// Language of the file, such as `de` or `zh-Hans`
     #[arg(long, value_name = "TAG", default_value = "en")]
     language: String,
-    /// The PDF file, which must not exist [default: NUMBER.pdf]
+    /// The file, which must not exist [default: NUMBER.pdf or NUMBER.xml]
     #[arg(long, value_name = "FILE")]
     output: Option<PathBuf>,
 }
@@ -55,16 +55,21 @@ impl FromStr for DocumentNumber {
     }
 }
 
-/// Runs the command.
-pub(super) async fn run(context: &CommandContext, args: InvoicePdfArgs) -> Result<()> {
+/// Runs the command. `format` is `pdf` or `xml`.
+pub(super) async fn run(
+    context: &CommandContext,
+    args: InvoiceFileArgs,
+    format: &str,
+) -> Result<()> {
     let DocumentNumber { region, series, position } = args.number;
     let number = Invoice::number_of(&series, position);
-    let file = args.output.unwrap_or_else(|| format!("{number}.pdf").into());
+    let file = args.output.unwrap_or_else(|| format!("{number}.{format}").into());
     require_new(&file, "--output")?;
 
     let cluster = ClusterFile::read(&context.home)?;
-    let pdf = fetch_pdf(cluster.region(Some(&region))?, &number, &args.language).await?;
-    write_new(&file, &pdf).with_context(|| format!("writing {}", file.display()))?;
+    let client = DocumentClient::of(cluster.region(Some(&region))?)?;
+    let content = client.fetch(&number, format, &args.language).await?;
+    write_new(&file, &content).with_context(|| format!("writing {}", file.display()))?;
 
     if context.json {
         return output::json(&json!({ "number": number, "file": file }));
@@ -95,7 +100,7 @@ pub(crate) async fn fetch_pdf(
     number: &str,
     language: &str,
 ) -> Result<Vec<u8>> {
-    DocumentClient::of(region)?.fetch(number, language).await
+    DocumentClient::of(region)?.fetch(number, "pdf", language).await
 }
 
 /// Fetches the documents of one region over shared connections.
@@ -109,8 +114,13 @@ impl DocumentClient {
         Ok(Self { http: http_trusting(&region.admin_ca_file)?, access: AdminAccess::of(region)? })
     }
 
-    pub(super) async fn fetch(&self, number: &str, language: &str) -> Result<Vec<u8>> {
-        self.download(&format!("/v1/invoices/{number}/pdf"), number, language).await
+    pub(super) async fn fetch(
+        &self,
+        number: &str,
+        format: &str,
+        language: &str,
+    ) -> Result<Vec<u8>> {
+        self.download(&format!("/v1/invoices/{number}/{format}"), number, language).await
     }
 
     /// Fetches the file of a route. `number` names it in an error.

@@ -17,6 +17,7 @@ use quota_protocol::{RegionId, issuer::RegionState};
 use region_api::{
     Timestamp,
     payment_provider::check_chargeable,
+    shop::ShopKey,
     wire::{GateDefinition, ServerFindingKind, VatRate},
 };
 
@@ -326,6 +327,15 @@ impl ReadinessFacts<'_> {
             let fix = "Name the exemption.";
             return failed("Invoices lack the reason for 0 % VAT".to_owned(), fix, None)
                 .at(ConcertForm("vat_exemption"));
+        }
+        let mut keys = self.nodes().filter_map(|(_, node)| node.shop_keys.as_ref()).flatten();
+        if keys.any(|name| name == ShopKey::E_INVOICES.name)
+            && let Some(gap) = definition.e_invoice_gap()
+        {
+            let (what, field) =
+                if gap.field == "vat_id" { ("id", "vat_id") } else { ("rate", "vat_rate") };
+            let finding = format!("The concert's VAT {what} {}", gap.message);
+            return failed(finding, "Firms get only PDF files.", None).at(ConcertForm(field));
         }
         self.lacking("the seller", |_| true)
             .unwrap_or_else(|| CheckOutcome::Passed(format!("With {rate} % VAT")))

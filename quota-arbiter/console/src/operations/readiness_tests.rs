@@ -229,6 +229,18 @@ fn a_concert_with_a_tax_rate_needs_the_seller_at_every_node() {
     assert_eq!(open(|nodes| nodes.push(ready_node())), ["Invoices"]);
     assert_eq!(open(|nodes| nodes[0].lacks_vat_id = true), ["Invoices"]);
     assert!(open(Vec::clear).contains(&"Invoices"));
+
+    for (vat_id, is_open) in [("ATU1", false), ("U1", true)] {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            order.definition.vat_rate = "19".parse().ok();
+            order.definition.vat_id = vat_id.to_owned();
+            for region in &mut sale.regions {
+                region.vitals.0[0].names_seller = true;
+                region.vitals.0[0].shop_keys = Some(vec!["e_invoices".to_owned()]);
+            }
+        };
+        assert_eq!(open_checks(change, |_| {}).contains(&"Invoices"), is_open, "{vat_id}");
+    }
 }
 
 #[test]

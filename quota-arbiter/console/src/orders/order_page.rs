@@ -178,6 +178,10 @@ impl PaidOrderPage {
         self.order.invoices.iter().map(|it| (name(it), it.number.clone())).collect()
     }
 
+    fn has_xml(&self, number: &str) -> bool {
+        self.order.invoices.iter().any(|it| it.number == number && it.check_xml().is_ok())
+    }
+
     /// Headings, each with times and texts.
     fn event_lists(&self) -> Vec<(&'static str, Vec<(String, String)>)> {
         let time = |at| moment_text(self.order.time_zone.as_ref(), at);

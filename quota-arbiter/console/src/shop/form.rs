@@ -93,6 +93,15 @@ impl ShopForm {
         })
     }
 
+    /// Notes a value that does not suit the others.
+    pub(super) fn check_together(&mut self, change: &ShopChange) {
+        if let Some(problem) = self.shop.check_change(change).err().filter(|_| self.knows_file())
+            && let Some(field) = self.fields.iter_mut().find(|it| it.key.name == problem.field)
+        {
+            field.mistake.get_or_insert(problem.message);
+        }
+    }
+
     pub(super) fn has_mistakes(&self) -> bool {
         self.fields.iter().any(|field| field.mistake.is_some())
     }

@@ -144,6 +144,7 @@ pub(crate) async fn submit(
     {
         field.mistake = Some(format!("is needed for the invoices of {title}"));
     }
+    shown.form.check_together(&change);
     if shown.form.has_mistakes() {
         return Ok(shown.answer(Err("Nothing was saved.".to_owned())));
     }

@@ -62,6 +62,17 @@ fn only_changed_fields_are_saved() {
 }
 
 #[test]
+fn e_invoices_need_a_country_and_a_vat_id_that_begins_with_one() {
+    let refused = [("", "DE1", Some("country")), ("DE", "1", Some("vat_id")), ("DE", "DE1", None)];
+    for (country, vat_id, expected) in refused {
+        let mut form = send(&[("e_invoices", "true"), ("country", country), ("vat_id", vat_id)]);
+        form.check_together(&form.to_change(1));
+        let wrong = form.fields.iter().find(|field| field.mistake.is_some());
+        assert_eq!(wrong.map(|field| field.key.name), expected);
+    }
+}
+
+#[test]
 fn a_colleague_s_change_is_kept_or_named() {
     assert_eq!(change(&[("was-name", "Old"), ("name", "Old")]), json!({}));
     let form = send(&[("was-name", "Old"), ("name", "Mine")]);

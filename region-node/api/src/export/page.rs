@@ -185,6 +185,9 @@ pub struct ExportedInvoice {
     /// Whether it is one of the two documents of a correction, which moves no money.
     #[serde(default)]
     pub is_correction: bool,
+    /// Whether it also exists as XML by EN 16931.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_xml: bool,
 }
 
 /// A line in the export of a waiting list.

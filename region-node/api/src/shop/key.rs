@@ -8,8 +8,8 @@ use url::Url;
 
 use super::{LogoFormat, SellerColour};
 use crate::VenueZone;
+use crate::country::{check_country, country_code};
 use crate::limits::{SELLER_ADDRESS_MAX_CHARS, SELLER_TEXT_MAX_CHARS, SHOP_LINK_MAX_CHARS};
-use crate::wire::invoice::{check_country, country_code};
 use ShopKeyKind::{Colour, Country, Flag, Languages, Line, Link, Logo, Zone};
 
 /// A key of the shop's settings.

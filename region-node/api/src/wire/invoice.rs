@@ -6,23 +6,12 @@
 use super::VatRate;
 use super::definition_checks::check_line;
 use crate::body::{Checked, InvalidField};
+use crate::country::{check_country, country_code};
 use crate::title::{clean_line, clean_lines};
 use crate::{ConcertName, Currency, Money, Timestamp, VenueZone, limits};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
-
-/// ISO 3166-1 alpha-2, from `iso3166.tab` of the time zone database, and `XK` for Kosovo.
-const COUNTRY_CODES: &str = "
-    AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ BR
-    BS BT BV BW BY BZ CA CC CD CF CG CH CI CK CL CM CN CO CR CU CV CW CX CY CZ DE DJ DK DM DO DZ
-    EC EE EG EH ER ES ET FI FJ FK FM FO FR GA GB GD GE GF GG GH GI GL GM GN GP GQ GR GS GT GU GW
-    GY HK HM HN HR HT HU ID IE IL IM IN IO IQ IR IS IT JE JM JO JP KE KG KH KI KM KN KP KR KW KY
-    KZ LA LB LC LI LK LR LS LT LU LV LY MA MC MD ME MF MG MH MK ML MM MN MO MP MQ MR MS MT MU MV
-    MW MX MY MZ NA NC NE NF NG NI NL NO NP NR NU NZ OM PA PE PF PG PH PK PL PM PN PR PS PT PW PY
-    QA RE RO RS RU RW SA SB SC SD SE SG SH SI SJ SK SL SM SN SO SR SS ST SV SX SY SZ TC TD TF TG
-    TH TJ TK TL TM TN TO TR TT TV TW TZ UA UG UM US UY UZ VA VC VE VG VI VN VU WF WS XK YE YT ZA
-    ZM ZW";
 
 /// Answer to `GET /v1/reservations/{id}/invoices`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -128,6 +117,9 @@ pub struct InvoiceSeller {
     /// Zone of the dates of issue and payment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<VenueZone>,
+    /// Code of its country in ISO 3166-1. Only a seller who issues electronic invoices names it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub country: Option<String>,
 }
 
 /// Concert and tier as they were when the order got its invoice.
@@ -243,22 +235,6 @@ fn check_vat_id(vat_id: &str) -> Result<(), InvalidField> {
         return Err(InvalidField::new("vat_id", format!("may have at most {most} characters")));
     }
     check_line("vat_id", vat_id)
-}
-
-/// Also reads the two codes in which the European Union differs from ISO 3166-1.
-pub(crate) fn country_code(typed: &str) -> String {
-    match clean_line(typed).to_ascii_uppercase().as_str() {
-        "UK" => "GB".to_owned(),
-        "EL" => "GR".to_owned(),
-        code => code.to_owned(),
-    }
-}
-
-pub(crate) fn check_country(country: &str) -> Result<(), InvalidField> {
-    if country.is_empty() || COUNTRY_CODES.split_whitespace().any(|code| code == country) {
-        return Ok(());
-    }
-    Err(InvalidField::new("country", "must be a code of ISO 3166-1, such as DE or GB"))
 }
 
 #[cfg(test)]

@@ -26,6 +26,8 @@ pub mod diagnosis;
 pub mod door;
 pub mod draw;
 mod draw_definition;
+#[doc(hidden)]
+pub mod e_invoice;
 pub(crate) mod exported_state;
 mod free_seats;
 mod gate;

@@ -37,6 +37,7 @@ pub(super) fn read_line(
     let Json(invoice): Json<Invoice> = row.try_get("document").map_err(unreadable)?;
     let buyer = invoice.buyer.as_ref();
     Ok(ExportedInvoice {
+        has_xml: invoice.check_xml().is_ok(),
         name: buyer.map(|buyer| buyer.name.clone()),
         address: buyer.map(|buyer| buyer.address.replace('\n', ", ")),
         vat_id: buyer.map(|buyer| buyer.vat_id.clone()).filter(|id| !id.is_empty()),

@@ -263,13 +263,17 @@ fn write_correction(
     if vat_exemption.is_empty() && vat_rate == valid.vat_rate {
         vat_exemption.clone_from(&valid.vat_exemption);
     }
-    let new = Invoice {
+    let mut new = Invoice {
         seller: terms.seller.clone(),
         buyer: changes.corrected_buyer(valid.buyer.as_ref())?,
         vat_rate,
         vat_exemption,
         ..former.clone()
     };
+    // Turning e-invoices on replaces only invoices that gain XML, and turning them off none.
+    if !new.has_buyer_country() || new.seller.country.is_none() {
+        new.seller.country.clone_from(&valid.seller.country);
+    }
     if new == former {
         return Ok(None);
     }

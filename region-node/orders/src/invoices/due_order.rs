@@ -210,6 +210,8 @@ impl DueOrder {
         let invoice = Invoice::valid_among(&self.issued);
         let vat_id = invoice.and_then(|it| it.seller.vat_id.as_ref());
         let vat_id = vat_id.or(terms.seller.vat_id.as_ref()).cloned();
+        // An electronic invoice gets electronic credit notes, also after they were turned off.
+        let country = terms.seller.country.clone().or_else(|| invoice?.seller.country.clone());
         let exemption = invoice.map(|it| it.vat_exemption.clone()).filter(|it| !it.is_empty());
         let document = Invoice {
             number,
@@ -222,7 +224,7 @@ impl DueOrder {
             issued_at,
             order: self.number.to_string(),
             paid_at: self.paid_at,
-            seller: InvoiceSeller { vat_id, ..terms.seller.clone() },
+            seller: InvoiceSeller { vat_id, country, ..terms.seller.clone() },
             buyer: self.buyer.clone(),
             concert: self.concert.clone(),
             currency: self.currency,

@@ -60,8 +60,9 @@ FROM unnest($3::integer[], $4::bigint[], $5::integer[], $6::uuid[], $7::jsonb[])
 /// The seller as invoices name it. `None` without name or address: a document without them would be
 /// invalid. The caller adds the zone.
 pub fn invoice_seller(seller: &Seller) -> Option<InvoiceSeller> {
-    let Seller { name, address, vat_id, .. } = seller.clone();
-    Some(InvoiceSeller { name: name?, address: address?, vat_id, time_zone: None })
+    let Seller { name, address, vat_id, country, e_invoices, .. } = seller.clone();
+    let country = country.filter(|_| e_invoices);
+    Some(InvoiceSeller { name: name?, address: address?, vat_id, time_zone: None, country })
 }
 
 struct Numbering(InvoiceSeller);

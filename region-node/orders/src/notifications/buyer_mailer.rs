@@ -11,7 +11,7 @@ use super::access_mail::MailedCode;
 use super::buyer_mail;
 use super::draw_mail;
 use super::drawing_slots::DrawingSlots;
-use super::invoice_files::{self, PdfAttachment};
+use super::invoice_files::{self, MailAttachment};
 use super::list_mail::WaitingListMail;
 use super::lost_order_mail;
 use super::mail_config::{MailConfig, mails_per_s, read_header};
@@ -173,7 +173,7 @@ impl BuyerMailer {
         notification: &ClaimedNotification,
         to: &str,
         mail: BuyerMail,
-        files: Vec<PdfAttachment>,
+        files: Vec<MailAttachment>,
     ) -> DeliveryResult {
         use NotificationEvent::{ConcertMessage, ListMessage, OwnerMessage};
         let ClaimedNotification { notification_id: id, event, .. } = *notification;
@@ -459,7 +459,7 @@ impl BuyerMailer {
         mail: &mut BuyerMail,
         order: &ReservedOrder,
         state: OrderState,
-    ) -> anyhow::Result<PdfAttachment> {
+    ) -> anyhow::Result<MailAttachment> {
         let concert = self.reads.load_concert(&self.catalog, &order.concert).await?;
         let tickets = order.tickets.iter().map(|ticket| self.tickets.get(*ticket, |_| true));
         let tickets = try_join_all(tickets).await?;
@@ -483,10 +483,10 @@ async fn add_tickets(
     mail: &mut BuyerMail,
     pdf: TicketPdf,
     state: OrderState,
-) -> anyhow::Result<PdfAttachment> {
+) -> anyhow::Result<MailAttachment> {
     let pdf = pdf.translated();
     mail.tickets = MailTicket::list(&pdf);
-    Ok(PdfAttachment { name: "tickets.pdf".into(), content: pdf.render_with(state).await? })
+    Ok(MailAttachment { name: "tickets.pdf".into(), content: pdf.render_with(state).await? })
 }
 
 impl NotificationSender for BuyerMailer {

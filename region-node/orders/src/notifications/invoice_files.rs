@@ -7,17 +7,17 @@ use super::sql::mail_reads::MailReads;
 use super::sql::order::ReservedOrder;
 use crate::invoices::numbering;
 use crate::limits::MAIL_INVOICE_WAIT;
-use documents::invoice_pdf;
 use documents::mail::{BuyerMail, MailLink, MailedConcert};
 use documents::texts::PageLanguage;
+use documents::{invoice_pdf, invoice_xml};
 use jiff::tz::TimeZone;
 use region_api::ReservationId;
 use region_api::wire::{Invoice, InvoiceKind, InvoiceList};
 use store::db::Db;
 use time::OffsetDateTime;
 
-/// A PDF file in a mail.
-pub(super) struct PdfAttachment {
+/// A file in a mail: PDF, unless its name ends in `.xml`.
+pub(super) struct MailAttachment {
     pub(super) name: String,
     pub(super) content: Vec<u8>,
 }
@@ -73,21 +73,25 @@ pub(super) fn write_mail(newest: &Invoice, order: &ReservedOrder, link: &str) ->
     }
 }
 
-/// Renders each document as a file that is named after its number.
+/// Renders each document as files that are named after its number.
 pub(super) async fn render(
     invoices: Vec<Invoice>,
     language: &str,
     shop_zone: &TimeZone,
-) -> Vec<PdfAttachment> {
+) -> Vec<MailAttachment> {
     let language = PageLanguage::or_default(language);
     let mut files = Vec::new();
     for invoice in invoices {
         let name = format!("{}.pdf", invoice.number);
+        let xml = invoice_xml::write(&invoice, language, shop_zone).ok().map(|text| {
+            MailAttachment { name: format!("{}.xml", invoice.number), content: text.into_bytes() }
+        });
         match invoice_pdf::render(invoice, language, shop_zone.clone()).await {
-            Ok(content) => files.push(PdfAttachment { name, content }),
+            Ok(content) => files.push(MailAttachment { name, content }),
             // The error may quote the billing address.
             Err(_) => tracing::warn!(file = %name, "invoices.not_attached"),
         }
+        files.extend(xml);
     }
     files
 }

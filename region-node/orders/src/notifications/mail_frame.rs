@@ -1,12 +1,13 @@
 //! Builds the message for the mail server: headers, plain text, HTML with its pictures, and files.
 
+use documents::invoice_xml::MEDIA_TYPE;
 use documents::mail::{BuyerMail, HtmlMail, MailBrand, MailPicture, MailPoster};
 use lettre::Address;
-use lettre::message::header::{ContentType, HeaderName, HeaderValue};
-use lettre::message::{Attachment, Mailbox, Message, MultiPart, SinglePart};
+use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Body, Mailbox, Message, MultiPart, SinglePart};
 use uuid::Uuid;
 
-use super::invoice_files::PdfAttachment;
+use super::invoice_files::MailAttachment;
 
 /// The parts that all mails of a node share.
 #[derive(Clone)]
@@ -25,7 +26,7 @@ impl MailFrame {
         to: &str,
         mail: &BuyerMail,
         poster: &MailPoster,
-        files: Vec<PdfAttachment>,
+        files: Vec<MailAttachment>,
     ) -> Result<Message, String> {
         let to: Address = to.parse().map_err(|_| "not an address".to_owned())?;
         let (id, seller) = (format!("{id}@{}", self.from.email.domain()), &self.brand.seller);
@@ -65,8 +66,12 @@ impl MailFrame {
         if !files.is_empty() {
             body = MultiPart::mixed().multipart(body);
         }
-        for PdfAttachment { name, content } in files {
-            let kind = content_type("application/pdf")?;
+        for MailAttachment { name, content } in files {
+            let is_xml = name.ends_with(".xml");
+            let kind = content_type(if is_xml { MEDIA_TYPE } else { "application/pdf" })?;
+            // As plain text, a file would have line ends that SMTP forbids (RFC 5321, 2.3.8).
+            let content = Body::new_with_encoding(content, ContentTransferEncoding::Base64);
+            let content = content.map_err(|_| format!("{name} cannot be encoded"))?;
             body = body.singlepart(Attachment::new(name).body(content, kind));
         }
         message.multipart(body).map_err(|error| error.to_string())

@@ -25,7 +25,13 @@ impl FencingSource for NodeWith {
 
 pub(super) fn seller() -> InvoiceSeller {
     let (vat_id, time_zone) = (Some("DE1".into()), "Europe/Berlin".parse().ok());
-    InvoiceSeller { name: "Tide".into(), address: "Quay 1".into(), vat_id, time_zone }
+    InvoiceSeller {
+        name: "Tide".into(),
+        address: "Quay 1".into(),
+        vat_id,
+        time_zone,
+        country: None,
+    }
 }
 
 impl PaymentRegion {

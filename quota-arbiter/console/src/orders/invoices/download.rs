@@ -1,4 +1,4 @@
-//! One document as a PDF file, and a period as a table or as a ZIP with table and PDF files.
+//! One document as a file, and a period as a table or as a ZIP with the table and all files.
 //!
 //! The answer begins only when the file is complete, so a missing region never gives a short file.
 
@@ -53,8 +53,14 @@ impl AsRef<[u8]> for PeriodDownload {
 
 /// `GET /console/invoices/{number}/pdf`
 pub(crate) async fn download_pdf(relay: Relay, path: PathSegments) -> Result<Response, Refusal> {
-    let (name, pdf) = fetch_pdf(&relay, path.text(0)).await?;
+    let (name, pdf) = fetch_file(&relay, path.text(0), "pdf").await?;
     Ok(attachment(&name, "application/pdf", pdf))
+}
+
+/// `GET /console/invoices/{number}/xml`
+pub(crate) async fn download_xml(relay: Relay, path: PathSegments) -> Result<Response, Refusal> {
+    let (name, xml) = fetch_file(&relay, path.text(0), "xml").await?;
+    Ok(attachment(&name, "application/xml", xml))
 }
 
 /// `POST /console/invoices`
@@ -89,8 +95,9 @@ async fn make_file(
     let first = relay.ask_all::<ExportPage>(&page_call(period, None).slow()).await.complete()?;
     let all = PeriodDocuments::collect(relay, period, first, EXPORTED_DOCUMENTS_MAX, TOO_LARGE);
     let all = all.await?;
-    let numbers: Vec<String> =
-        all.documents.iter().filter(|it| it.is_original).map(|it| it.line.number.clone()).collect();
+    let originals = || all.documents.iter().filter(|it| it.is_original).map(|it| &it.line);
+    let numbers = Vec::from_iter(originals().map(|it| it.number.clone()));
+    let with_xml = Vec::from_iter(originals().filter(|it| it.has_xml).map(|it| it.number.clone()));
     let file = ExportFile::new(ExportKind::Invoices, dialect, write_offs);
     let table = context.memory.file_thread.run(move || write_table(file, all)).await??;
 
@@ -99,7 +106,9 @@ async fn make_file(
     if form.text("format") != "zip" {
         return Ok(attachment(&format!("{name}.csv"), CSV_TYPE, body(table)));
     }
-    let mut files = fetch_pdfs(relay, &numbers, table.len()).await?;
+    let mut files = fetch_files(relay, &numbers, "pdf", table.len()).await?;
+    let size_bytes = table.len() + files.iter().map(|(_, pdf)| pdf.len()).sum::<usize>();
+    files.extend(fetch_files(relay, &with_xml, "xml", size_bytes).await?);
     files.push((format!("{name}.csv"), table.into()));
     let packed = context.memory.file_thread.run(move || pack(files)).await?;
     let packed = packed.map_err(Refusal::internal)?;
@@ -121,17 +130,19 @@ fn write_table(mut file: ExportFile, mut all: PeriodDocuments) -> Result<Vec<u8>
 }
 
 /// Refuses as soon as the remaining files would not fit, even at the smallest size so far.
-async fn fetch_pdfs(
+async fn fetch_files(
     relay: &Relay,
     numbers: &[String],
+    format: &str,
     mut size_bytes: usize,
 ) -> Result<Vec<(String, Bytes)>, Refusal> {
     let (mut files, mut smallest_bytes) = (Vec::new(), usize::MAX);
     for some in numbers.chunks(PDF_CALLS_MAX) {
-        let calls: Vec<_> = some.iter().map(|number| fetch_pdf(relay, number)).collect();
-        for (name, pdf) in try_join_all(calls).await? {
-            (size_bytes, smallest_bytes) = (size_bytes + pdf.len(), smallest_bytes.min(pdf.len()));
-            files.push((name, pdf));
+        let calls: Vec<_> = some.iter().map(|number| fetch_file(relay, number, format)).collect();
+        for (name, file) in try_join_all(calls).await? {
+            size_bytes += file.len();
+            smallest_bytes = smallest_bytes.min(file.len());
+            files.push((name, file));
         }
         if size_bytes + (numbers.len() - files.len()) * smallest_bytes > EXPORT_FILE_MAX_BYTES {
             return Err(Refusal::new(Code::Conflict, TOO_LARGE));
@@ -141,10 +152,10 @@ async fn fetch_pdfs(
 }
 
 /// Name and content of a document's file.
-async fn fetch_pdf(relay: &Relay, number: &str) -> Result<(String, Bytes), Refusal> {
+async fn fetch_file(relay: &Relay, number: &str, format: &str) -> Result<(String, Bytes), Refusal> {
     let region = issuer_of(number).ok_or_else(|| Refusal::not_found("invoice or credit note"))?;
-    let call = RegionCall::get(format!("/v1/invoices/{number}/pdf")).slow();
-    Ok((format!("{number}.pdf"), relay.ask_bytes(&region, &call).await?))
+    let call = RegionCall::get(format!("/v1/invoices/{number}/{format}")).slow();
+    Ok((format!("{number}.{format}"), relay.ask_bytes(&region, &call).await?))
 }
 
 /// `None` unless the number is safe in the path of a route or a file.

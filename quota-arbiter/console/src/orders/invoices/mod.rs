@@ -4,5 +4,5 @@ mod download;
 mod page;
 mod period;
 
-pub(crate) use download::{download_pdf, download_period};
+pub(crate) use download::{download_pdf, download_period, download_xml};
 pub(crate) use page::show_period;

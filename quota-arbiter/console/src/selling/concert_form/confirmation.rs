@@ -4,6 +4,7 @@
 use jiff::tz::TimeZone;
 use region_api::{
     InvalidField, Timestamp,
+    shop::ShopKey,
     venue_zone::venue_time,
     wire::{ConcertDefinition, messages::MailedChange},
 };
@@ -11,7 +12,7 @@ use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
 use super::{form::ConcertForm, values::form_settings};
-use crate::parts::mail_notice::MailNotice;
+use crate::{context::ConsoleContext, parts::mail_notice::MailNotice};
 
 /// The question on the page.
 pub(super) struct SaveQuestion {
@@ -44,18 +45,32 @@ pub(super) fn warnings(form: &ConcertForm, new: &ConcertDefinition, now: Timesta
         found.push(InvalidField::new("picture_url", message));
     }
 
-    let text = |InvalidField { field, message }: InvalidField| {
-        let label = form_settings().find(|it| it.name == field).map(|it| it.label);
-        let label = label.or(match field.as_str() {
-            "personal_codes" => Some("Personal codes"),
-            "admits_from" => Some("Admits from"),
-            "stops" => Some("Stops"),
-            _ => None,
-        });
-        format!("“{}” {message}.", label.unwrap_or(&field))
-    };
     let gaps = if form.is_publishing() { gaps_before_publishing(new, now) } else { Vec::new() };
-    gaps.into_iter().map(str::to_owned).chain(found.into_iter().map(text)).collect()
+    gaps.into_iter().map(str::to_owned).chain(found.into_iter().map(after_label)).collect()
+}
+
+/// What the invoices of a new tax rate will lack. Needs a node's report on the shop.
+pub(super) fn invoice_warning(
+    context: &ConsoleContext,
+    form: &ConcertForm,
+    new: &ConcertDefinition,
+) -> Option<String> {
+    if !new.changes_invoices(form.is_edit().then_some(&form.base)) {
+        return None;
+    }
+    context.shop_has(ShopKey::VAT_ID)?;
+    new.invoice_warning(|key| context.shop_has(key) == Some(true)).map(after_label)
+}
+
+fn after_label(InvalidField { field, message }: InvalidField) -> String {
+    let label = form_settings().find(|it| it.name == field).map(|it| it.label);
+    let label = label.or(match field.as_str() {
+        "personal_codes" => Some("Personal codes"),
+        "admits_from" => Some("Admits from"),
+        "stops" => Some("Stops"),
+        _ => None,
+    });
+    format!("“{}” {message}.", label.unwrap_or(&field))
 }
 
 /// What every buyer would miss on the concert's page, or what keeps it from selling.

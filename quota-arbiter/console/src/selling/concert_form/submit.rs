@@ -21,7 +21,7 @@ use quota_protocol::ConcertId;
 use region_api::{Code, Timestamp, wire::ConcertDefinition};
 
 use super::{
-    confirmation::{SaveQuestion, digest_of, mailed_change, warnings},
+    confirmation::{SaveQuestion, digest_of, invoice_warning, mailed_change, warnings},
     form::{ConcertForm, FormFacts, FormPurpose, with_whole_hall},
     hall::SeatChoice,
     layout::ConcertFormPage,
@@ -233,7 +233,8 @@ async fn ask_first(
         let notice = MailNotice::ask(&saver.relay, concert, change).await.linked_for(saver.role);
         mails = Some(notice).filter(MailNotice::concerns_anybody);
     }
-    let warnings = warnings(form, typed, saver.now);
+    let mut warnings = warnings(form, typed, saver.now);
+    warnings.extend(invoice_warning(saver.context, form, typed));
     if mails.is_none() && warnings.is_empty() {
         return None;
     }
