@@ -112,7 +112,8 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ExcessAr
 async fn refund(cluster: &ClusterFile, name: &ConcertName, order: &ExcessOrder) -> Result<bool> {
     let reason =
         format!("{} tickets of one {}, of at most {}", order.bought, order.limited, order.most);
-    let body = RefundOrderRequest { entry: order.entry, ticket_numbers: None, reason };
+    let body =
+        RefundOrderRequest { entry: order.entry, ticket_numbers: None, reason, above_limit: None };
     let region = AdminClient::of(cluster.region(Some(&order.region))?)?;
     let path = format!("/v1/concerts/{name}/refund-order");
     let answer: RefundOrderAnswer = region.post(&path, &body).await?;

@@ -79,7 +79,7 @@ pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
         let body = RefundAmountRequest { request_id, entry, ticket_numbers, amount, reason };
         return refund_amount(context, &region, &concert, &body).await;
     }
-    let body = RefundOrderRequest { entry, ticket_numbers, reason };
+    let body = RefundOrderRequest { entry, ticket_numbers, reason, above_limit: None };
     let path = format!("/v1/concerts/{concert}/refund-order");
     let answer: RefundOrderAnswer = region.post(&path, &body).await?;
     if context.json {

@@ -186,3 +186,9 @@ pub(crate) const WATCHED_FINDINGS_VALID: Duration = Duration::from_secs(60);
 /// Difference from a region's clock at which the leader's is a finding. Up to this one, a single
 /// region does not contradict its own clock either.
 pub(crate) const LEADER_CLOCK_OFFSET_MAX_MS: u64 = 10_000;
+
+/// How long one request cancels the orders of a review, for the reason of [`GUEST_IMPORT_TIME`].
+pub(crate) const REVIEW_REFUND_TIME: Duration = GUEST_IMPORT_TIME;
+
+/// Orders that it cancels at once: enough to hide the network, little beside a sale.
+pub(crate) const REVIEW_REFUNDS_AT_ONCE: usize = 4;

@@ -180,11 +180,13 @@ fn team_routes() -> Router<Arc<ConsoleContext>> {
         )
 }
 
-/// The pages of a concert's messages, waiting list and guest list.
+/// The pages of a concert's messages, waiting list, guest list and review.
 fn messages_and_lists() -> Router<Arc<ConsoleContext>> {
     use orders::guest_list_page::{import_guest_list, show_guest_list};
     use orders::list_entries_page::{show_entries, submit_entries};
+    use orders::review_page::{show_review, submit_review};
     Router::new()
+        .route("/console/concerts/{concert}/review", get(show_review).merge(post(submit_review)))
         .route(
             "/console/concerts/{concert}/messages",
             get(messages_page::show_messages).merge(post(messages_page::send_message)),

@@ -43,6 +43,8 @@ pub mod redis_replication;
 pub mod reservation_id;
 #[doc(hidden)]
 pub mod revenue;
+#[doc(hidden)]
+pub mod review;
 pub mod revocation;
 mod scanned_code;
 mod seal;

@@ -79,6 +79,9 @@ pub enum RefundOrigin {
     Buyer,
     /// Staff voided them.
     Seller,
+    /// Staff voided them, because their buyer had more tickets than this limit.
+    #[doc(hidden)]
+    AboveLimit(u16),
     /// The concert was cancelled.
     Cancellation,
     /// The payment was refunded in the provider's dashboard, or lost in a dispute.
@@ -169,7 +172,7 @@ impl OrderState {
     ) -> HtmlText {
         language.say(match self.refund_of(number).map(|refund| refund.origin) {
             Some(RefundOrigin::Buyer) => "ticket-refunded",
-            Some(RefundOrigin::Seller) => "ticket-cancelled",
+            Some(RefundOrigin::Seller | RefundOrigin::AboveLimit(_)) => "ticket-cancelled",
             Some(RefundOrigin::Cancellation) => "concert-cancelled",
             None if ticket.is_given_away() => "ticket-given",
             None if ticket.status == TicketStatus::Used => "ticket-used",
@@ -183,13 +186,16 @@ impl OrderRefund {
     pub fn describe(&self, language: &PageLanguage) -> OrderNotice {
         let cause = match self.origin {
             RefundOrigin::Buyer => "refund-by-buyer",
-            RefundOrigin::Seller => "refund-by-seller",
+            RefundOrigin::Seller | RefundOrigin::AboveLimit(_) => "refund-by-seller",
             RefundOrigin::Cancellation => "concert-cancelled",
             RefundOrigin::Reversal => "refund-by-reversal",
             RefundOrigin::Unknown => "refund-by-unknown",
         };
         let heading = language.fill(cause, [("quantity", self.numbers.len().into())]);
         let mut lines = Vec::from_iter(list_numbers(language, "order-voided", &self.numbers));
+        if let RefundOrigin::AboveLimit(limit) = self.origin {
+            lines.push(language.fill("refund-above-limit", [("max", limit.into())]));
+        }
         if self.price.amount == 0 {
             lines.push(language.fill("refund-of-free", [("count", self.numbers.len().into())]));
         }

@@ -22,6 +22,8 @@ pub mod provider;
 mod retry_after;
 #[doc(hidden)]
 pub mod revenue;
+#[doc(hidden)]
+pub mod review;
 pub mod settlement;
 pub mod statement_list;
 pub mod tickets;

@@ -29,8 +29,12 @@ pub(crate) const BACKLOG_JOBS_AT_ONCE: usize = 4;
 pub(crate) const OPENING_STALLED_AFTER: Duration = Duration::from_secs(5);
 /// Longest pause for a client that asks before its opening, which may move forward: a hold's poll.
 pub(crate) const OPENING_RETRY_MAX: Duration = Duration::from_secs(5);
-/// Payments on a page of the search after a restore: the most that Stripe lists.
+/// Payments on a page of the searches after a restore and for payers: the most that Stripe lists.
 pub(crate) const RESTORE_PAGE_PAYMENTS: u8 = 100;
+/// Difference between the provider's clock and the database's that the search for payers allows.
+pub(crate) const PROVIDER_CLOCK_MARGIN: Duration = Duration::from_secs(600);
+/// Orders on a page of a review: half a megabyte of JSON.
+pub(crate) const REVIEW_PAGE_ORDERS: u16 = 2_000;
 /// Providers forget an idempotency key after 24 hours. An older refund is looked up before it is
 /// requested; an hour is left for clocks and slow requests.
 pub(crate) const IDEMPOTENCY_KEY_LIFE: Duration = Duration::from_secs(23 * 3600);

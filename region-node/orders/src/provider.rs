@@ -132,6 +132,23 @@ pub(crate) struct PayerContact {
     pub(crate) language: &'static PageLanguage,
 }
 
+/// The card or account that made a payment. Not `Debug`, because it has personal data.
+pub(crate) struct ChargedPayer {
+    pub(crate) intent: String,
+    /// The method and the provider's id of the card or account, if the method has one.
+    pub(crate) payer: Option<String>,
+    pub(crate) email: Option<String>,
+}
+
+/// The payers on a page of a list of payment intents.
+pub(crate) struct PayerPage {
+    pub(crate) paid: Vec<ChargedPayer>,
+    /// The intents on the page, paid or not.
+    pub(crate) listed: usize,
+    /// The last of them, if there are older ones.
+    pub(crate) last: Option<String>,
+}
+
 /// A dispute, as the provider reports it now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProviderDispute {

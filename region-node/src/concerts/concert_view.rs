@@ -45,6 +45,7 @@ pub(crate) struct ConcertFacts {
     /// The seller's message to everybody who waits.
     pub(crate) notice: Option<String>,
     pub(crate) terms: TicketTerms,
+    max_per_person: u16,
     pub(crate) has_seats: bool,
     pub(crate) has_seat_choice: bool,
     /// Link that signs in, if the concert needs that and the visitor may not have done it.
@@ -54,6 +55,11 @@ pub(crate) struct ConcertFacts {
 impl ConcertFacts {
     pub(crate) fn new(request: &PageRequest<'_>, concert: &Concert) -> Self {
         Self::of_ticket(request, concert, None)
+    }
+
+    /// The line at a button that pays: a review may cancel the orders above the limit.
+    pub(crate) fn limit_warning(&self, page: &PageFrame<'_>) -> HtmlText {
+        page.language().fill("pay-limit", [("max", self.max_per_person.into())])
     }
 
     /// Like [`Self::new`], with the times and the place of the buyer's tickets, if there are any.
@@ -92,6 +98,7 @@ impl ConcertFacts {
             }),
             notice: concert.notice.clone(),
             terms: TicketTerms::of(request, concert, tier.map(|_| &schedule)),
+            max_per_person: concert.max_per_person,
             has_seats: concert.tiers.iter().any(|tier| tier.seated),
             has_seat_choice: concert.seat_choice.is_some_and(|mode| mode.is_for_buyers()),
             path,

@@ -194,6 +194,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .merge(published_draws())
         .merge(crate::pictures::api::routes())
         .merge(crate::operators::paid_orders::routes())
+        .merge(crate::operators::review::routes())
         .route("/v1/concerts/{concert}/seats", get(seat_choice::api::get_free_seats))
         .merge(seats::routes())
         .merge(settlement::routes())

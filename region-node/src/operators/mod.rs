@@ -12,6 +12,7 @@ pub(crate) mod order_history;
 mod other_seats;
 pub(crate) mod paid_orders;
 pub(crate) mod revenue;
+pub(crate) mod review;
 pub(crate) mod route_roles;
 pub(crate) mod sale_changes;
 pub(crate) mod seats;

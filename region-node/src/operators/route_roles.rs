@@ -52,6 +52,8 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /v1/concerts/{concert}/export", &[Finance]),
     ("POST /v1/concerts/{concert}/refund-order", &[Finance]),
     ("POST /v1/concerts/{concert}/refund-amount", &[Finance]),
+    ("GET /v1/concerts/{concert}/review", &[Finance]),
+    ("POST /v1/concerts/{concert}/review", &[Finance]),
     ("GET /v1/concerts/{concert}/tiers/{tier}/cancellation", &[Finance]),
     ("POST /v1/concerts/{concert}/orders/{number}/correct-invoice", &[Finance]),
     ("GET /v1/invoices", &[Finance]),

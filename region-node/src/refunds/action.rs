@@ -109,6 +109,7 @@ fn explain_refusal(error: ManualRefundError) -> Refusal {
         | ManualRefundError::Disputed(_)
         | ManualRefundError::NeedsFullPrice
         | ManualRefundError::GivenAway(_)
+        | ManualRefundError::UsedOrTransferred
         | ManualRefundError::Settled => Refusal::new(Code::Conflict, error.to_string()),
         ManualRefundError::Db(error)
             if error.is_busy() || matches!(error, DbError::ConcurrentWrite) =>

@@ -64,11 +64,15 @@ pub(crate) async fn refund_order(
     PathParam(concert): PathParam,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let RefundOrderRequest { entry, ticket_numbers, reason } = region_api::body::parse(&body)?;
+    let RefundOrderRequest { entry, ticket_numbers, reason, above_limit } =
+        region_api::body::parse(&body)?;
     let concert_id = load_concert(&app, &concert).await?.concert_id;
     let entry = Entry::from_i64(entry).ok_or_else(|| Refusal::invalid("entry", "is no entry"))?;
     let numbers = ticket_numbers.as_deref();
-    let requester = RefundRequester::Operator { name: &operator, why: &reason, numbers };
+    let requester = match above_limit {
+        Some(above) => RefundRequester::Review { name: &operator, why: &reason, numbers, above },
+        None => RefundRequester::Operator { name: &operator, why: &reason, numbers },
+    };
     let paid_by = box_office::load_paid_by(&app.db, concert_id, entry.to_i64()).await?;
     let refund = refund(&app, concert_id, entry, requester).await?;
     let answer = RefundOrderAnswer {

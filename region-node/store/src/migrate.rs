@@ -85,6 +85,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V40__outside_copies_compatible",
         include_str!("../../../migrations/V40__outside_copies_compatible.sql"),
     ),
+    ("V41__review_compatible", include_str!("../../../migrations/V41__review_compatible.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

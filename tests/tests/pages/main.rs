@@ -15,6 +15,7 @@ mod console;
 mod console_codes;
 mod console_lists;
 mod console_passes;
+mod console_review;
 mod console_seats;
 mod console_shop;
 mod cookie_client;

@@ -256,6 +256,7 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
     Box::pin(super::console_lists::run(&cluster, &mail, &mut browser)).await;
     super::back_office::run(&cluster, &mail, &mut browser).await;
     Box::pin(super::waiting_list::run(&cluster, &mail, &mut phone)).await;
+    Box::pin(super::console_review::run(&cluster, &mut browser)).await;
     cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     let books = cluster.verify().await.unwrap();
     assert!(books.ok, "{:#?}", books.problems);

@@ -40,7 +40,7 @@ async fn a_damaged_ring_changes_nothing_and_a_retired_key_is_refused_without_a_r
 }
 
 /// Runs a command of `ops` that changes the ring, and waits until the node uses the new one.
-async fn change_ring(test_region: &TestRegion, arguments: &[&str]) {
+pub(super) async fn change_ring(test_region: &TestRegion, arguments: &[&str]) {
     run_until_logged(test_region, arguments, "keys.ring_reloaded").await;
 }
 

@@ -44,7 +44,7 @@ pub(super) async fn enter_for(
     buyer
 }
 
-async fn wait_for_status(buyer: &Buyer, status: &str) {
+pub(super) async fn wait_for_status(buyer: &Buyer, status: &str) {
     wait_until(&format!("the entry is {status}"), async || {
         buyer.call("GET", LIST, &Value::Null).await.json()["status"] == status
     })

@@ -73,6 +73,7 @@ mod refunds;
 mod reopened_sales;
 mod repeated_requests;
 mod return_terms;
+mod review;
 mod roles;
 mod saved_cards;
 mod seat_choice;

@@ -120,6 +120,7 @@ async fn the_other_roles_run_their_commands(test_region: &TestRegion) {
         ("finance", &refund),
         ("finance", "refund list"),
         ("finance", "concert excess demo"),
+        ("finance", "concert review demo"),
         ("finance", "concert export demo"),
     ] {
         let (is_done, said) = ops_as(test_region, role, line).await;

@@ -17,6 +17,7 @@ use super::messages::{self, MailedConcert, MessageArgs};
 use super::pass_fields::keep_passes;
 use super::picture_upload::upload_picture;
 use super::revenue::{self, RevenueArgs};
+use super::review::{self, ReviewArgs};
 use super::save::{fetch_concert, fetch_stored_definition, save_concert, wait_until_applied};
 use super::seat_fields;
 use super::show::{fetch_shown_definition, print, print_defined};
@@ -110,6 +111,9 @@ enum ConcertSubcommand {
     /// List orders above a buyer's ticket limit, which can be sold while a region is away, and
     /// refund them
     Excess(ExcessArgs),
+    /// Find the orders of one card or one e-mail address that together are above the limit per
+    /// person, and refund the surplus
+    Review(ReviewArgs),
     /// Write the tickets or the invoices of all regions to standard output, as CSV
     Export(ExportArgs),
     /// Show what buyers have paid and got back, by tier, category, code or day
@@ -255,6 +259,7 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::Message(args) => messages::send(context, &cluster, args).await,
         ConcertSubcommand::Messages(args) => messages::list(context, &cluster, args).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
+        ConcertSubcommand::Review(args) => review::run(context, &cluster, args).await,
         ConcertSubcommand::Revenue(args) => revenue::run(context, &cluster, args).await,
         ConcertSubcommand::WaitingList(args) => waiting_list::run(context, &cluster, args).await,
         ConcertSubcommand::Export(args) => export::run(context, &cluster, args).await,

@@ -30,6 +30,7 @@ mod pass_flags;
 mod pass_tests;
 pub(crate) mod picture_upload;
 mod revenue;
+mod review;
 mod seat_fields;
 #[cfg(test)]
 mod seat_tests;

@@ -221,8 +221,12 @@ impl SentOrderForm<'_> {
         let (relay, order) = (&self.named.relay, &self.order);
         let (numbers, reason) = (self.tickets()?, self.text("reason"));
         if !order.inherited {
-            let request =
-                RefundOrderRequest { entry: order.entry, ticket_numbers: Some(numbers), reason };
+            let request = RefundOrderRequest {
+                entry: order.entry,
+                ticket_numbers: Some(numbers),
+                reason,
+                above_limit: None,
+            };
             let route = format!("/v1/concerts/{}/refund-order", order.concert);
             let call = RegionCall::post(route, &request);
             return Ok(relay.ask::<RefundOrderAnswer>(&self.region, &call).await?.refunded);

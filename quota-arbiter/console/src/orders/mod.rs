@@ -14,6 +14,7 @@ mod list_page;
 mod order_page;
 pub(crate) mod order_search;
 pub(crate) mod other_seats;
+pub(crate) mod review_page;
 pub(crate) mod seat_picker;
 mod till_page;
 mod words;

@@ -17,9 +17,10 @@ use crate::{
 };
 
 /// Each tab's path below the concert, and its name.
-const TABS: [(&str, &str); 12] = [
+const TABS: [(&str, &str); 13] = [
     ("/overview", "Overview"),
     ("/orders", "Orders"),
+    ("/review", "Review"),
     ("/box-office", "Box office"),
     ("/revenue", "Revenue"),
     ("/seats", "Seats"),
@@ -129,6 +130,7 @@ impl ConcertHead {
             "/revenue" => definition.gate.is_none(),
             _ if self.order.archived_at.is_some() => false,
             "/box-office" if definition.draft || self.order.cancelled_at.is_some() => false,
+            "/review" if definition.draft || self.order.cancelled_at.is_some() => false,
             "/waiting-list" => definition.waiting_list_hold_ms.is_some(),
             "/codes" => !definition.personal_codes.is_empty(),
             "/seats" => definition.seat_map.is_some(),

@@ -139,8 +139,8 @@ pub use price_category::{
 pub use products::{Product, Products};
 pub use queue_progress::{ProgressLink, QueueProgress, TierProgress, UndecidedEntries};
 pub use refund::{
-    CancellationAccount, RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest, RefundRequest,
-    RefundTotals,
+    AboveLimit, CancellationAccount, RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest,
+    RefundRequest, RefundTotals,
 };
 pub use reservation::{
     Chance, JoinAnswer, JoinRequest, LastPayment, Reservation, ReservationReason, ReservationStatus,

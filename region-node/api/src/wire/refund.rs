@@ -42,10 +42,28 @@ pub struct RefundOrderRequest {
     pub ticket_numbers: Option<Vec<u16>>,
     /// Reason for the refund. Stored for ever.
     pub reason: String,
+    /// Present if a review cancels the order. The buyer's mail then names the limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub above_limit: Option<AboveLimit>,
+}
+
+/// The limit per person that an order exceeds together with others.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AboveLimit {
+    /// Tickets that a person may have.
+    pub limit: u16,
+    /// Without it, a used or transferred ticket refuses the request.
+    #[serde(default)]
+    pub even_if_used: bool,
 }
 
 impl Checked for RefundOrderRequest {
     fn check(&self) -> Result<(), InvalidField> {
+        let most = limits::PER_PERSON_MAX;
+        if self.above_limit.is_some_and(|it| !(1..=most).contains(&it.limit)) {
+            return Err(InvalidField::new("above_limit.limit", format!("must be 1 to {most}")));
+        }
         check_ticket_numbers(self.ticket_numbers.as_deref())?;
         check_reason(&self.reason)
     }

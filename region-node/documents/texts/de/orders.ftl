@@ -24,6 +24,8 @@ order-restoring-why = Nach einer schweren Störung stellen wir unsere Daten wied
 ## Refunds
 refund-by-buyer = Sie haben { tickets } zurückgegeben
 refund-by-seller = Der Veranstalter hat { tickets } storniert
+refund-above-limit = { opens-limit } Zusammen mit anderen Bestellungen lag diese über der Grenze. Falls das ein Irrtum ist, wenden Sie sich bitte mit Ihrer Bestellnummer an uns.
+pay-limit = { opens-limit } Bestellungen über dieser Grenze können storniert und erstattet werden.
 refund-by-reversal = Ihre Zahlung wurde zurückgebucht
 refund-by-unknown = { $quantity ->
     [one] 1 Ticket wurde

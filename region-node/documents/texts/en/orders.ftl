@@ -24,6 +24,8 @@ order-restoring-why = We are restoring our records after a serious fault. Please
 ## Refunds
 refund-by-buyer = You returned { tickets }
 refund-by-seller = The organiser cancelled { tickets }
+refund-above-limit = { opens-limit } Together with other orders, this one was above that limit. If this is a mistake, please contact us with your order number.
+pay-limit = { opens-limit } Orders above this limit may be cancelled and refunded.
 refund-by-reversal = Your payment was reversed
 refund-by-unknown = { $quantity ->
     [one] 1 ticket was taken back

@@ -24,6 +24,8 @@ order-restoring-why = Estamos restaurando nuestros datos tras una avería grave.
 ## Refunds
 refund-by-buyer = Ha devuelto { tickets }
 refund-by-seller = El organizador ha anulado { tickets }
+refund-above-limit = { opens-limit } Junto con otros pedidos, este superaba ese límite. Si se trata de un error, póngase en contacto con nosotros e indique su número de pedido.
+pay-limit = { opens-limit } Los pedidos que superen este límite pueden anularse y reembolsarse.
 refund-by-reversal = Su pago se ha revertido
 refund-by-unknown = { $quantity ->
     [one] Se ha anulado 1 entrada

@@ -30,6 +30,8 @@ order-restoring-why = Nous restaurons nos données après une panne grave. Veuil
 ## Refunds
 refund-by-buyer = Vous avez rendu { tickets }
 refund-by-seller = L’organisateur a annulé { tickets }
+refund-above-limit = { opens-limit } Avec d’autres commandes, celle-ci dépassait cette limite. S’il s’agit d’une erreur, contactez-nous en indiquant votre numéro de commande.
+pay-limit = { opens-limit } Les commandes qui dépassent cette limite peuvent être annulées et remboursées.
 refund-by-reversal = Votre paiement a été annulé
 refund-by-unknown = { $quantity ->
     [one] { $quantity } billet a été repris

@@ -21,6 +21,8 @@ order-restoring-why = 重大な障害のため、記録を復旧しています�
 ## Refunds
 refund-by-buyer = { tickets }を払い戻しました
 refund-by-seller = 主催者が{ tickets }を取り消しました
+refund-above-limit = { opens-limit }このご注文は、ほかのご注文と合わせて上限を超えていました。お心当たりがない場合は、注文番号を添えてお問い合わせください。
+pay-limit = { opens-limit }上限を超えるご注文は、取り消して返金する場合があります。
 refund-by-reversal = お支払いが取り消されました
 refund-by-unknown = チケット{ $quantity }枚が取り消されました
 refund-with-money = { $cause }。{ $price }を返金します

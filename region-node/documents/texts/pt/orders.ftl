@@ -24,6 +24,8 @@ order-restoring-why = Estamos restaurando nossos registros após uma falha grave
 ## Refunds
 refund-by-buyer = Você devolveu { tickets }
 refund-by-seller = O organizador cancelou { tickets }
+refund-above-limit = { opens-limit } Somado a outros pedidos, este ultrapassou o limite. Se for um engano, fale conosco e informe o número do pedido.
+pay-limit = { opens-limit } Pedidos acima desse limite podem ser cancelados e reembolsados.
 refund-by-reversal = Seu pagamento foi estornado
 refund-by-unknown = { $quantity ->
     [one] { $quantity } ingresso foi cancelado

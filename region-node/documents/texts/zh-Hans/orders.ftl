@@ -21,6 +21,8 @@ order-restoring-why = 发生严重故障后，我们正在恢复记录。请稍�
 ## Refunds
 refund-by-buyer = 您已退 { tickets }
 refund-by-seller = 主办方已取消 { tickets }
+refund-above-limit = { opens-limit }此订单与其他订单合计超出了限额。如有误，请联系我们并提供订单号。
+pay-limit = { opens-limit }超出限额的订单可能会被取消并退款。
 refund-by-reversal = 您的付款已撤销
 refund-by-unknown = { tickets }已收回
 refund-with-money = { $cause }，退款金额 { $price }

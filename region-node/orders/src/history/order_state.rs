@@ -22,6 +22,7 @@ statements! {
     ] returns TicketStateRow {
         number: i16, line: Option<Json<OrderLine>>, is_void: bool, is_given: bool,
         refund_id: Option<Uuid>, reason: Option<String>, is_owed: bool, has_failed: bool,
+        refunded_above: Option<i16>,
         /// The money of the refund, once it was compared with the provider.
         net_amount: Option<i64>,
         amount: i64, quantity: i16, currency: String, is_of_box_office: bool,
@@ -33,7 +34,7 @@ statements! {
         cancelled: Option<Json<CancelledTitles>>,
     } = "
 SELECT t.number, r.lines -> (t.number - 1) AS line, t.status = 'void' AS is_void,
-       (t.owner_hash <> r.user_hash) IS TRUE AS is_given, t.refund_id,
+       (t.owner_hash <> r.user_hash) IS TRUE AS is_given, t.refund_id, r.refunded_above,
        coalesce(t.refund_reason, f.reason, r.reason) AS reason, f.amount IS NOT NULL AS is_owed,
        (f.status = 'failed' AND f.done_at IS NULL) IS TRUE AS has_failed,
        coalesce(f.paid_otherwise + f.sent_amount + f.open_amount,
@@ -109,6 +110,10 @@ impl TicketStateRow {
         match self.reason.as_deref() {
             Some("buyer") => RefundOrigin::Buyer,
             Some("operator" | "day_cancelled") => RefundOrigin::Seller,
+            Some("above_limit") => match self.refunded_above {
+                Some(limit) => RefundOrigin::AboveLimit(limit.unsigned_abs()),
+                None => RefundOrigin::Seller,
+            },
             Some("concert_cancelled") => RefundOrigin::Cancellation,
             Some("payment_reversed") => RefundOrigin::Reversal,
             _ => RefundOrigin::Unknown,

@@ -47,7 +47,7 @@ DELETE FROM list_mail_limit WHERE subject = $1";
 }
 
 /// The same text for the spellings that large providers deliver to one mailbox.
-fn mailbox(email: &str) -> String {
+pub(crate) fn mailbox(email: &str) -> String {
     let (name, domain) = email.rsplit_once('@').unwrap_or_default();
     let name = name.split('+').next().unwrap_or_default().replace('.', "");
     format!("{name}@{domain}").to_lowercase()

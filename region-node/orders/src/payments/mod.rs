@@ -19,6 +19,7 @@ mod context;
 mod event_store;
 mod expiry;
 mod follow_ups;
+mod payer_search;
 pub mod refunds;
 mod restore_search;
 mod sales_speed;

@@ -7,7 +7,7 @@ use super::event_store::EventStore;
 use super::refunds::{cancellation, reconcile, sender};
 use super::sales_speed::SalesSpeed;
 use super::sql::{AttachOutcome, PayableLookup, PaymentToAttach, RecheckSchedule};
-use super::{batch_sale, cards, expiry, restore_search, start, webhook};
+use super::{batch_sale, cards, expiry, payer_search, restore_search, start, webhook};
 use crate::provider::ProviderPayment;
 use crate::provider::provider_event::{PaymentMetadata, ProviderEvent};
 use crate::provider::stripe::StripeClient;
@@ -55,7 +55,7 @@ pub struct PaymentsConfig {
     /// When to check cancelled payments again. The first check finds money that was in transit at
     /// the cancellation, the last one finds overnight bank transfers.
     pub rechecks: RecheckSchedule,
-    /// Keys that hash saved cards. Without them, no card can be saved.
+    /// Keys that hash saved cards and payers. Without them, neither is stored.
     pub keys: Option<Reloaded<NodeKeys>>,
 }
 
@@ -187,6 +187,7 @@ impl PaymentService {
             sender::export_metrics(self, &shutdown),
             expiry::run(self, &backlog, &shutdown),
             restore_search::run(self, &shutdown),
+            payer_search::run(self, &shutdown),
             cancellation::run(self, &shutdown),
             cards::jobs::run(self, &shutdown),
             sender::run(self, &shutdown)

@@ -60,7 +60,7 @@ SELECT json_build_object(
                 WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY t.number),
             'payments', ARRAY(
                 SELECT json_build_object('intent', intent, 'amount', amount, 'currency', currency,
-                    'status', status, 'created_at', created_at)
+                    'status', status, 'created_at', created_at, 'payer', payer, 'mailbox', mailbox)
                 FROM payment p WHERE p.concert_id = r.concert_id AND p.entry = r.entry))
         FROM concert c CROSS JOIN unnest($1::uuid[]) u (user_hash)
         CROSS JOIN LATERAL (

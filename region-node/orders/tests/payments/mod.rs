@@ -16,6 +16,7 @@ mod overload;
 mod ownership;
 mod paid_order;
 mod passes;
+mod payers;
 mod payment_region;
 mod prices;
 mod provider_limits;

@@ -73,6 +73,9 @@ work_kinds! {
         (SELECT true FROM draw_card WHERE customer IS NOT NULL ORDER BY draw, check_after LIMIT 1)";
     /// The search for the payments that a restored database lacks.
     RestoreSearch = "SELECT true FROM restore_search WHERE try_after <= soon";
+    /// The search for the payers of a concert.
+    PayerSearch = "SELECT true FROM (SELECT * FROM payer_search ORDER BY begun_at LIMIT 1) oldest
+        WHERE try_after <= soon";
     /// Cancelled concerts that still have orders.
     Cancellations = "SELECT true FROM concert WHERE voiding_due_at <= soon ORDER BY voiding_due_at";
     /// Concerts whose buyers do not all know of a new date or venue.

@@ -11,6 +11,7 @@ pub mod events;
 mod methods;
 pub(crate) mod objects;
 mod opening;
+mod payers;
 mod payments;
 pub(crate) mod saved_cards;
 pub mod signature;

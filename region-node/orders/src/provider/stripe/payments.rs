@@ -8,6 +8,7 @@ use documents::texts::PageLanguage;
 use futures::future::BoxFuture;
 use region_api::payment_provider::is_payment_page;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::ops::RangeInclusive;
 
@@ -15,9 +16,9 @@ use std::ops::RangeInclusive;
 const PAYMENTS_PER_PAGE: u8 = 40;
 
 #[derive(Deserialize)]
-struct IntentListResponse {
-    data: Vec<IntentResponse>,
-    has_more: bool,
+pub(super) struct IntentListResponse<T> {
+    pub(super) data: Vec<T>,
+    pub(super) has_more: bool,
 }
 
 impl StripeClient {
@@ -82,9 +83,21 @@ impl StripeClient {
         opened_s: RangeInclusive<i64>,
         after: Option<&str>,
     ) -> Result<PaymentPage, ProviderError> {
+        let list = self.list_intents::<IntentResponse>(most, opened_s, after).await?;
+        let payments = list.data.into_iter().map(ProviderPayment::try_from);
+        Ok(PaymentPage { payments: payments.collect::<Result<_, _>>()?, more: list.has_more })
+    }
+
+    /// Lists payment intents with their charges.
+    pub(super) async fn list_intents<T: DeserializeOwned>(
+        &self,
+        most: u8,
+        opened_s: RangeInclusive<i64>,
+        after: Option<&str>,
+    ) -> Result<IntentListResponse<T>, ProviderError> {
         // Otherwise the searches after a restore or a write-off would never end.
         if self.is_absent() {
-            return Ok(PaymentPage { payments: Vec::new(), more: false });
+            return Ok(IntentListResponse { data: Vec::new(), has_more: false });
         }
         let (from, until) = (opened_s.start().to_string(), opened_s.end().to_string());
         let most = most.to_string();
@@ -96,9 +109,7 @@ impl StripeClient {
         ];
         query.extend(after.map(|id| ("starting_after", id)));
         let request = self.client.get(self.url(&["payment_intents"])?).query(&query);
-        let IntentListResponse { data, has_more } = self.send(request).await?;
-        let payments = data.into_iter().map(ProviderPayment::try_from);
-        Ok(PaymentPage { payments: payments.collect::<Result<_, _>>()?, more: has_more })
+        self.send(request).await
     }
 
     /// Cancels a payment: cancels its intent or expires its checkout session. Refused if it is

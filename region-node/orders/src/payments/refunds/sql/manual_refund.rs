@@ -7,10 +7,17 @@ use super::ticket_refunds::{
     OrdersToRefund, RefundCause, TicketRefund, lock_tickets, notify_refunds, refund_locked_tickets,
 };
 use crate::payments::sql::settle::LOCK_RESERVATION;
+use region_api::wire::AboveLimit;
 use serde_json::json;
 use store::concerts::concert_lock::{self, FencingSource};
-use store::db::{Db, DbError, query, query_opt, to_u64};
+use store::db::statements::statements;
+use store::db::{Db, DbError, execute, query, query_opt, to_i16, to_u64};
 use uuid::Uuid;
+
+statements! {
+    STORE_LIMIT finds ["reservation_pkey(concert_id, entry)"] = "
+UPDATE reservation SET refunded_above = $3 WHERE concert_id = $1 AND entry = $2";
+}
 
 /// The requester of a refund, and the tickets of the order to refund.
 #[derive(Debug, Clone, Copy)]
@@ -24,6 +31,9 @@ pub enum RefundRequester<'a> {
         /// Positions of the tickets in the order; `None`: all.
         numbers: Option<&'a [u16]>,
     },
+    /// An operator who cancels an order that is above the limit per person.
+    #[doc(hidden)]
+    Review { name: &'a str, why: &'a str, numbers: Option<&'a [u16]>, above: AboveLimit },
     /// May return only valid tickets that nobody else has.
     Buyer {
         /// Ids of the tickets.
@@ -49,6 +59,10 @@ pub enum ManualRefundError {
     /// Only an operator can refund it.
     #[error("ticket {0} was transferred to somebody else and cannot be returned")]
     GivenAway(Uuid),
+    /// The operator did not know that at the review.
+    #[doc(hidden)]
+    #[error("a ticket of the order has been used or transferred; review the orders again")]
+    UsedOrTransferred,
     /// The books are final.
     #[error("the concert is settled, so its tickets cannot be refunded here any more")]
     Settled,
@@ -104,6 +118,13 @@ pub async fn refund_order(
     let mut order = RefundableOrder { tickets, chosen: Vec::new() };
     match requester {
         RefundRequester::Operator { numbers, .. } => order.choose_for_operator(numbers)?,
+        RefundRequester::Review { numbers, above, .. } => {
+            order.choose_for_operator(numbers)?;
+            if !above.even_if_used && order.has_chosen_used_or_transferred() {
+                return Err(ManualRefundError::UsedOrTransferred);
+            }
+            execute(&tx, STORE_LIMIT.sql, &[&concert_id, &entry, &to_i16(above.limit)]).await?;
+        }
         RefundRequester::Buyer { tickets } => order.choose_for_buyer(tickets)?,
     }
     let tickets = order.chosen;
@@ -113,6 +134,7 @@ pub async fn refund_order(
 
     let cause = match requester {
         RefundRequester::Operator { .. } => RefundCause::Operator,
+        RefundRequester::Review { .. } => RefundCause::AboveLimit,
         RefundRequester::Buyer { .. } => RefundCause::Buyer,
     };
     let (entries, refund_ids) = (&[entry], &[Uuid::now_v7()]);
@@ -120,7 +142,9 @@ pub async fn refund_order(
     let refunds = refund_locked_tickets(&tx, locked.commit_seq, &order).await?;
     notify_refunds(&tx, db, concert_id, &refunds).await?;
 
-    if let RefundRequester::Operator { name, why, .. } = requester {
+    if let RefundRequester::Operator { name, why, .. } | RefundRequester::Review { name, why, .. } =
+        requester
+    {
         let amount = match sold.get::<_, Option<&str>>("intent") {
             Some(intent) => load_stored_balance(&tx, intent, sold.get("amount"))
                 .await?

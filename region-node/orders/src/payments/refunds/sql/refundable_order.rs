@@ -67,6 +67,15 @@ impl RefundableOrder {
         Ok(())
     }
 
+    /// Whether a chosen ticket that is not void was used at the door, or has a new owner.
+    pub(super) fn has_chosen_used_or_transferred(&self) -> bool {
+        let mut chosen = self.tickets.iter().filter(|it| self.chosen.contains(&ticket_id(it)));
+        chosen.any(|ticket| match ticket.get::<_, &str>("status") {
+            "valid" => ticket.get("has_exited") || ticket.get("is_given_away"),
+            status => status == "used",
+        })
+    }
+
     /// Chooses all remaining tickets among `asked`, or none.
     pub(super) fn choose_for_buyer(&mut self, asked: &[Uuid]) -> Result<(), ManualRefundError> {
         let named: Vec<&Row> =

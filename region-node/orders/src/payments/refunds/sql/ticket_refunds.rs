@@ -118,6 +118,8 @@ pub(crate) enum RefundCause {
     /// A newer copy of the database had taken them back, according to a refund at the provider.
     Restored,
     Operator,
+    /// An operator, after a review of the orders.
+    AboveLimit,
     Buyer,
     ConcertCancelled,
     DayCancelled,
@@ -130,6 +132,7 @@ impl RefundCause {
             Self::PaymentReversed => None,
             Self::Restored => Some("restored"),
             Self::Operator => Some("operator"),
+            Self::AboveLimit => Some("above_limit"),
             Self::Buyer => Some("buyer"),
             Self::ConcertCancelled => Some(ReservationReason::ConcertCancelled.as_str()),
             Self::DayCancelled => Some(ReservationReason::DayCancelled.as_str()),

@@ -1,0 +1,74 @@
+//! Lists the cards and accounts that paid. See
+//! <https://docs.stripe.com/api/charges/object#charge_object-payment_method_details>.
+
+use super::client::StripeClient;
+use crate::limits::RESTORE_PAGE_PAYMENTS;
+use crate::provider::{ChargedPayer, PayerPage, ProviderError};
+use serde::Deserialize;
+use serde_json::Value;
+use std::ops::RangeInclusive;
+
+/// The fields that identify a card or an account. PayPal has the second, and BLIK the third.
+const PAYER_FIELDS: [&str; 3] = ["fingerprint", "payer_id", "buyer_id"];
+
+#[derive(Deserialize)]
+struct ChargedIntent {
+    id: String,
+    status: String,
+    #[serde(default)]
+    latest_charge: Value,
+}
+
+impl StripeClient {
+    /// Like [`Self::list_payments`], for the payers.
+    pub(crate) async fn list_payers(
+        &self,
+        opened_s: RangeInclusive<i64>,
+        after: Option<&str>,
+    ) -> Result<PayerPage, ProviderError> {
+        let list = self.list_intents::<ChargedIntent>(RESTORE_PAGE_PAYMENTS, opened_s, after);
+        let list = list.await?;
+        let paid = list.data.iter().filter(|intent| intent.status == "succeeded");
+        Ok(PayerPage {
+            paid: paid.map(|intent| read_payer(&intent.id, &intent.latest_charge)).collect(),
+            listed: list.data.len(),
+            last: list.data.last().filter(|_| list.has_more).map(|intent| intent.id.clone()),
+        })
+    }
+}
+
+fn read_payer(intent: &str, charge: &Value) -> ChargedPayer {
+    let details = &charge["payment_method_details"];
+    let method = details["type"].as_str().unwrap_or_default();
+    let mut ids = PAYER_FIELDS.iter().filter_map(|field| details[method][field].as_str());
+    let email = charge["billing_details"]["email"].as_str().or(charge["receipt_email"].as_str());
+    ChargedPayer {
+        intent: intent.to_owned(),
+        payer: ids.find(|id| !id.is_empty()).map(|id| format!("{method} {id}")),
+        email: email.map(str::to_owned),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn each_method_names_its_payer_in_a_field_of_its_own() {
+        for (method, details, payer) in [
+            ("card", json!({"fingerprint": "F", "last4": "4242"}), Some("card F")),
+            ("alipay", json!({"buyer_id": "B", "fingerprint": "F"}), Some("alipay F")),
+            ("paypal", json!({"payer_id": "P", "transaction_id": "T"}), Some("paypal P")),
+            ("blik", json!({"buyer_id": "B"}), Some("blik B")),
+            ("card", json!({"fingerprint": null, "last4": "0000"}), None),
+            ("swish", json!({"fingerprint": ""}), None),
+            ("link", json!({"country": "DE"}), None),
+            ("ideal", json!(7), None),
+        ] {
+            let charge = json!({"payment_method_details": {"type": method, method: details}});
+            assert_eq!(read_payer("pi_1", &charge).payer.as_deref(), payer, "{charge}");
+        }
+        assert_eq!(read_payer("pi_1", &json!("ch_1")).payer, None);
+    }
+}
