@@ -28,7 +28,7 @@ use crate::pages::frame::PageRequest;
 use crate::reservation::receipt_view::{PaidOrder, render_receipt};
 use crate::reservation::reservation_view::{ReservationFacts, WishedTier, render_reservation};
 use crate::reservation::visit_view::VisitStep;
-use crate::tickets::ticket_view::{TicketOrder, render_tickets};
+use crate::tickets::ticket_view::{TicketAccess, TicketOrder, render_tickets};
 
 fn reservation(status: ReservationStatus) -> Reservation {
     let is_queued = status == ReservationStatus::Queued;

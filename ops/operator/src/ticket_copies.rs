@@ -13,6 +13,7 @@ use cluster::secrets::read_master_keys;
 use quota_protocol::RegionId;
 use quota_protocol::command::CountedSales;
 use region_api::limits::TICKETS_PER_IMPORT_MAX;
+use region_api::order_link::OrderKey;
 use region_api::wire::ticket_copies::{
     CopiedSales, CopyRefundAnswer, CopyRefundRequest, TicketImportAnswer, TicketImportRequest,
 };
@@ -60,6 +61,9 @@ pub(crate) struct RefundCopyArgs {
 struct ExportedTicket {
     #[serde(flatten)]
     ticket: SoldTicket,
+    /// The reservation id and the address in the buyer's mails.
+    #[serde(default)]
+    link_of: Option<(String, String)>,
     /// With `tier_no`, for a reservation whose id was not stored.
     #[serde(default)]
     arrival_ms: u64,
@@ -211,7 +215,7 @@ fn read_export(file: &Path, rings: &BTreeMap<RegionName, KeyRing>) -> Result<Vec
 
 /// Signs an exported ticket as its region would.
 fn sign_line(line: &str, rings: &BTreeMap<RegionName, KeyRing>) -> Result<SoldTicket> {
-    let ExportedTicket { mut ticket, arrival_ms, tier_no } = serde_json::from_str(line)?;
+    let ExportedTicket { mut ticket, link_of, arrival_ms, tier_no } = serde_json::from_str(line)?;
     let ring = rings.get(&ticket.region).context("the master keys lack its region")?;
     let code = TicketCode {
         region: ticket.region.clone(),
@@ -225,6 +229,8 @@ fn sign_line(line: &str, rings: &BTreeMap<RegionName, KeyRing>) -> Result<SoldTi
             .into_bytes(),
     };
     ticket.code = code.sign(ring.private_key(KeyPurpose::Ticket));
+    let key = link_of.and_then(|(signed_id, email)| OrderKey::new(ring, &signed_id, &email));
+    ticket.link_digest = key.map(OrderKey::digest).or(ticket.link_digest);
 
     if ticket.reservation.is_empty() {
         let id = ReservationId {

@@ -57,6 +57,10 @@ pub struct NodeVitals {
     pub shop_keys: Option<Vec<String>>,
     /// Whether it has a mail server. Earlier releases do not report this.
     pub sends_mails: bool,
+    /// The pace of its mails, if its configuration limits that.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mails_per_s: Option<f64>,
     /// Parts that do not work.
     pub faults: Vec<RegionFault>,
     /// Unsafe settings of PostgreSQL and Redis.

@@ -1,12 +1,16 @@
 //! Order links: `/r/{reservation}?key={key}` in mails shows one order without a session.
 //!
 //! The key is an HMAC of the reservation id and the buyer's address, so nothing is stored. It stops
-//! working when the address is changed or deleted. Only the order's region can check it.
+//! working when the address is changed or deleted. Only the order's region can compute it, so the
+//! copies of its tickets carry its digest.
 
-use crate::keys::{KeyPurpose, KeyRing};
+use crate::keys::{ConcertHasher, KeyPurpose, KeyRing};
 use crate::reservation_id::ReservationId;
 use crate::seal::{self, SealKind, TAG_BYTES};
+use crate::wire::SoldTicket;
+use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
+use uuid::Uuid;
 
 /// The secret in an order link. Has no `Debug`, so that no log can contain it.
 #[derive(Clone, Copy)]
@@ -17,6 +21,20 @@ impl OrderKey {
     /// equally long. `None` if that was retired.
     pub fn new(ring: &KeyRing, signed_id: &str, email: &str) -> Option<Self> {
         Self::for_link("order", ring, signed_id, email)
+    }
+
+    /// The key in `/tickets/{ticket}?key={key}`, the link for a ticket's new owner. Every region
+    /// can compute it, and the next transfer ends it. `None` if the ticket was never transferred.
+    pub fn of_owner(hasher: &ConcertHasher<'_>, ticket: &SoldTicket) -> Option<Self> {
+        // An identity has no spaces, so no buyer can have this text hashed.
+        let message = format!("owner link 1 {} {}", ticket.ticket_id, ticket.holder_hash?);
+        Some(Self(hasher.identity(&ticket.concert, &message).0))
+    }
+
+    /// The first half of the key's SHA-256. It recognises the key, but opens nothing.
+    pub fn digest(self) -> Uuid {
+        let hash = Sha256::digest(self.0);
+        Uuid::from_bytes(std::array::from_fn(|index| hash[index]))
     }
 
     /// The key of one kind of link says nothing about that of another.
@@ -76,6 +94,7 @@ mod tests {
         let mut ring = KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32], [6; 32]]).unwrap();
         let key = OrderKey::new(&ring, ID, "ann@example.org").unwrap();
         assert_eq!(key.to_parameter(), "key=3bd5ff48a196517c092b92af45cf2085");
+        assert_eq!(key.digest().simple().to_string(), "acbfc81ccecc5103dcfb9f666d8eb531");
         ring.rotate(KeyPurpose::Reservation, &[7; 32], true).unwrap();
         let opens = |id: &str, email| key.matches(OrderKey::new(&ring, id, email).unwrap());
         assert!(opens(ID, "Ann@example.org"));

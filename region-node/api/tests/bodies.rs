@@ -273,6 +273,7 @@ fn golden_payment_and_ticket() {
         reservation: "EQ".into(),
         status: TicketStatus::Valid,
         code: "FQ".into(),
+        code_from: None,
         transfer: None,
         seat: None,
     };

@@ -182,6 +182,7 @@ mod tests {
             reservation: "abc".into(),
             status,
             code: code.into(),
+            code_from: None,
             transfer: None,
             seat: None,
         }

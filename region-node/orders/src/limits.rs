@@ -7,6 +7,8 @@ use std::time::Duration;
 pub const TICKET_COPY_INTERVAL: Duration = Duration::from_secs(1);
 /// Tickets in one message between regions: a megabyte of JSON.
 pub const TICKET_COPIES_PER_MESSAGE: usize = 2_000;
+/// Tickets whose links are asked for at once: 39 bytes each, so most of a body.
+pub(crate) const LINK_DIGESTS_PER_MESSAGE: i64 = 350;
 /// Longest time from a hold until its money arrives: the provider closes payment pages after a day.
 pub const PAYMENT_LIFE: Duration = Duration::from_secs(26 * 3600);
 /// Payments in one check of expired holds. While webhooks are late, these checks make all sales, so

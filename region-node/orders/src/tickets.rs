@@ -12,6 +12,8 @@ mod door_reports;
 mod guests;
 pub mod inherited_tickets;
 mod legacy;
+#[doc(hidden)]
+pub mod order_links;
 pub mod sql;
 pub mod ticket_copier;
 mod ticket_seats;
@@ -59,6 +61,10 @@ pub enum TicketError {
     /// The ticket belongs to another user (403).
     #[error("not the owner of this ticket")]
     NotOwner,
+    /// The ticket gets its code only at this time (409).
+    #[doc(hidden)]
+    #[error("the ticket has no code until {0}")]
+    CodeWithheld(Timestamp),
     /// The database query failed (503 or 500).
     #[error(transparent)]
     Db(#[from] DbError),
@@ -173,10 +179,12 @@ impl TicketService {
         let most = limits::TICKET_COPIES_PER_MESSAGE;
         let changes = ticket_copies::changes(&self.db, copied, most).await?;
         let mut tickets = Vec::with_capacity(changes.tickets.len());
-        for row in changes.tickets {
+        // Read after the tickets, so that no former link opens a code that has replaced another.
+        let ids = Vec::from_iter(changes.tickets.iter().map(|row| row.ticket));
+        for (row, digest) in changes.tickets.into_iter().zip(self.link_digests(&ids).await?) {
             let ticket = row.ticket;
             match self.to_sold_ticket(row) {
-                Ok(sold) => tickets.push(sold),
+                Ok(sold) => tickets.push(SoldTicket { link_digest: Some(digest), ..sold }),
                 Err(error) => tickets::note_unreadable(ticket, &error),
             }
             // Thousands of signatures must not delay the other requests of this thread.
@@ -206,7 +214,7 @@ impl TicketService {
         ticket: Uuid,
         is_owner: impl Fn(UserHash) -> bool,
     ) -> Result<String, TicketError> {
-        draw_qr_code(&self.get(ticket, is_owner).await?.code)
+        draw_ticket(&self.get(ticket, is_owner).await?)
     }
 
     /// Public keys of ticket codes and of [`Self::sign_list`], by region.
@@ -413,6 +421,7 @@ impl TicketService {
                 Some(text) => text.clone(),
                 None => self.sign_reservation(&row, &concert)?,
             },
+            link_digest: None,
             amount: row.amount,
             line: row.line,
             currency: Currency::new(&row.currency).map_err(|error| corrupt(&error))?,
@@ -446,6 +455,17 @@ impl TicketService {
             identity: row.identity,
         };
         Ok(id.sign(&self.keys.load()))
+    }
+}
+
+/// Draws the code of a ticket in SVG, if the ticket has one for this viewer.
+#[doc(hidden)]
+pub fn draw_ticket(ticket: &Ticket) -> Result<String, TicketError> {
+    match ticket.code_from {
+        Some(at) => Err(TicketError::CodeWithheld(at)),
+        None if ticket.is_given_away() => Err(TicketError::NotOwner),
+        None if ticket.code.is_empty() => Err(TicketError::NotFound),
+        None => draw_qr_code(&ticket.code),
     }
 }
 
@@ -503,6 +523,7 @@ impl From<TicketError> for Refusal {
             TicketError::NotOwner => {
                 Self::new(Code::Forbidden, "this ticket belongs to another user")
             }
+            TicketError::CodeWithheld(_) => Self::new(Code::Conflict, error.to_string()),
             TicketError::Db(error) => error.into(),
             TicketError::Catalog(error) => error.into(),
             TicketError::Qr(_) => Self::internal(error),

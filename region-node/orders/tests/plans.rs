@@ -78,6 +78,7 @@ const LARGE_TABLES: &[&str] = &[
     "invoice_recipient",
     "notification",
     "message_recipient",
+    "codes_mail_due",
     "ticket_copy",
     "card_charge",
     "draw_entry",

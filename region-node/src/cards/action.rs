@@ -31,6 +31,7 @@ pub(super) async fn save_card(
         return Err(Refusal::new(Code::Conflict, "this entry has ended, so it needs no card"));
     }
 
+    crate::contact::action::require_address(app, owned).await?;
     let highest = cards::load_terms(&app.db, entry).await?.highest_charge;
     let amount = options.shown_amount.map_or(highest.amount, |shown| shown.min(highest.amount));
     let request = CardPageRequest {

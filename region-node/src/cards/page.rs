@@ -2,12 +2,14 @@
 
 use super::action::{self, CardPageOptions};
 use crate::app::AppState;
+use crate::contact::action::lacks_address;
+use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::payment::page::return_url;
 use crate::requests::handler_helpers::PathParam;
 use crate::reservation::card_view::find_card_entry;
 use crate::reservation::home::FoundReservation;
-use crate::reservation::page::{IfLost, answer_form, back, find_to_change};
+use crate::reservation::page::{IfLost, answer_form, back, find_to_change, show_draft};
 use crate::sessions::visitor::PageVisitor;
 use axum::extract::State;
 use axum::response::Response;
@@ -31,6 +33,10 @@ pub(crate) async fn save_card(
         // A card counts for all entries of its user, and a one-time code for only one of them.
         if !visitor.is_buyer(&app, &owned.id) {
             return Err(Refusal::new(Code::Forbidden, "only the buyer can save a card"));
+        }
+        if lacks_address(&app, &owned).await? {
+            let draft = ContactDraft::default().asking_for_address();
+            return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
         }
         let options = CardPageOptions {
             return_urls: own_return_urls(&app, &parts, &text)?,

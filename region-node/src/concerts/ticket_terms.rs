@@ -14,6 +14,8 @@ pub(crate) struct TicketTerms {
     before: Vec<HtmlText>,
     /// The end of returns, and the terms from then on.
     after: Option<(Timestamp, Vec<HtmlText>)>,
+    /// Says that the codes come later, until this time.
+    late_codes: Option<(Timestamp, HtmlText)>,
 }
 
 impl TicketTerms {
@@ -23,11 +25,12 @@ impl TicketTerms {
         concert: &Concert,
         ticket: Option<&TicketSchedule>,
     ) -> Self {
+        let late_codes = announce_late_codes(request, concert, ticket);
         let has_terms = concert.transferable
             || concert.refundable_if_wanted
             || concert.refundable_until.is_some();
         if !has_terms || concert.state == ConcertState::Cancelled {
-            return Self::default();
+            return Self { late_codes, ..Self::default() };
         }
 
         let language = request.language();
@@ -58,9 +61,15 @@ impl TicketTerms {
         let transfer = say_if(concert.transferable, "ticket-terms-transfer");
         let ended = |at| [Some(with_time("ticket-terms-return-ended", at)), transfer.clone()];
         Self {
+            late_codes,
             after: end.map(|at| (at, ended(at).into_iter().flatten().collect())),
             before: [Some(returns), condition, transfer].into_iter().flatten().collect(),
         }
+    }
+
+    /// The sentence about late codes at the time of a page.
+    pub(crate) fn late_codes(&self, page: &PageFrame<'_>) -> Option<&HtmlText> {
+        self.late_codes.as_ref().filter(|(until, _)| page.now < *until).map(|(_, text)| text)
     }
 
     /// The sentences at the time of a page.
@@ -70,4 +79,19 @@ impl TicketTerms {
             _ => Some(self.before.as_slice()).filter(|lines| !lines.is_empty()),
         }
     }
+}
+
+fn announce_late_codes(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    ticket: Option<&TicketSchedule>,
+) -> Option<(Timestamp, HtmlText)> {
+    let before_ms = concert.codes_before_ms.filter(|_| concert.state != ConcertState::Cancelled)?;
+    if ticket.is_none() && concert.has_own_times() {
+        return Some((Timestamp::MAX, request.language().say("late-codes-own")));
+    }
+    let schedule = ticket.cloned().unwrap_or_else(|| concert.schedule());
+    let at = schedule.code_from(Some(before_ms), concert.as_of.ms())?;
+    let time = request.venue_clock(concert).sale_moment("day-and-time", at);
+    Some((at, request.language().fill("late-codes-when", [("time", time.into())])))
 }

@@ -5,6 +5,7 @@ use crate::reservation::home::OwnedReservation;
 use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;
 use orders::notifications::sql::contact::{self, GivenContact};
+use orders::notifications::sql::order_links::load_address;
 use region_api::wire::Contact;
 use region_api::{Code, ReservationId};
 
@@ -38,6 +39,30 @@ pub(crate) async fn give_contact(
         return Ok(());
     }
     Err(Refusal::new(Code::Conflict, "name and address were changed too often"))
+}
+
+/// Whether the reservation still needs the address to which the link to its late codes goes.
+pub(crate) async fn lacks_address(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+) -> Result<bool, Refusal> {
+    if app.mailer.is_none() || view.parts().concert.definition.codes_before_ms.is_none() {
+        return Ok(false);
+    }
+    let address = Box::pin(load_address(&app.db, view.concert_id(), id)).await?;
+    Ok(address.is_none_or(|address| address.is_empty()))
+}
+
+/// Refuses a payment or a card while [`lacks_address`].
+pub(crate) async fn require_address(
+    app: &AppState,
+    owned: &OwnedReservation,
+) -> Result<(), Refusal> {
+    let detail = "the codes come later, so give an e-mail address with `contact` first";
+    match lacks_address(app, owned).await? {
+        true => Err(Refusal::new(Code::Conflict, detail)),
+        false => Ok(()),
+    }
 }
 
 /// Keeps the contact of a buyer who has given up the place `former` for the reservation `new`.

@@ -104,6 +104,7 @@ pub(super) fn peer_router(app: Arc<AppState>) -> Router {
         .route("/v1/tickets/inherited", post(ticket_copies::get_inherited_tickets))
         .route("/v1/tickets/changes", post(ticket_changes::get_ticket_changes))
         .route("/v1/tickets/invoices", post(ticket_changes::get_new_invoices))
+        .route("/v1/tickets/links", post(ticket_changes::get_link_digests))
         .route("/v1/tickets/admitted", post(ticket_changes::record_admitted_codes))
         .route("/v1/tickets/undone", post(ticket_changes::record_undone_check_ins))
         .method_not_allowed_fallback(unknown_method)

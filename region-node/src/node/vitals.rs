@@ -240,6 +240,7 @@ impl<'a> VitalsTask<'a> {
             lacks_vat_id: app.seller().vat_id.is_none(),
             shop_keys: Some(app.shop.keys()),
             sends_mails: app.mailer.is_some(),
+            mails_per_s: app.config.mail.as_ref().and_then(|mail| mail.mails_per_s()),
             node: self.node.clone(),
             faults: faults.iter().filter(|(_, is_so)| *is_so).map(|(fault, _)| *fault).collect(),
             settings: app.services.setting_findings(),

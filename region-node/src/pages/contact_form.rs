@@ -34,6 +34,11 @@ impl ContactDraft {
         !self.is_empty() || self.billing.as_ref().is_some_and(|it| it.address().is_some())
     }
 
+    /// The same, with the request for the address that late codes need.
+    pub(crate) fn asking_for_address(self) -> Self {
+        Self { problem: Some("late-codes-address"), ..self }
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.name.trim().is_empty() && self.email.trim().is_empty()
     }

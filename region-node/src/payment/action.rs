@@ -15,7 +15,7 @@ use region_api::{RegionName, unpack_products};
 /// refuses a hold that costs anything else.
 pub(crate) async fn open_payment(
     app: &AppState,
-    OwnedReservation { id, view }: &OwnedReservation,
+    owned @ OwnedReservation { id, view }: &OwnedReservation,
     text: &str,
     return_urls: Option<&ReturnUrls>,
     language: Option<&str>,
@@ -35,6 +35,7 @@ pub(crate) async fn open_payment(
         }
     }
 
+    crate::contact::action::require_address(app, owned).await?;
     let concert_id = view.concert_id();
     let started =
         app.payments.open(concert_id, id.entry, text, return_urls, language, shown_amount).await?;

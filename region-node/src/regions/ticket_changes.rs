@@ -12,6 +12,7 @@ use orders::tickets::sql::{door_events, invoice_copies};
 use region_api::Code;
 use region_api::wire::admitted_codes::AdmittedCodes;
 use region_api::wire::invoice_copies::SeriesPosition;
+use region_api::wire::ticket_copies::LinkDigestsRequest;
 use region_api::wire::undo_check::UndoneCheckIns;
 use region_api::wire::{TicketChangesAnswer, TicketChangesRequest};
 use std::sync::Arc;
@@ -66,6 +67,17 @@ pub(crate) async fn get_new_invoices(
     authorize_backup(&app, &parts)?;
     let copied: SeriesPosition = region_api::body::parse(&body)?;
     Ok(json_response(StatusCode::OK, &invoice_copies::load_own(&app.db, &copied).await?))
+}
+
+/// `POST /v1/tickets/links`: completes the backup region's copies from before an upgrade.
+pub(crate) async fn get_link_digests(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    authorize_backup(&app, &parts)?;
+    let LinkDigestsRequest { tickets } = region_api::body::parse(&body)?;
+    Ok(json_response(StatusCode::OK, &app.tickets.link_digests(&tickets).await?))
 }
 
 /// `POST /v1/tickets/admitted`: checks the codes that the backup region has admitted.

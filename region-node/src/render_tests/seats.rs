@@ -71,6 +71,7 @@ fn a_refunded_ticket_keeps_its_name_but_is_neither_marked_nor_listed() {
         reservation: "abc".into(),
         status,
         code: "CODE".into(),
+        code_from: None,
         transfer: None,
     };
     let order = TicketOrder {
@@ -85,6 +86,7 @@ fn a_refunded_ticket_keeps_its_name_but_is_neither_marked_nor_listed() {
         guest: None,
         sold_at: now(),
         mail: None,
+        access: TicketAccess::Changeable,
     };
     let html = english(|request| render_tickets(request, &order, now()).unwrap());
     assert!(html.contains("Seat 2<") && html.contains("Seat 3<"), "{html}");

@@ -18,6 +18,7 @@ fn tickets_have_codes_as_long_as_they_are_valid_and_show_the_price_that_was_paid
         reservation: "abc".into(),
         status,
         code: "CODE".into(),
+        code_from: None,
         transfer: None,
         seat: None,
     };
@@ -33,6 +34,7 @@ fn tickets_have_codes_as_long_as_they_are_valid_and_show_the_price_that_was_paid
         guest: Some("Zoë".into()),
         sold_at: now(),
         mail: None,
+        access: TicketAccess::Changeable,
     };
     let both = order(&[TicketStatus::Valid, TicketStatus::Used]);
     let render = |request: &PageRequest<'_>| {
@@ -65,6 +67,7 @@ pub(super) fn family_order<'a>(concert: &'a Concert, letters: &str) -> TicketOrd
             reservation: "abc".into(),
             status: if letter.is_uppercase() { TicketStatus::Valid } else { TicketStatus::Used },
             code: "CODE".into(),
+            code_from: None,
             transfer: None,
             seat: None,
         }
@@ -81,6 +84,7 @@ pub(super) fn family_order<'a>(concert: &'a Concert, letters: &str) -> TicketOrd
         guest: None,
         sold_at: now(),
         mail: None,
+        access: TicketAccess::Changeable,
     }
 }
 

@@ -2,6 +2,7 @@
 
 use common::http::Refusal;
 use orders::tickets::sql::ticket_copies;
+use region_api::order_link::OrderKey;
 use region_api::wire::{Reservation, ReservationStatus, SoldTicket, TicketStatus};
 use region_api::{Money, ReservationId, Timestamp, UserHash};
 
@@ -16,14 +17,7 @@ impl CopiedReservation {
     /// Finds a reservation by its id. `None` if it was not sold, or if this region does not answer
     /// for its region.
     pub(crate) async fn find(app: &AppState, id: &ReservationId) -> Result<Option<Self>, Refusal> {
-        if !app.backups.answers_for(&id.region, Timestamp::from_ms(id.arrival_ms)) {
-            return Ok(None);
-        }
-        let Some(_permit) = app.backups.permit_copy_read().await else {
-            let detail = format!("too many buyers of the lost region {} ask at once", id.region);
-            return Err(Refusal::unavailable(detail, "no permit to read copied tickets"));
-        };
-        let all = Self::of_buyer(app, &[id.user]).await?;
+        let all = Self::of_same_buyer(app, id).await?;
         // After a new start on an empty database, a region gives entries again.
         let is_same = |text: &str| {
             ReservationId::parse_unverified(text).is_ok_and(|known| {
@@ -32,6 +26,27 @@ impl CopiedReservation {
             })
         };
         Ok(all.into_iter().find(|Self(tickets)| is_same(&tickets[0].reservation)))
+    }
+
+    /// Like [`Self::find`], for the key of an order link. The key alone proves which order it is.
+    pub(super) async fn find_by_key(
+        app: &AppState,
+        id: &ReservationId,
+        key: OrderKey,
+    ) -> Result<Option<Self>, Refusal> {
+        let (all, digest) = (Self::of_same_buyer(app, id).await?, Some(key.digest()));
+        Ok(all.into_iter().find(|Self(tickets)| tickets.iter().all(|it| it.link_digest == digest)))
+    }
+
+    async fn of_same_buyer(app: &AppState, id: &ReservationId) -> Result<Vec<Self>, Refusal> {
+        if !app.backups.answers_for(&id.region, Timestamp::from_ms(id.arrival_ms)) {
+            return Ok(Vec::new());
+        }
+        let Some(_permit) = app.backups.permit_copy_read().await else {
+            let detail = format!("too many buyers of the lost region {} ask at once", id.region);
+            return Err(Refusal::unavailable(detail, "no permit to read copied tickets"));
+        };
+        Self::of_buyer(app, &[id.user]).await
     }
 
     /// All sold reservations of a buyer in lost regions. `users`: the buyer's hashes.

@@ -2,35 +2,36 @@
 //!
 //! The key begins no session, and opens only this page and the proof of a draw. Opening a link
 //! changes nothing, so mail programs may load it in advance. Changes need a one-time code.
+//!
+//! While the order's region is lost, its backup region shows the tickets, without any change.
 
 use super::reservation_view::reservation_row;
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
 use documents::order_state::OrderNotice;
-use documents::wallet::TicketFormat;
 use futures::future::try_join_all;
 use http::StatusCode;
 use http::request::Parts;
 use orders::history::order_state;
 use orders::order_access::ContactKey;
+use orders::tickets::order_links;
 use region_api::order_link::{OrderKey, find_reservation_id};
-use region_api::wire::{Reservation, ReservationStatus};
+use region_api::wire::{Reservation, ReservationStatus, SoldTicket};
 use region_api::{Code, ReservationId, Timestamp};
+use uuid::Uuid;
 
+use super::copied_reservations::CopiedReservation;
 use super::home::{self, FoundReservation, OwnedReservation};
 use super::reservation_lookup;
 use crate::app::AppState;
 use crate::concerts::concert_view::ListRow;
 use crate::concerts::lookup;
-use crate::pages::frame::{
-    PageFrame, PageRequest, key_in, private_page, query_value, redirect, render,
-};
-use crate::pages::order_page::order_page;
+use crate::pages::frame::{PageFrame, PageRequest, key_in, private_page, redirect, render};
 use crate::sessions::order_rights;
 use crate::sessions::visitor::PageVisitor;
-use crate::tickets::page::{render_order, ticket_file};
-use crate::tickets::ticket_view::has_refunded_part;
+use crate::tickets::page::show_linked_tickets;
+use crate::tickets::ticket_view::TicketAccess;
 
 /// An order without tickets to show.
 #[derive(askama::Template)]
@@ -67,13 +68,49 @@ pub(super) async fn answer_link(
         return redirect(&link.unwrap_or_else(|| page.link(&path))).map(Some);
     };
 
-    match find_with_key(app, parts, id, &signed_id, key, Bytes::new()).await? {
-        Some(FoundReservation::Here(owned)) => {
+    match find_with_key(app, parts, id.clone(), &signed_id, key, Bytes::new()).await {
+        Ok(Some(FoundReservation::Here(owned))) => {
             Box::pin(show_order(app, parts, &owned, signed_id, key)).await.map(Some)
         }
-        Some(FoundReservation::Answered(answer)) => Ok(Some(answer)),
-        None => Ok(None),
+        Ok(Some(FoundReservation::Answered(answer))) => Ok(Some(answer)),
+        Ok(None) => Ok(None),
+        Err(refusal) => Box::pin(show_by_digest(app, parts, &id, key, refusal)).await.map(Some),
     }
+}
+
+/// Shows the tickets of an order whose address is out of reach: its region is away or written off,
+/// or has restored it from copies. Returns `refusal` if the key opens no such order.
+async fn show_by_digest(
+    app: &AppState,
+    parts: &Parts,
+    id: &ReservationId,
+    key: OrderKey,
+    refusal: Refusal,
+) -> Result<Response, Refusal> {
+    let is_own = id.region == app.config.region && !home::is_written_off(app, id);
+    let tickets = match refusal.code() {
+        Code::Forbidden if is_own => {
+            load_tickets(app, &order_links::find_restored(&app.db, id, key).await?).await?
+        }
+        Code::Forbidden | Code::Unavailable if !is_own => {
+            CopiedReservation::find_by_key(app, id, key).await?.map_or_else(Vec::new, |it| it.0)
+        }
+        _ => return Err(refusal),
+    };
+    if !tickets.is_empty() {
+        let request = PageRequest::of(app, parts).for_order_link();
+        return show_linked_tickets(app, parts, &request, tickets, TicketAccess::ReadOnly).await;
+    }
+
+    // After a write-off, the search for a lost order leads to the heir.
+    if refusal.code() == Code::Unavailable
+        && let Some(backup) = app.backups.backup_of(&id.region)
+        && let Ok(answer) = app.peers.forward(backup, parts, None, Bytes::new()).await
+        && !answer.status().is_server_error()
+    {
+        return Ok(answer);
+    }
+    Err(refusal)
 }
 
 /// The order that the key in a subpage's address opens. `None` without a key, and for the buyer.
@@ -100,7 +137,7 @@ pub(crate) async fn find_with_key(
     if visitor.as_ref().is_some_and(|visitor| visitor.is_buyer(app, &id)) {
         return Ok(None);
     }
-    // The backup region has the tickets, but not the address that the key depends on.
+    // The address that the key depends on is lost.
     if home::is_written_off(app, &id) {
         return Err(wrong_key());
     }
@@ -159,26 +196,17 @@ async fn show_order(
     Ok(private_page(app, StatusCode::OK, html))
 }
 
-/// Shows all tickets, or the one in the parameter `ticket`: its number, perhaps with a suffix.
+/// Shows the tickets of an order of this region. See [`show_linked_tickets`].
 pub(super) async fn show_tickets(
     app: &AppState,
     parts: &Parts,
     request: &PageRequest<'_>,
     order: &Reservation,
 ) -> Result<Response, Refusal> {
-    let tickets = order.tickets.iter().map(|ticket| app.tickets.find(*ticket, |_| true));
-    let mut tickets = try_join_all(tickets).await?;
-    if let Some(name) = query_value(parts, "ticket") {
-        let (number, format) = TicketFormat::split(&name);
-        tickets.retain(|ticket| number.parse() == Ok(ticket.number));
-        if let Some((ticket, format)) = tickets.first().zip(format) {
-            return ticket_file(app, request, ticket, format).await;
-        }
-    }
-    let mut state = Box::pin(order_state::load_refunds(&app.db, &tickets)).await?;
-    if has_refunded_part(tickets.iter().map(|ticket| &ticket.line)) {
-        state.parts = Box::pin(order_state::load(&app.db, &order.tickets)).await?.parts;
-    }
-    let html = render_order(app, request, &tickets, state).await?;
-    Ok(order_page(app, parts, html, !order.seats.is_empty()))
+    let tickets = load_tickets(app, &order.tickets).await?;
+    show_linked_tickets(app, parts, request, tickets, TicketAccess::Changeable).await
+}
+
+async fn load_tickets(app: &AppState, ids: &[Uuid]) -> Result<Vec<SoldTicket>, Refusal> {
+    Ok(try_join_all(ids.iter().map(|ticket| app.tickets.find(*ticket, |_| true))).await?)
 }

@@ -40,7 +40,7 @@ use crate::sessions::order_rights;
 use crate::sessions::visitor::{PageVisitor, check_same_site};
 use crate::tickets::page::render_sold_tickets;
 use crate::tickets::seat_view::SeatsInHall;
-use crate::tickets::ticket_view::{TicketOrder, has_refunded_part, render_tickets};
+use crate::tickets::ticket_view::{TicketAccess, TicketOrder, has_refunded_part, render_tickets};
 
 /// The answer to a form about a reservation that was lost with its region.
 pub(crate) enum IfLost {
@@ -262,6 +262,7 @@ async fn show(
             quantity: reservation.quantity,
             amount: reservation.amount,
             guest: None,
+            access: TicketAccess::Changeable,
             sold_at: lookup.changed_at().unwrap_or(now),
             mail: match app.mailer.is_some() {
                 true => Box::pin(ticket_mail::load(&app.db, view.concert_id(), id)).await?,

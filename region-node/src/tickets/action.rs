@@ -10,8 +10,8 @@ use common::http::Refusal;
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use http::request::Parts;
+use orders::tickets::draw_ticket;
 use orders::tickets::sql::tickets;
-use orders::tickets::{TicketError, draw_qr_code};
 use region_api::{Code, RegionName, Session, UserHash};
 use uuid::Uuid;
 
@@ -20,7 +20,7 @@ use uuid::Uuid;
 pub(crate) async fn or_elsewhere(
     app: &AppState,
     parts: &Parts,
-    token: &str,
+    token: Option<&str>,
     here: Result<Response, Refusal>,
 ) -> Result<Response, Refusal> {
     let here = match here {
@@ -37,11 +37,13 @@ pub(crate) async fn or_elsewhere(
     if !may_be_elsewhere || caller::is_from_peer(parts) {
         return here;
     }
-    let answers = app.peers.forward_to_all(parts, Some(token), &Bytes::new()).await;
+    let answers = app.peers.forward_to_all(parts, token, &Bytes::new()).await;
     let mut unreachable = Vec::new();
     for (region, answer) in answers {
         match answer.map(|answer| (answer.status(), answer)) {
-            Ok((StatusCode::OK | StatusCode::FORBIDDEN, answer)) => return Ok(answer),
+            Ok((StatusCode::OK | StatusCode::FORBIDDEN | StatusCode::CONFLICT, answer)) => {
+                return Ok(answer);
+            }
             // The answers about a pass for a wallet.
             Ok((
                 StatusCode::SEE_OTHER | StatusCode::GONE | StatusCode::FAILED_DEPENDENCY,
@@ -69,11 +71,8 @@ pub(super) async fn show_ticket(
     let ticket = app.tickets.show(&app.tickets.find_for_holder(number, owner).await?).await?;
     guests::check_concert(&app.keys.load(), token, &ticket.concert)?;
 
-    if as_picture && ticket.is_given_away() {
-        return Err(TicketError::NotOwner.into());
-    }
     if as_picture {
-        let picture = draw_qr_code(&ticket.code)?;
+        let picture = draw_ticket(&ticket)?;
         let headers = [(CONTENT_TYPE, "image/svg+xml")];
         return Ok((headers, picture).into_response());
     }

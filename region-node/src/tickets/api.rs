@@ -24,6 +24,7 @@ use crate::sessions::authentication;
     responses(
         (status = 200, description = "The ticket",
          content((region_api::wire::Ticket = "application/json"), (String = "image/svg+xml"))),
+        (status = 409, description = "conflict"),
     ),
 )]
 pub(crate) async fn get_ticket(
@@ -38,5 +39,5 @@ pub(crate) async fn get_ticket(
     };
     let number: Uuid = number.parse().map_err(|_| Refusal::not_found("ticket"))?;
     let here = show_ticket(&app, &caller.session, caller.token, number, as_picture).await;
-    or_elsewhere(&app, &parts, caller.token, here).await
+    or_elsewhere(&app, &parts, Some(caller.token), here).await
 }

@@ -54,6 +54,16 @@ pub(crate) struct TicketOrder<'a> {
     pub(crate) sold_at: Timestamp,
     /// The mail with the tickets, if the visitor may see its address.
     pub(crate) mail: Option<TicketMail>,
+    pub(crate) access: TicketAccess,
+}
+
+/// What the visitor can do besides showing the tickets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TicketAccess {
+    /// Return them, give them away and read the receipt, perhaps after a one-time code.
+    Changeable,
+    /// Nothing, because no such code can be sent.
+    ReadOnly,
 }
 
 struct TicketMailView<'a> {
@@ -81,6 +91,8 @@ struct TicketCodeImage {
 
 struct TicketView {
     code: Option<TicketCodeImage>,
+    /// Says when the code comes, while it is withheld.
+    code_time: Option<HtmlText>,
     code_label: HtmlText,
     invalid: HtmlText,
     number: HtmlText,
@@ -99,6 +111,12 @@ struct TicketView {
     is_void: bool,
 }
 
+impl TicketView {
+    fn is_valid(&self) -> bool {
+        self.code.is_some() || self.code_time.is_some()
+    }
+}
+
 #[derive(Template)]
 #[template(path = "tickets.html")]
 struct TicketsPage<'a> {
@@ -110,6 +128,9 @@ struct TicketsPage<'a> {
     paid: HtmlText,
     mail: Option<TicketMailView<'a>>,
     has_codes: bool,
+    /// Whether a ticket admits, now or once it has its code.
+    has_valid: bool,
+    has_receipt: bool,
     /// The visitor has the ticket from somebody else, and sees nothing of that order.
     is_received: bool,
     receipt_link: String,
@@ -138,6 +159,10 @@ pub(crate) fn render_tickets(
     let given = unrefunded.0.iter().filter(|ticket| ticket.is_given_away()).count();
     let kept = order.tickets.iter().filter(|ticket| ticket.status != TicketStatus::Void).count();
     let (counted, how_to_use) = count_tickets(language, kept, given);
+    let how_to_use = match order.tickets.iter().find_map(|ticket| ticket.code_from) {
+        Some(at) => name_code_time(request, order.concert, "late-codes-when", at),
+        None => how_to_use,
+    };
     let heading = if is_cancelled {
         language.say("concert-cancelled")
     } else if is_whole_order {
@@ -150,9 +175,10 @@ pub(crate) fn render_tickets(
     let mut tickets: Vec<TicketView> =
         numbered.map(|(it, number)| view(request, order, it, number, is_whole_order)).collect();
     // A phone shows only the first ticket at once.
-    tickets.sort_by_key(|ticket| ticket.code.is_none());
+    tickets.sort_by_key(|ticket| !ticket.is_valid());
 
-    let takes_returns = !is_received && has_returnable(order.concert, &order.tickets, now);
+    let has_receipt = !is_received && order.access == TicketAccess::Changeable;
+    let takes_returns = has_receipt && has_returnable(order.concert, &order.tickets, now);
     let mut lines = order.tickets.iter().filter_map(|ticket| ticket.line.as_ref());
     let has_invoice = lines.any(|line| line.vat_rate.is_some() && line.amount > 0);
     let receipt = format!("/r/{}/receipt", order.reservation);
@@ -167,6 +193,8 @@ pub(crate) fn render_tickets(
         },
         mail: order.mail.as_ref().map(|mail| describe_mail(language, mail)),
         has_codes: !is_cancelled && tickets.iter().any(|ticket| ticket.code.is_some()),
+        has_valid: !is_cancelled && tickets.iter().any(TicketView::is_valid),
+        has_receipt,
         tickets,
         picture: draw_seats(request, order),
         paid: match is_received {
@@ -187,6 +215,17 @@ pub(crate) fn render_tickets(
         refund_obstacle: (takes_returns && !unrefunded.can_return_any())
             .then(|| language.say("refund-keep-one")),
     })
+}
+
+/// Fills the text `id` with the time at which codes appear.
+pub(super) fn name_code_time(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    id: &str,
+    at: Timestamp,
+) -> HtmlText {
+    let time = request.venue_clock(concert).sale_moment("day-and-time", at);
+    request.language().fill(id, [("time", time.into())])
 }
 
 /// Whether a part of a price has gone back. Only the buyer's pages then load the order's state.
@@ -281,9 +320,11 @@ fn view(
     };
 
     let price = order.amount.map(|amount| ticket_price(ticket, amount, order.quantity));
-    let code = (ticket.status == TicketStatus::Valid).then(|| draw_code(&ticket.code));
-    let admits = code.is_some() && order.concert.state != ConcertState::Cancelled;
-    let wallets = request.wallets().into_iter().filter(|_| admits).map(|format| WalletButton {
+    let is_valid = ticket.status == TicketStatus::Valid;
+    let code = (is_valid && ticket.code_from.is_none()).then(|| draw_code(&ticket.code));
+    let admits = is_valid && order.concert.state != ConcertState::Cancelled;
+    let has_pass = admits && code.is_some();
+    let wallets = request.wallets().into_iter().filter(|_| has_pass).map(|format| WalletButton {
         link: own_link(format.suffix()),
         text: language.say(format.text_id()),
     });
@@ -291,6 +332,8 @@ fn view(
     TicketView {
         guest: order.guest.clone(),
         code: code.flatten(),
+        code_time: (ticket.code_from)
+            .map(|at| name_code_time(request, order.concert, "late-codes-ticket", at)),
         code_label: language.fill("ticket-qr", [("number", number.into())]),
         invalid: order.state.explain_invalid(language, ticket, number),
         number: ticket_number(request, order, number),
@@ -303,7 +346,9 @@ fn view(
         other_page_text,
         file: own_link(".pdf"),
         wallets: wallets.collect(),
-        transfer_link: (admits && order.concert.transferable)
+        transfer_link: (admits
+            && order.concert.transferable
+            && order.access == TicketAccess::Changeable)
             .then(|| request.link_to_change(&format!("/tickets/{}/transfer", ticket.ticket))),
         is_void: ticket.status == TicketStatus::Void,
     }

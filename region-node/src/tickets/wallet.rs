@@ -1,4 +1,4 @@
-//! Answers with a ticket's pass for Apple Wallet or Google Wallet.
+//! Answers with a ticket's pass for Apple Wallet or Google Wallet, or says why there is none.
 
 use askama::Template;
 use axum::response::{IntoResponse as _, Redirect, Response};
@@ -10,9 +10,10 @@ use documents::wallet::{PassContent, TicketFormat};
 use http::StatusCode;
 use http::header::{CONTENT_DISPOSITION, CONTENT_TYPE, REFRESH};
 use region_api::wire::ticket::TicketStatus;
-use region_api::wire::{ConcertState, SoldTicket};
-use region_api::{PictureId, PictureSize};
+use region_api::wire::{ConcertState, SoldTicket, Ticket};
+use region_api::{PictureId, PictureSize, Timestamp};
 
+use super::ticket_view::{name_code_time, ticket_link};
 use crate::app::AppState;
 use crate::limits;
 use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
@@ -68,16 +69,39 @@ pub(super) async fn send_pass(
         (StatusCode::FAILED_DEPENDENCY, why)
     };
 
-    let heading = if is_busy { language.say("wallet-busy") } else { language.say("wallet-failed") };
-    let now = order.concert.as_of;
-    let page = PageFrame::new(request, heading, request.brand().name(), "ended", now);
-    let own_page = || super::ticket_view::ticket_link(request, ticket, "");
-    let back = request.order_link().unwrap_or_else(own_page);
-    let mut answer = private_page(app, status, render(&MissingPassPage { page, why, back })?);
+    let heading = if is_busy { "wallet-busy" } else { "wallet-failed" };
+    let html = explain(request, ticket, heading, why, order.concert.as_of)?;
+    let mut answer = private_page(app, status, html);
     if is_busy {
         answer.headers_mut().insert(REFRESH, limits::PASS_RETRY_S.into());
     }
     Ok(answer)
+}
+
+/// `409` in place of the pass or the PDF file of a ticket that gets its code only at the time `at`.
+pub(super) fn refuse_without_code(
+    app: &AppState,
+    request: &PageRequest<'_>,
+    order: &TicketPdf,
+    at: Timestamp,
+) -> Result<Response, Refusal> {
+    let request = &request.about(&order.concert);
+    let why = name_code_time(request, &order.concert, "late-codes-when", at);
+    let html = explain(request, &order.tickets[0], "late-codes-missing", why, order.concert.as_of)?;
+    Ok(private_page(app, StatusCode::CONFLICT, html))
+}
+
+fn explain(
+    request: &PageRequest<'_>,
+    ticket: &Ticket,
+    heading: &str,
+    why: HtmlText,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let heading = request.language().say(heading);
+    let page = PageFrame::new(request, heading, request.brand().name(), "ended", now);
+    let back = request.order_link().unwrap_or_else(|| ticket_link(request, ticket, ""));
+    render(&MissingPassPage { page, why, back })
 }
 
 async fn make_pass(

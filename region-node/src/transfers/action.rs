@@ -108,6 +108,12 @@ pub(super) async fn prepare_acceptance(
     buyer_hash(app, &view, &session.user)
 }
 
+/// Whether a new owner has to give an address, because the ticket gets its code later.
+pub(super) async fn needs_address(app: &AppState, sold: &SoldTicket) -> Result<bool, Refusal> {
+    let view = lookup::find_concert(app, sold.concert.as_str()).await?;
+    Ok(app.mailer.is_some() && view.code_from(sold, app.catalog.now_ms()).is_some())
+}
+
 /// The link to send to the new owner. The key is in its query, which no log contains.
 pub(super) fn accept_url(
     app: &AppState,

@@ -13,7 +13,9 @@ use region_api::wire::transfer::{AcceptTransferRequest, TransferOffer};
 use region_api::{EmailAddress, Session, TransferKey};
 use std::sync::Arc;
 
-use super::action::{FoundTicket, TransferRequest, accept_url, is_user_of, prepare_acceptance};
+use super::action::{
+    FoundTicket, TransferRequest, accept_url, is_user_of, needs_address, prepare_acceptance,
+};
 use crate::app::AppState;
 use crate::requests::handler_helpers::{PathParam, json_response};
 use crate::sessions::authentication;
@@ -133,6 +135,9 @@ pub(crate) async fn accept_ticket(
         let AcceptTransferRequest { key, email } = region_api::body::parse(&body)?;
         let email = email.map(|text| text.parse::<EmailAddress>()).transpose();
         let email = email.map_err(|error| Refusal::invalid("email", error))?;
+        if email.is_none() && needs_address(&app, &ticket.sold).await? {
+            return Err(Refusal::invalid("email", "is needed, because the code comes later"));
+        }
         let language = accepted_language(&parts.headers).to_owned();
         let contact = email.map(|email| OwnerContact { email, language });
         let (key, is_caller) = (TransferKey::parse(&key), is_user_of(&app, session));

@@ -21,7 +21,9 @@ use region_api::wire::{Concert, SoldTicket, Ticket};
 use region_api::{EmailAddress, Timestamp, TransferKey};
 use std::sync::Arc;
 
-use super::action::{FoundTicket, TransferRequest, accept_url, load_rights, prepare_acceptance};
+use super::action::{
+    FoundTicket, TransferRequest, accept_url, load_rights, needs_address, prepare_acceptance,
+};
 use crate::app::AppState;
 use crate::concerts::concert_view::ConcertFacts;
 use crate::concerts::lookup;
@@ -57,6 +59,7 @@ struct TransferPage<'a> {
     /// The owner's page of the ticket.
     back: Option<String>,
     sends_mails: bool,
+    needs_address: bool,
 }
 
 impl TransferPage<'_> {
@@ -110,12 +113,14 @@ async fn show_step(
         TransferStep::Accept(_) => ("accept", "sold"),
         TransferStep::Explain(_) => ("transfer-impossible", "ended"),
     };
+    let needs_address = needs_address(app, sold).await?;
     let html = render(&TransferPage {
         page: PageFrame::new(request, request.language().say(heading), &concert.title, state, now),
         ticket: Some(TicketFacts::new(request, &concert, &view.show_ticket(sold), now)),
         step,
         back,
         sends_mails: app.mailer.is_some(),
+        needs_address,
     })?;
     Ok(page_with_key(app, StatusCode::OK, html))
 }
@@ -144,6 +149,7 @@ fn show_obstacle(
         step: explain(obstacle),
         back: None,
         sends_mails: false,
+        needs_address: false,
     })?;
     Ok(page_with_key(app, status, html))
 }
@@ -332,10 +338,15 @@ pub(crate) async fn accept(
         return Ok(PageVisitor::new_guest(&app).remember(answer));
     };
 
-    answer_visitor(&app, &parts, &visitor, (&id, body), async |ticket| {
+    answer_visitor(&app, &parts, &visitor, (&id, body.clone()), async |ticket| {
         let Ok(email) = email.clone() else {
             return show_link_here(&app, &parts, Some(&visitor), &ticket).await;
         };
+        if email.is_none() && needs_address(&app, &ticket.sold).await? {
+            let mut parts = parts.clone();
+            parts.extensions.insert(ContactDraft::read(&body)?.asking_for_address());
+            return show_link_here(&app, &parts, Some(&visitor), &ticket).await;
+        }
         let language = request.language().tag.clone();
         let contact = email.map(|email| OwnerContact { email, language });
         let (key, session) = (key_in(&parts.uri).map(TransferKey::from), &visitor.session);

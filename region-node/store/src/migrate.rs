@@ -86,6 +86,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         include_str!("../../../migrations/V40__outside_copies_compatible.sql"),
     ),
     ("V41__review_compatible", include_str!("../../../migrations/V41__review_compatible.sql")),
+    (
+        "V42__late_codes_compatible",
+        include_str!("../../../migrations/V42__late_codes_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -35,14 +35,25 @@ pub struct Ticket {
     pub reservation: String,
     /// Whether the ticket admits its holder.
     pub status: TicketStatus,
-    /// Signed text of its QR code.
+    /// Signed text of its QR code. Empty until `code_from`, and if the ticket was given away.
     pub code: String,
+    /// When the ticket gets its code; missing once it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code_from: Option<Timestamp>,
     /// Missing if the ticket was never transferred.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transfer: Option<TicketTransfer>,
 }
 
 impl Ticket {
+    /// Removes the code if it is withheld until a time.
+    #[must_use]
+    pub fn withheld_until(self, at: Option<Timestamp>) -> Self {
+        let Some(at) = at else { return self };
+        let code_from = (self.status == TicketStatus::Valid).then_some(at);
+        Self { code: String::new(), code_from, ..self }
+    }
+
     /// Whether the user who sees it has bought it, and somebody else has it now.
     pub fn is_given_away(&self) -> bool {
         self.transfer == Some(TicketTransfer::Given)

@@ -112,6 +112,10 @@ pub struct SoldTicket {
     pub reservation: String,
     /// Text of the QR code, which only the selling region can sign.
     pub code: String,
+    /// Digest of the key in the order's link; nil if the order has no address. Only copies have
+    /// it, and not those of releases up to 0.1.3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link_digest: Option<Uuid>,
     /// Price of all tickets of the reservation, minor units.
     pub amount: i64,
     /// Its category and price; missing if its order has no lines.
@@ -208,6 +212,7 @@ impl SoldTicket {
             reservation: self.reservation.clone(),
             status,
             code: code.to_owned(),
+            code_from: None,
             transfer,
             concert: self.concert.clone(),
             tier: self.tier.clone(),

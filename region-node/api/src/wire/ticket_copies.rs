@@ -11,6 +11,7 @@ use crate::wire::ticket_changes::{CopyPosition, SoldTicket};
 use common_api::limits::SEAT_NUMBERS;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+use uuid::Uuid;
 
 /// A region's backup region, and the regions whose tickets it copies.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -42,6 +43,21 @@ pub struct InheritedTicketsRequest {
 }
 
 impl Checked for InheritedTicketsRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        Ok(())
+    }
+}
+
+/// Body of `POST /v1/tickets/links`: asks for the `link_digest` of tickets whose copies lack it.
+/// The answer lists the digests in the same order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LinkDigestsRequest {
+    /// Ids of the tickets. The size of a body limits their number.
+    pub tickets: Vec<Uuid>,
+}
+
+impl Checked for LinkDigestsRequest {
     fn check(&self) -> Result<(), InvalidField> {
         Ok(())
     }

@@ -3,7 +3,9 @@
 //! Every page, mail, document and deadline of a ticket takes its times and its place from here. The
 //! concert's own apply only to a ticket without a window or a departure.
 
-use super::{AdmissionWindow, Concert, ConcertDefinition, Product, Products, Train, Trip};
+use super::{
+    AdmissionWindow, Concert, ConcertDefinition, Product, Products, SoldTicket, Train, Trip,
+};
 use crate::{ProductNo, TierName, TierNo, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -96,6 +98,12 @@ impl TicketSchedule {
         matches!(self.own, Some(OwnTimes::Trip { .. }))
     }
 
+    /// When the ticket gets its code, if the concert's `codes_before_ms` still withholds it.
+    pub fn code_from(&self, codes_before_ms: Option<u64>, now_ms: u64) -> Option<Timestamp> {
+        let at_ms = self.doors_open_at.or(self.starts_at)?.ms().saturating_sub(codes_before_ms?);
+        (at_ms > now_ms).then(|| Timestamp::from_ms(at_ms))
+    }
+
     /// From when the ticket cannot be returned. `refundable_until` is the seller's deadline, which
     /// may be after the start of the concert, but never lets a day or a trip begin.
     pub fn returns_end(&self, refundable_until: Option<Timestamp>) -> Option<Timestamp> {
@@ -124,6 +132,14 @@ impl Concert {
         let trip = self.train().trip(name).or_else(|| trip_over(self.train(), takes));
         let timetable = (self.stops.as_slice(), self.stop_times.as_slice());
         self.schedule().with_own(OwnTimes::new(trip, timetable, windows))
+    }
+
+    /// When a ticket of this concert gets its code, if that is after `now_ms`. Those of the box
+    /// office have theirs at once.
+    #[doc(hidden)]
+    pub fn code_from(&self, ticket: &SoldTicket, now_ms: u64) -> Option<Timestamp> {
+        let before_ms = self.codes_before_ms.filter(|_| ticket.paid_by.is_none())?;
+        self.ticket_schedule(ticket.tier.as_str()).code_from(Some(before_ms), now_ms)
     }
 
     /// Whether some tickets have other times than the concert.

@@ -33,6 +33,7 @@ fn list_tickets(statuses: &[TicketStatus]) -> Vec<MailTicket> {
         reservation: "abc".into(),
         status: *status,
         code: code_of(number),
+        code_from: None,
         transfer: None,
         seat: None,
     }));

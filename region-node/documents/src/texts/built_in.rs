@@ -15,7 +15,7 @@ macro_rules! folder {
     ($tag:literal) => {
         folder!($tag: "main" "seller" "prices" "invoices" "codes" "orders" "transfers" "seats"
             "waiting-list" "checkout"
-            "posters" "ticket-box" "tickets" "order-access" "mails" "wallet" "passes")
+            "posters" "ticket-box" "tickets" "order-access" "mails" "wallet" "passes" "late-codes")
     };
     ($tag:literal: $($file:literal)*) => {
         BuiltInTexts {

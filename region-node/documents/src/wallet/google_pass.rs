@@ -105,6 +105,7 @@ mod tests {
             reservation: String::new(),
             status: TicketStatus::Valid,
             code: "ABC".into(),
+            code_from: None,
             transfer: None,
         };
         let order = TicketPdf {

@@ -1,7 +1,8 @@
-//! The names of a concert's seats, from the map in its view. Reads no database.
+//! A concert's tickets as people see them: with the names of their seats, and perhaps without
+//! their codes. Reads no database.
 
 use region_api::wire::{ConcertState, SoldTicket, Ticket};
-use region_api::{SeatRun, TicketSeat};
+use region_api::{SeatRun, TicketSeat, Timestamp};
 
 use super::concert_view::ConcertView;
 
@@ -26,6 +27,19 @@ impl ConcertView {
     pub fn seat_of(&self, sold: &SoldTicket) -> Option<TicketSeat> {
         let seat = SeatRun::new(sold.seat?, 1);
         self.ticket_seats(self.tier_no(&sold.tier)?, seat).pop()
+    }
+
+    /// When a ticket gets its code, if that is still withheld.
+    #[doc(hidden)]
+    pub fn code_from(&self, sold: &SoldTicket, now_ms: u64) -> Option<Timestamp> {
+        self.parts().concert.definition.codes_before_ms?;
+        self.whole_concert(now_ms).code_from(sold, now_ms)
+    }
+
+    /// Like [`Self::show_ticket`], for anybody but staff: without a code that is withheld.
+    #[doc(hidden)]
+    pub fn show_to_holder(&self, sold: &SoldTicket, now_ms: u64) -> Ticket {
+        self.show_ticket(sold).withheld_until(self.code_from(sold, now_ms))
     }
 
     /// Like [`SoldTicket::show`], with the seat. A pass stays valid while it has a further day.

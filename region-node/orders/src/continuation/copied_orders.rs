@@ -12,6 +12,7 @@ use crate::payments::refunds::sql::ticket_refunds::{OrdersToRefund, RefundCause,
 use crate::payments::sql::checkout::REPLACE_SESSION_IDS;
 use crate::payments::sql::sell::{HoldToSell, SUCCEEDED, sell};
 use crate::payments::sql::settle::{LOCK_RESERVATION, STORE_PAYMENT};
+use crate::tickets::order_links;
 use arbiter_api::continuation::RestoredTickets;
 use region_api::wire::{ConcertDefinition, PartRefund, SoldTicket};
 use region_api::{ProductNo, ReservationId, SeatRun, SeatSet, unpack_products};
@@ -158,6 +159,8 @@ pub async fn restore_tickets(
             WHERE concert = $1 AND days_voided_to_entry IS NOT NULL";
         execute(&client, repeat, &[&first.concert.as_str()]).await?;
     }
+    drop(client);
+    order_links::restore(db, copies).await?;
     Ok(result)
 }
 

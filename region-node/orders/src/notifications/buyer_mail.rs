@@ -149,6 +149,11 @@ fn explain(
         {
             (language.say("mail-reseated"), language.say("mail-moved-sold"))
         }
+        (NotificationEvent::CodesReady, ReservationState::Sold)
+            if !order.is_cancelled && !state.kept.is_empty() =>
+        {
+            (language.say("late-codes-ready"), language.say("late-codes-ready-how"))
+        }
         (NotificationEvent::LinkRequested, ReservationState::Sold) => {
             (language.say("mail-found"), language.say("mail-found-why"))
         }

@@ -3,8 +3,10 @@
 //! The texts come from [`super::buyer_mail`]. No name and no answer of a mail server is
 //! logged, because both may contain addresses.
 
+mod late_codes;
 mod mailbox_limit;
 mod messages;
+mod owners;
 
 use super::NotificationSender;
 use super::access_mail::MailedCode;
@@ -18,7 +20,6 @@ use super::mail_config::{MailConfig, mails_per_s, read_header};
 use super::mail_frame::MailFrame;
 use super::mail_posters::MailPosters;
 use super::messages::mail::MessageMail;
-use super::owner_mail;
 use super::payer_contact;
 use super::sender_probe::SenderProbe;
 use super::server_health::MailServerFault;
@@ -32,7 +33,6 @@ use crate::limits::{self, UNCONFIRMED_MAILS_PER_MAILBOX};
 use crate::list_entries::stored::StoredListEntry;
 use crate::prices::discount::apply_join_discounts;
 use crate::provider::stripe::StripeClient;
-use crate::tickets::sql::owner_contacts;
 use crate::tickets::{TicketError, TicketService};
 use common::reloaded::Reloaded;
 use common::secrets::Secret;
@@ -50,8 +50,9 @@ use lettre::message::header::HeaderValue;
 use lettre::transport::smtp::Error as SmtpError;
 use region_api::hold_key::HoldKey;
 use region_api::order_link::OrderKey;
+use region_api::wire::Concert;
 use region_api::wire::diagnosis::SmtpRefusal;
-use region_api::{Entry, Money, ReservationId, Timestamp};
+use region_api::{Entry, ReservationId, Timestamp};
 use std::sync::Arc;
 use std::time::Duration;
 use store::db::{Db, DbError};
@@ -354,40 +355,6 @@ impl BuyerMailer {
         Ok(self.send(notification, &payer.email, mail, Vec::new()).await)
     }
 
-    /// Sends a mail to a person who has accepted a ticket.
-    async fn deliver_to_owner(
-        &self,
-        notification: &ClaimedNotification,
-    ) -> anyhow::Result<DeliveryResult> {
-        let ClaimedNotification { notification_id: id, event, .. } = *notification;
-        let owner = owner_contacts::load(&self.db, id).await?;
-        let Some(owner) = owner else { return Ok(DeliveryResult::Obsolete) };
-        let sold = self.tickets.find(owner.ticket_id, |_| true).await?.without_order();
-        let concert = self.reads.load_concert(&self.catalog, sold.concert.as_str()).await?;
-        let shown = concert.clone().translated(&owner.language);
-        let (shop_url, zone) = (&self.shop_url, &self.time_zone);
-        let mail = owner_mail::write_mail(event, &owner, &sold, &shown, shop_url, zone);
-        let Some(mut mail) = mail else { return Ok(DeliveryResult::Obsolete) };
-
-        let mut files = Vec::new();
-        if mail.has_tickets {
-            let pdf = TicketPdf {
-                language: owner.language.clone(),
-                time_zone: self.time_zone.clone(),
-                concert,
-                seller: self.frame.load().brand.seller.clone(),
-                buyer: None,
-                tickets: vec![self.tickets.show(&sold).await?],
-                amount: Money { amount: sold.amount, currency: sold.currency },
-                first_number: 1,
-                quantity: 1,
-            };
-            self.advise_new_pass(event, &mut mail);
-            files.push(self.drawing.run(add_tickets(&mut mail, pdf, OrderState::default())).await?);
-        }
-        Ok(self.send(notification, &owner.email, mail, files).await)
-    }
-
     /// Adds the tickets and invoices that a mail about an order has, and sends it.
     async fn deliver_with_files(
         &self,
@@ -397,6 +364,18 @@ impl BuyerMailer {
         mut mail: BuyerMail,
     ) -> Result<DeliveryResult, DbError> {
         let event = notification.event;
+        let mut concert = None;
+        if mail.has_tickets || event == NotificationEvent::CodesReady {
+            let loaded = match self.reads.load_concert(&self.catalog, &order.concert).await {
+                Ok(loaded) => loaded,
+                Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
+            };
+            if !self.withhold_codes_of_order(&mut mail, &loaded, order).await? {
+                return Ok(DeliveryResult::Obsolete);
+            }
+            concert = Some(loaded);
+        }
+
         // The files' data is read before any drawing, which takes the mails of a batch apart.
         let (mut files, mut invoices) = (Vec::new(), Vec::new());
         let receipt = || self.link(&order.signed_id, "/receipt", &order.contact.email);
@@ -408,9 +387,9 @@ impl BuyerMailer {
             let Some(loaded) = loaded else { return Ok(DeliveryResult::postponed()) };
             invoices = loaded;
         }
-        if mail.has_tickets {
+        if let Some(concert) = concert.filter(|_| mail.has_tickets) {
             self.advise_new_pass(event, &mut mail);
-            match self.add_order_tickets(&mut mail, order, state).await {
+            match self.add_order_tickets(&mut mail, concert, order, state).await {
                 Ok(file) => files.push(file),
                 Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
             }
@@ -457,12 +436,13 @@ impl BuyerMailer {
     async fn add_order_tickets(
         &self,
         mail: &mut BuyerMail,
+        concert: Concert,
         order: &ReservedOrder,
         state: OrderState,
     ) -> anyhow::Result<MailAttachment> {
-        let concert = self.reads.load_concert(&self.catalog, &order.concert).await?;
-        let tickets = order.tickets.iter().map(|ticket| self.tickets.get(*ticket, |_| true));
-        let tickets = try_join_all(tickets).await?;
+        let sold = order.tickets.iter().map(|ticket| self.tickets.find(*ticket, |_| true));
+        let sold = try_join_all(sold).await?;
+        let tickets = try_join_all(sold.iter().map(|it| self.tickets.show_with_code(it))).await?;
         let pdf = TicketPdf {
             language: order.language.clone(),
             time_zone: self.time_zone.clone(),

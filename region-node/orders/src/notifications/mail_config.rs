@@ -37,6 +37,14 @@ pub struct MailConfig {
     pub broadcast_header: Option<String>,
 }
 
+impl MailConfig {
+    /// The pace of this node, if `smtp_url` limits it.
+    #[doc(hidden)]
+    pub fn mails_per_s(&self) -> Option<f64> {
+        mails_per_s(&self.smtp_url)
+    }
+}
+
 fn default_connections() -> usize {
     limits::DELIVERIES_AT_ONCE
 }

@@ -6,23 +6,26 @@ use documents::order_state::name_cancelled_days;
 use documents::price_texts::product_title;
 use documents::texts::PageLanguage;
 use jiff::tz::TimeZone;
+use region_api::order_link::OrderKey;
 use region_api::wire::{Concert, SoldTicket, TicketStatus};
 use store::notifications::event::NotificationEvent;
 
 use crate::tickets::sql::owner_contacts::OwnerContactRow;
 
-/// `None` if the event is not true any more. A former owner never gets the ticket's new code.
+/// `None` if the event is not true any more. A former owner never gets the ticket's new code,
+/// and not its link, which `key` opens.
 pub(super) fn write_mail(
     event: NotificationEvent,
     owner: &OwnerContactRow,
     ticket: &SoldTicket,
     concert: &Concert,
+    key: Option<OrderKey>,
     shop_url: &str,
     shop_zone: &TimeZone,
 ) -> Option<BuyerMail> {
     use NotificationEvent::{
-        OwnerDayCancelled, OwnerGave, OwnerMessage, OwnerMoved, OwnerReceived, OwnerReseated,
-        OwnerVoided,
+        OwnerCodesReady, OwnerDayCancelled, OwnerGave, OwnerMessage, OwnerMoved, OwnerReceived,
+        OwnerReseated, OwnerVoided,
     };
     let language = PageLanguage::or_default(&owner.language).about(concert);
     let say = |id: &str| language.say(id).to_plain_text();
@@ -40,6 +43,7 @@ pub(super) fn write_mail(
             (say("mail-moved"), say("mail-moved-sold"))
         }
         OwnerReseated if is_valid => (say("mail-reseated"), say("mail-moved-sold")),
+        OwnerCodesReady if is_valid => (say("late-codes-ready"), say("late-codes-ready-how")),
         OwnerGave => (say("mail-given"), say("transfer-given-why")),
         OwnerVoided if owner.is_cancelled => (say("concert-cancelled"), say("mail-received-void")),
         OwnerVoided if owner.is_day_cancelled => (day_cancelled(), say("mail-received-void")),
@@ -59,13 +63,20 @@ pub(super) fn write_mail(
     let clock = VenueClock { language, zone: concert.time_zone.as_ref(), shop_zone };
     let head = MailedConcert::new(concert.concert.as_str(), &concert.title);
     let head = head.on(&concert.ticket_schedule(ticket.tier.as_str()), clock);
-    let link = format!("{shop_url}/concerts/{}", concert.concert);
+    let key = key.filter(|_| is_owner && ticket.status != TicketStatus::Void);
+    let (label, path) = match key {
+        Some(key) => {
+            ("mail-open-ticket", format!("/tickets/{}?{}", ticket.ticket_id, key.to_parameter()))
+        }
+        None => ("mail-open-concert", format!("/concerts/{}", concert.concert)),
+    };
+    let notes = [key.map(|_| "mail-ticket-link"), has_tickets.then_some("mail-received-more")];
     let trip = concert.is_train().then(|| product_title(concert, &ticket.tier));
     Some(BuyerMail {
         details: trip.unwrap_or_default(),
         explanation,
-        button: Some(MailLink::new(language, "mail-open-concert", &link)),
-        notes: Vec::from_iter(has_tickets.then(|| say("mail-received-more"))),
+        button: Some(MailLink::new(language, label, &format!("{shop_url}{path}"))),
+        notes: notes.into_iter().flatten().map(say).collect(),
         has_tickets,
         ..BuyerMail::new(language, heading, head)
     })

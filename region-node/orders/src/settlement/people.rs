@@ -4,6 +4,7 @@
 //! Operators do this rarely, so it reads the whole key of `contact` and asks every concert for the
 //! user, instead of an index that a sale would pay for.
 
+use crate::tickets::order_links::END_LINKS;
 use deadpool_postgres::Transaction;
 use inventory::unopened_payment_time;
 use region_api::EmailAddress;
@@ -195,6 +196,7 @@ pub async fn forget(
     let tx = client.transaction().await?;
     let email = person.email.as_deref().map(EmailAddress::search_text);
     // First, because the contacts lead to them.
+    execute(&tx, END_LINKS.sql, &[&person.users, &email]).await?;
     let contacts = execute(&tx, DELETE_BILLING_ADDRESSES.sql, &[&person.users, &email]).await?
         + execute(&tx, DELETE_CONTACTS.sql, &[&person.users, &email]).await?
         + execute(&tx, DELETE_OWNERS.sql, &[&person.users, &email]).await?

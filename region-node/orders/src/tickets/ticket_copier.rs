@@ -23,7 +23,7 @@ use store::db::{Db, idle_watch};
 use tokio_util::sync::CancellationToken;
 
 use super::sql::{invoice_copies, ticket_copies};
-use super::{door_reports, inherited_tickets};
+use super::{door_reports, inherited_tickets, order_links};
 use crate::limits;
 
 /// The state of copies after a message. The greatest of several counts.
@@ -106,6 +106,9 @@ impl TicketCopier {
         if matches!(progress, Ok(CopyProgress::Complete)) {
             self.backups.set_copy_age(region, Some(began.elapsed()));
             progress = self.copy_invoices().await;
+            if matches!(progress, Ok(CopyProgress::Complete)) {
+                progress = order_links::complete_copies(&self.db, &self.copied).await;
+            }
         } else if matches!(state, CopierState::Unassigned) {
             // A restart must not make old copies look new.
             let age = ticket_copies::time_since_change(&self.db, region).await;

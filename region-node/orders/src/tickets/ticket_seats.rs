@@ -1,4 +1,4 @@
-//! Gives tickets the names of their seats. A ticket without a seat needs no look at its concert.
+//! Gives tickets the names of their seats, and withholds late codes.
 
 use inventory::catalog::ConcertCatalog;
 use region_api::wire::{SoldTicket, Ticket, TicketStatus};
@@ -14,8 +14,17 @@ impl TicketService {
         Self { catalog: Some(catalog), ..self }
     }
 
-    /// Like [`SoldTicket::show`], with the seat. A pass stays valid while it has a further day.
+    /// Like [`SoldTicket::show`], with the seat, and without a code that is still withheld. A pass
+    /// stays valid while it has a further day.
     pub async fn show(&self, sold: &SoldTicket) -> Result<Ticket, TicketError> {
+        let ticket = self.show_with_code(sold).await?;
+        let Some(catalog) = &self.catalog else { return Ok(ticket) };
+        let view = catalog.find(sold.concert.as_str()).await?;
+        Ok(ticket.withheld_until(view.and_then(|view| view.code_from(sold, catalog.now_ms()))))
+    }
+
+    /// For mails, which decide by newer times than those of the catalog.
+    pub(crate) async fn show_with_code(&self, sold: &SoldTicket) -> Result<Ticket, TicketError> {
         let mut ticket = Ticket { seat: self.find_seat(sold).await?, ..sold.show() };
         if ticket.status == TicketStatus::Used {
             let days = self.find_days(&sold.concert, &sold.tier).await?;

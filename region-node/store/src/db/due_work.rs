@@ -94,6 +94,8 @@ work_kinds! {
         AND (SELECT d.state = 'done' AND d.mailed_to IS NULL FROM draw d
              WHERE d.draw = c.draw_name) IS NOT TRUE
         ORDER BY draw_name";
+    /// Mails that say that late codes are ready.
+    CodesMails = "SELECT true FROM codes_mail_due WHERE due_at <= soon ORDER BY due_at";
 }
 
 impl WorkKind {
@@ -114,7 +116,7 @@ statements! {
         "invoice_due_pkey()", "summary_due_pkey()", "notification_due(channel, try_after)",
         "webhook_event_open(try_after)", "payment_open(check_after)",
         "payment_cancelled(check_after)", "refund_open(try_after)", "card_charge_due()",
-        "draw_card_check(check_after)", "draw_card_customer()",
+        "draw_card_check(check_after)", "draw_card_customer()", "codes_mail_due_at(due_at)",
     ] = SEARCH;
 }
 

@@ -84,6 +84,12 @@ pub enum NotificationEvent {
     /// A new owner's ticket was refunded or voided.
     #[doc(hidden)]
     OwnerVoided,
+    /// The late codes of an order can be shown now.
+    #[doc(hidden)]
+    CodesReady,
+    /// The same for a new owner's ticket.
+    #[doc(hidden)]
+    OwnerCodesReady,
     /// A message or a reminder for a new owner.
     #[doc(hidden)]
     OwnerMessage,
@@ -114,7 +120,7 @@ pub enum NotificationEvent {
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 33] = [
+    const ALL: [Self; 35] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::PayerAsked,
@@ -136,6 +142,8 @@ impl NotificationEvent {
         Self::OwnerGave,
         Self::OwnerMoved,
         Self::OwnerVoided,
+        Self::CodesReady,
+        Self::OwnerCodesReady,
         Self::OwnerMessage,
         Self::DrawLost,
         Self::DrawReserve,
@@ -174,6 +182,8 @@ impl NotificationEvent {
             Self::OwnerGave => "owner.gave",
             Self::OwnerMoved => "owner.moved",
             Self::OwnerVoided => "owner.voided",
+            Self::CodesReady => "codes.ready",
+            Self::OwnerCodesReady => "owner.codes_ready",
             Self::OwnerMessage => "owner.message",
             Self::DrawLost => "draw.lost",
             Self::DrawReserve => "draw.reserve",
@@ -204,6 +214,7 @@ impl NotificationEvent {
                 | Self::OwnerMoved
                 | Self::OwnerReseated
                 | Self::OwnerVoided
+                | Self::OwnerCodesReady
                 | Self::OwnerMessage
                 | Self::OwnerDayCancelled
         )
@@ -226,6 +237,7 @@ impl NotificationEvent {
             Self::OwnerGave | Self::OwnerMoved | Self::OwnerVoided | Self::OwnerMessage => {
                 (true, false)
             }
+            Self::CodesReady | Self::OwnerCodesReady => (true, false),
             Self::AmountRefunded | Self::TicketsReseated => (true, true),
             Self::OwnerDayCancelled | Self::OwnerReseated => (true, false),
             Self::TicketCheckedIn => (false, true),

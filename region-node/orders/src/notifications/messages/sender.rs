@@ -2,6 +2,7 @@
 
 use super::sql::{self, BuyerContactRow, OpenMessageRow, OrderAudience};
 use crate::limits::{MESSAGE_CONTACTS_PER_BATCH, MESSAGE_PEER_WAIT};
+use crate::notifications::sql::codes_mails;
 use common::reloaded::Reloaded;
 use futures::future::join_all;
 use inventory::peers::backup_regions::BackupRegions;
@@ -27,7 +28,7 @@ const BATCH_INTERVAL: Duration = Duration::from_millis(250);
 /// Pause between two searches for due reminders, and after a round in which all messages failed.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(3);
 
-/// Sends the messages and reminders of one region.
+/// Sends the messages, the reminders and the mails about late codes of one region.
 pub struct MessageSender {
     /// The region's database.
     pub db: Db,
@@ -47,7 +48,9 @@ impl MessageSender {
         let reminders = BackgroundTask::periodic("reminders", SEARCH_INTERVAL);
         let reminders = reminders.needing_clock(&self.db, ClockNeed::Checked);
         let messages = BackgroundTask::on_work("messages", &self.db, WorkKind::Messages);
+        let codes = BackgroundTask::on_work("codes_mails", &self.db, WorkKind::CodesMails);
         tokio::join!(
+            codes.run(&shutdown, &self, |sender| Box::pin(sender.add_codes_mails())),
             reminders.run(&shutdown, &self, |sender| Box::pin(sender.add_reminders())),
             messages.run(&shutdown, &self, |sender| Box::pin(sender.advance_all())),
         );
@@ -55,6 +58,11 @@ impl MessageSender {
 
     async fn add_reminders(&self) -> Result<(), DbError> {
         self.db.execute(sql::ADD_REMINDERS.sql, &[&(REMINDER_MS_MAX as i64)]).await.map(drop)
+    }
+
+    async fn add_codes_mails(&self) -> Result<NextRound, DbError> {
+        codes_mails::store_due(&self.db).await?;
+        Ok(NextRound::WhenDue(BATCH_INTERVAL))
     }
 
     /// Takes one step for each open message.

@@ -100,6 +100,7 @@ impl MailReads {
             let stored = stored.ok_or(DbError::NoConcert)?.definition;
             let tiers = stored.listed_products();
             concert.tiers = tiers.map(|it| it.public(&stored, TierAvailability::Plenty)).collect();
+            concert.codes_before_ms = stored.codes_before_ms;
             (concert.stops, concert.stop_times) = (stored.stops, stored.stop_times);
         }
         Ok(Concert {

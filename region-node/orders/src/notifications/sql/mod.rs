@@ -8,8 +8,10 @@
 //! - [`order`]: reads what a mail has to say. `draw_entry`: the same for reserves and losers.
 //!   `mail_reads`: these reads for several mails at once.
 //! - `order_links`, `moved_concerts`: mails on request, and about a new date or venue.
+//!   `codes_mails`: those about late codes.
 //! - [`webhook_messages`]: messages to the seller's system, for operators.
 
+pub(crate) mod codes_mails;
 pub mod contact;
 #[doc(hidden)]
 pub mod contact_writer;

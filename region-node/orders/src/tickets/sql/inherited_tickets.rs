@@ -69,7 +69,8 @@ SELECT DISTINCT ON (ticket_id) * FROM json_populate_recordset(NULL::ticket_copy,
 WHERE transfers > 0 AND (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
 ORDER BY ticket_id, transfers DESC
 ON CONFLICT (ticket_id) DO UPDATE SET owner_hash = excluded.owner_hash, code = excluded.code,
-    holder_hash = excluded.holder_hash, transfers = excluded.transfers
+    holder_hash = excluded.holder_hash, transfers = excluded.transfers,
+    link_digest = excluded.link_digest
 WHERE excluded.transfers > coalesce(known.transfers, 0)
 RETURNING ticket_id";
 

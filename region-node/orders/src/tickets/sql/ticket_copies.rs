@@ -106,7 +106,7 @@ ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = exclud
     intent = excluded.intent, code = excluded.code, refunded = excluded.refunded,
     refund_id = excluded.refund_id, owner_hash = excluded.owner_hash,
     holder_hash = excluded.holder_hash, transfers = excluded.transfers,
-    voided_at = coalesce(known.voided_at, excluded.voided_at),
+    voided_at = coalesce(known.voided_at, excluded.voided_at), link_digest = excluded.link_digest,
     (seat, former_seats) = (
         SELECT * FROM (
             VALUES (excluded.seat, excluded.former_seats), (known.seat, known.former_seats)
