@@ -55,6 +55,10 @@ pub struct NodeVitals {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shop_keys: Option<Vec<String>>,
+    /// Whether the seller's country demands the notice on withdrawal.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub owes_withdrawal_notice: bool,
     /// Whether it has a mail server. Earlier releases do not report this.
     pub sends_mails: bool,
     /// The pace of its mails, if its configuration limits that.

@@ -20,6 +20,8 @@ pub mod picture;
 pub mod price_texts;
 #[doc(hidden)]
 pub mod qr_symbol;
+#[doc(hidden)]
+pub mod sale_terms;
 #[cfg(test)]
 mod sample;
 pub mod seat_texts;

@@ -56,6 +56,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("notifications::payer_contact", crate::notifications::payer_contact::STATEMENTS),
     ("notifications::ticket_mail", crate::notifications::sql::ticket_mail::STATEMENTS),
     ("notifications::webhook_messages", crate::notifications::sql::webhook_messages::STATEMENTS),
+    ("accepted_conditions", crate::history::accepted_conditions::STATEMENTS),
     ("order_access", crate::order_access::STATEMENTS),
     ("order_history", crate::history::order_history::STATEMENTS),
     ("order_state", crate::history::order_state::STATEMENTS),

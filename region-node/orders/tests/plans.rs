@@ -68,6 +68,7 @@ const LARGE_TABLES: &[&str] = &[
     "billing_address",
     "join_discount",
     "join_prices",
+    "accepted_conditions",
     "order_code",
     "order_summary",
     "order_word",

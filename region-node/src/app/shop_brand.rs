@@ -1,6 +1,7 @@
 //! The seller's part of the pages: name, logo, colour and legal links. Prepared for each change.
 
 use documents::picture::PosterHue;
+use documents::sale_terms::owes_withdrawal_notice;
 use documents::texts::{HtmlText, PageLanguage};
 use region_api::wire::Concert;
 use region_api::{PictureId, PictureSize};
@@ -40,6 +41,8 @@ pub(crate) struct SellerTexts {
     pub(crate) links: Vec<LegalLink>,
     /// Stands at each button that orders.
     pub(crate) accept_terms: Option<HtmlText>,
+    /// Whether the law of the seller's country demands the notice on withdrawal.
+    pub(crate) owes_withdrawal_notice: bool,
 }
 
 pub(crate) struct LegalLink {
@@ -103,6 +106,7 @@ impl SellerTexts {
             (&config.terms_url, "seller-terms"),
             (&config.privacy_url, "seller-privacy"),
             (&config.imprint_url, "seller-imprint"),
+            (&config.accessibility_url, "seller-accessibility"),
         ];
         let vat_id = |id: &String| language.fill("seller-vat-id", [("id", id.into())]);
         let accept = |url: &Url| language.fill("seller-accept", [("link", url.as_str().into())]);
@@ -111,6 +115,7 @@ impl SellerTexts {
             vat_id: config.vat_id.as_ref().map(vat_id),
             links: links.into_iter().filter_map(link).collect(),
             accept_terms: config.terms_url.as_ref().map(accept),
+            owes_withdrawal_notice: owes_withdrawal_notice(config.country.as_deref()),
         }
     }
 

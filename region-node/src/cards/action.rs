@@ -3,7 +3,7 @@
 use crate::app::AppState;
 use crate::reservation::card_view::find_card_entry;
 use crate::reservation::home::OwnedReservation;
-use crate::reservation::reservation_lookup;
+use crate::reservation::{conditions, reservation_lookup};
 use common::http::Refusal;
 use orders::payments::cards::{self, CardPageRequest};
 use orders::provider::ReturnUrls;
@@ -32,6 +32,7 @@ pub(super) async fn save_card(
     }
 
     crate::contact::action::require_address(app, owned).await?;
+    conditions::record(app, owned, options.language).await?;
     let highest = cards::load_terms(&app.db, entry).await?.highest_charge;
     let amount = options.shown_amount.map_or(highest.amount, |shown| shown.min(highest.amount));
     let request = CardPageRequest {

@@ -8,6 +8,7 @@ use crate::pages::frame::{PageRequest, redirect};
 use crate::payment::page::return_url;
 use crate::requests::handler_helpers::PathParam;
 use crate::reservation::card_view::find_card_entry;
+use crate::reservation::conditions;
 use crate::reservation::home::FoundReservation;
 use crate::reservation::page::{IfLost, answer_form, back, find_to_change, show_draft};
 use crate::sessions::visitor::PageVisitor;
@@ -37,6 +38,9 @@ pub(crate) async fn save_card(
         if lacks_address(&app, &owned).await? {
             let draft = ContactDraft::default().asking_for_address();
             return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
+        }
+        if conditions::have_changed(&owned.view, &page.language().tag, &body) {
+            return Ok(visitor.remember(redirect(&own_page)?));
         }
         let options = CardPageOptions {
             return_urls: own_return_urls(&app, &parts, &text)?,

@@ -1,5 +1,6 @@
 //! What buyers can do with a ticket that they do not need: return it, or transfer it. Pure.
 
+use documents::sale_terms::SaleTerms;
 use documents::texts::HtmlText;
 use region_api::Timestamp;
 use region_api::wire::ticket_schedule::TicketSchedule;
@@ -33,37 +34,14 @@ impl TicketTerms {
             return Self { late_codes, ..Self::default() };
         }
 
-        let language = request.language();
-        let with_time = |id: &str, at| {
-            let time = request.venue_clock(concert).sale_moment("day-and-time", at);
-            language.fill(id, [("time", time.into())])
-        };
-        let has_many_ends = concert.refundable && ticket.is_none() && concert.has_own_times();
-        let end = match ticket {
-            _ if has_many_ends => concert.refundable_until,
-            Some(ticket) => ticket.returns_end(concert.refundable_until),
-            None => concert.schedule().returns_end(concert.refundable_until),
-        };
-        let end = end.filter(|_| concert.refundable);
-        let returns = match end {
-            Some(at) if has_many_ends => with_time("ticket-terms-return-own-until", at),
-            None if has_many_ends => language.say("ticket-terms-return-own"),
-            Some(at) => with_time("ticket-terms-return-until", at),
-            None if concert.refundable => language.say("ticket-terms-return"),
-            None => language.say("ticket-terms-return-never"),
-        };
-        let say_if = |applies: bool, id: &str| applies.then(|| language.say(id));
-        let demand = match concert.waiting_list_hold_ms {
-            Some(_) => "ticket-terms-return-if-listed",
-            None => "ticket-terms-return-if-wanted",
-        };
-        let condition = say_if(concert.refundable_if_wanted, demand);
-        let transfer = say_if(concert.transferable, "ticket-terms-transfer");
-        let ended = |at| [Some(with_time("ticket-terms-return-ended", at)), transfer.clone()];
+        let terms = SaleTerms { clock: request.venue_clock(concert), concert, ticket };
+        let transfer =
+            concert.transferable.then(|| request.language().say("ticket-terms-transfer"));
+        let ended = |at| [terms.ended_returns(at)].into_iter().chain(transfer.clone()).collect();
         Self {
             late_codes,
-            after: end.map(|at| (at, ended(at).into_iter().flatten().collect())),
-            before: [Some(returns), condition, transfer].into_iter().flatten().collect(),
+            after: terms.returns_end().map(|at| (at, ended(at))),
+            before: terms.open_returns().into_iter().chain(transfer.clone()).collect(),
         }
     }
 

@@ -26,6 +26,7 @@ use arbiter_api::vitals::{
 };
 use common::config::ServerConfig as _;
 use documents::pdf_fonts::missing_characters;
+use documents::sale_terms::owes_withdrawal_notice;
 use inventory::quota::arbiter_client::ArbiterClientConfig;
 use inventory::quota::{ArbiterClient, ArbiterClientError};
 use orders::history::{console, order_history};
@@ -239,6 +240,7 @@ impl<'a> VitalsTask<'a> {
             names_seller: app.invoice_seller().is_some(),
             lacks_vat_id: app.seller().vat_id.is_none(),
             shop_keys: Some(app.shop.keys()),
+            owes_withdrawal_notice: owes_withdrawal_notice(app.seller().country.as_deref()),
             sends_mails: app.mailer.is_some(),
             mails_per_s: app.config.mail.as_ref().and_then(|mail| mail.mails_per_s()),
             node: self.node.clone(),

@@ -502,10 +502,6 @@ impl<'a> PageFrame<'a> {
     pub(crate) fn seller_texts(&self) -> &'a SellerTexts {
         self.request.brand.texts(self.request.language)
     }
-    /// The sentence for `terms.html`, if the seller has terms.
-    pub(crate) fn accept_terms(&self) -> Option<&'a HtmlText> {
-        self.seller_texts().accept_terms.as_ref()
-    }
     /// Complete address of the picture in previews of a link: other sites load it.
     pub(crate) fn share_picture(&self) -> String {
         format!("{}{}", self.request.site, assets::asset_path("share.png"))

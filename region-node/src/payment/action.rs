@@ -2,7 +2,7 @@
 
 use crate::app::AppState;
 use crate::reservation::home::OwnedReservation;
-use crate::reservation::{reservation_lookup, visit_pass};
+use crate::reservation::{conditions, reservation_lookup, visit_pass};
 use common::http::Refusal;
 use orders::payments::{PaymentStartError, StartedPayment, WebhookError};
 use orders::provider::ReturnUrls;
@@ -36,6 +36,7 @@ pub(crate) async fn open_payment(
     }
 
     crate::contact::action::require_address(app, owned).await?;
+    conditions::record(app, owned, language).await?;
     let concert_id = view.concert_id();
     let started =
         app.payments.open(concert_id, id.entry, text, return_urls, language, shown_amount).await?;

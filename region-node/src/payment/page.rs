@@ -6,10 +6,11 @@ use crate::contact;
 use crate::invoices::action::set_billing_address;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
-use crate::pages::price_form::PriceForm;
+use crate::pages::price_form::{PriceForm, PriceNotice};
 use crate::prices;
 use crate::requests::handler_helpers::PathParam;
 use crate::requests::peer_regions::SITE;
+use crate::reservation::conditions;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::page::{IfLost, answer_form, show_draft, show_form_again};
 use crate::reservation::reservation_lookup::{look_up, look_up_uncached};
@@ -26,7 +27,7 @@ use std::sync::Arc;
 use url::Url;
 
 /// `POST /r/{reservation}/pay`: stores the prices and the address, if any, and leads to the
-/// payment page. A buyer whose total has changed sees it first.
+/// payment page. A buyer whose total or conditions have changed sees them first.
 pub(crate) async fn pay(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,
@@ -37,7 +38,12 @@ pub(crate) async fn pay(
         let page = PageRequest::of(&app, &parts);
         let language = &page.language().tag;
         let form = PriceForm::read(&body)?;
-        if let notice @ Some(_) = prices::page::apply_form(&app, &parts, &owned, &form).await?
+        let notice = prices::page::apply_form(&app, &parts, &owned, &form).await?.or_else(|| {
+            let say = || Some(page.language().say("conditions-changed"));
+            let have_changed = conditions::have_changed(&owned.view, language, &body);
+            have_changed.then(|| PriceNotice { news: say(), ..PriceNotice::default() })
+        });
+        if notice.is_some()
             && let Some(page) =
                 show_form_again(&app, &parts, &visitor, &owned, &text, &body, notice).await?
         {

@@ -15,6 +15,7 @@ use region_api::wire::{
 
 use super::card_view::CardPart;
 use super::draw_result::{DrawValues, explain_result};
+use super::order_terms::OrderTerms;
 use super::reservation_view::{RequestedTierRow, ReservationFacts, poll_ms, requested_tiers};
 use crate::concerts::concert_view::{ConcertFacts, Countdown, ListRow, is_sold_out};
 use crate::concerts::draw_notice::{DrawTime, draw_times};
@@ -123,6 +124,7 @@ struct DrawEntryPage<'a> {
     times: Vec<DrawTime>,
     win_promise: HtmlText,
     card: Option<&'a CardPart>,
+    terms: OrderTerms,
     can_rank: bool,
     list: Option<String>,
     is_waiting: bool,
@@ -164,6 +166,7 @@ pub(crate) fn render_entry(
         times: draw_times(request, concert, draw, facts.now),
         win_promise: language.fill(promise, [("time", time.into())]),
         card: entry.card,
+        terms: entry.card.map(|_| OrderTerms::of(request, facts)).unwrap_or_default(),
         can_rank: has_choice && matches!(stage, EntryStage::NeedsCard | EntryStage::Entered),
         is_waiting,
         can_join_again: !is_waiting && !is_sold_out(concert),

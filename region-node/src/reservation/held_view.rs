@@ -12,6 +12,7 @@ use region_api::wire::{LastPayment, Reservation};
 use region_api::{Money, Timestamp};
 use sale::limits::POLL_PAUSE_MIN_MS;
 
+use super::order_terms::OrderTerms;
 use super::price_choice_view::PriceChoiceView;
 use super::price_rows::{PriceRow, price_rows};
 use super::reservation_view::{ReservationFacts, URGENT_POLL_MS, poll_ms};
@@ -160,6 +161,7 @@ struct HeldPage<'a> {
     total: Option<HtmlText>,
     /// The total on this page, minor units. Its button pays no other.
     shown_amount: i64,
+    terms: OrderTerms,
     button: PaymentButton,
     /// Whether name and address are part of the form that pays.
     pays_with_contact: bool,
@@ -227,6 +229,7 @@ pub(super) fn render_held(
         price_rows: price_rows(language, facts.concert, reservation),
         total: amount.map(|total| language.money(total)),
         shown_amount: amount.map_or(0, |total| total.amount),
+        terms: OrderTerms::of(request, facts),
         button,
         more_time: offers_more_time.then_some(MoreTimeOffer {
             from_s: MORE_TIME_FROM_S,

@@ -3,6 +3,7 @@
 pub(crate) mod action;
 pub(crate) mod api;
 pub(crate) mod card_view;
+pub(crate) mod conditions;
 pub(crate) mod copied_reservations;
 pub(crate) mod draw_result;
 pub(crate) mod draw_view;
@@ -14,6 +15,7 @@ pub(crate) mod kept_invoices;
 pub(crate) mod linked_order;
 mod lost_order;
 mod offered_hold;
+pub(crate) mod order_terms;
 pub(crate) mod page;
 mod price_choice_view;
 mod price_rows;

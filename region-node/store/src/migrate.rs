@@ -90,6 +90,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V42__late_codes_compatible",
         include_str!("../../../migrations/V42__late_codes_compatible.sql"),
     ),
+    (
+        "V43__conditions_compatible",
+        include_str!("../../../migrations/V43__conditions_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -10,6 +10,7 @@
 
 mod accessibility;
 mod back_office;
+mod checkout;
 mod codes;
 mod console;
 mod console_codes;
@@ -22,6 +23,7 @@ mod cookie_client;
 mod door;
 mod draws;
 mod far_back;
+mod firm_order;
 mod gates;
 mod identity_provider;
 mod invoices;

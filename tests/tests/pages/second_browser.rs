@@ -8,6 +8,7 @@ use serde_json::json;
 use tests::raw_http::ask;
 use tests::wait_until;
 
+use super::firm_order::{SELLER, buy_as_a_firm};
 use super::purchases::{come_back, pay_with};
 use super::shop::concert_definition;
 use super::web_phone::WebPhone;
@@ -19,7 +20,7 @@ const POSTER: &[u8] =
 /// Starts a shop whose concert has a poster, a price for children, and German texts.
 async fn start_shop(mails: &MailServer) -> TestRegion {
     let extra_config =
-        format!("\n[mail]\nsmtp_url = '{}'\nfrom = 'shop@example.org'\n", mails.url());
+        format!("\n[mail]\nsmtp_url = '{}'\nfrom = 'shop@example.org'\n{SELLER}", mails.url());
     let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
     let region = TestRegion::start(spec).await.unwrap();
     let token = format!("Bearer {}", region.admin().unwrap().token);
@@ -113,4 +114,6 @@ pub(super) async fn give_ticket_away(friend: &WebPhone) {
     phone.find(".pass:not(:has(.qr))", "Parkett, Kind").await;
     phone.find(".pass:has(.qr)", "49,50").await;
     phone.photograph("given").await;
+
+    Box::pin(buy_as_a_firm(&region, &mails, &mut phone)).await;
 }

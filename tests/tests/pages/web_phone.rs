@@ -513,6 +513,13 @@ scrollBy(0, document.querySelector(arguments[0]).getBoundingClientRect().top - 2
         }
     }
 
+    /// Takes a photo of what the screen shows without scrolling.
+    pub(crate) async fn photograph_screen(&mut self, state: &str) {
+        if wants_photos() {
+            std::fs::write(self.next_photo_file(state), self.take_photo(false).await).unwrap();
+        }
+    }
+
     async fn take_photo(&self, whole_page: bool) -> Vec<u8> {
         let parameters = json!({ "captureBeyondViewport": whole_page });
         let photo = self.command("Page.captureScreenshot", parameters).await;

@@ -42,6 +42,16 @@ impl ReadinessFacts<'_> {
                 checks.push((name, self.shop_key(key, consequence)));
             }
         }
+        let owes_notice = self.nodes().any(|(_, node)| node.owes_withdrawal_notice);
+        let is_event = definition.gate.is_none() && !definition.is_train();
+        if owes_notice && is_event && definition.starts_at.is_none() {
+            let fix = "Without a date, buyers may have a right of withdrawal, and are not told.";
+            checks.push(("Date", filled(false, "starts_at", fix)));
+        }
+        if definition.stops.len() > 2 && definition.stop_times.is_empty() {
+            let fix = "Tickets from later stops cannot say when the train leaves there.";
+            checks.push(("Timetable", filled(false, "stop_times", fix)));
+        }
         if definition.draft {
             let fix = "Buyers cannot see the concert until you publish it.";
             let draft = failed("It is a draft".to_owned(), fix, None);

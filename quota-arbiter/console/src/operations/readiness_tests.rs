@@ -126,6 +126,28 @@ fn the_list_shows_what_stops_buyers_then_the_promoter_s_part_and_folds_the_rest(
 }
 
 #[test]
+fn the_notice_on_withdrawal_needs_a_date_and_a_train_needs_its_timetable() {
+    let warnings = |owes_notice: bool, change: fn(&mut ConcertOrder)| {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            sale.regions[0].vitals.0[0].owes_withdrawal_notice = owes_notice;
+            order.definition.starts_at = None;
+            change(order);
+        };
+        let checks = read_ready_cluster(change, |facts| facts.promoter_checks());
+        let names = checks.into_iter().map(|(name, _)| name);
+        Vec::from_iter(names.filter(|name| ["Date", "Timetable"].contains(name))).join(", ")
+    };
+    assert_eq!(warnings(true, |_| {}), "Date");
+    assert_eq!(warnings(false, |_| {}), "");
+    let dated = |it: &mut ConcertOrder| it.definition.starts_at = Some(it.definition.sale_opens_at);
+    assert_eq!(warnings(true, dated), "");
+    let train = |it: &mut ConcertOrder| {
+        it.definition.stops = ["Berlin", "Erfurt", "Munich"].map(str::to_owned).to_vec();
+    };
+    assert_eq!(warnings(true, train), "Timetable");
+}
+
+#[test]
 fn a_problem_of_one_node_fails_its_check() {
     let check = |change: fn(&mut NodeVitals), expected: &[&str]| {
         let open = open_checks(|sale, _| change(&mut sale.regions[1].vitals.0[0]), |_| {});

@@ -63,6 +63,7 @@ fn step_words(step: &str) -> String {
         OrderStep::JOINED => "joined the queue",
         OrderStep::GRANTED => "tickets granted",
         "hold.made" => "tickets held",
+        "conditions.accepted" => "conditions accepted",
         "ledger.sell" => "tickets sold",
         "ledger.release" => "tickets released",
         "seats.exchanged" => "other seats chosen",

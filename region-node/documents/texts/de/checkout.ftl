@@ -11,3 +11,7 @@ other-choice-replace = Die neue Auswahl ersetzt Ihre Teilnahme.
 other-choice-paying = Sie können jetzt nicht wechseln, weil Ihre Zahlung bearbeitet wird.
 other-choice-unavailable = Diese Tickets sind gerade nicht im Verkauf.
 other-choice-wait = Sie haben schon einmal Tickets nicht bezahlt. Wenn Sie auch diese freigeben, können Sie erst nach { $minutes } Minuten neu wählen.
+
+no-withdrawal = Sie haben kein gesetzliches Widerrufsrecht, weil diese Tickets für eine Veranstaltung mit festem Termin gelten.
+conditions = Bedingungen: { $conditions }
+conditions-changed = Die Bedingungen haben sich geändert. Bitte lesen Sie sie, bevor Sie fortfahren.

@@ -5,5 +5,6 @@ seller-vat-id = USt-IdNr.: { $id }
 seller-terms = AGB
 seller-privacy = Datenschutz
 seller-imprint = Impressum
+seller-accessibility = Barrierefreiheit
 seller-accept = Mit diesem Button akzeptieren Sie die <a href="{ $link }" target="_blank">AGB (öffnet einen neuen Tab)</a>.
 about-concert = Über dieses Konzert

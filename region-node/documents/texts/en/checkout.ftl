@@ -11,3 +11,7 @@ other-choice-replace = The new choice replaces your entry.
 other-choice-paying = You cannot change now, because your payment is being processed.
 other-choice-unavailable = These tickets are not on sale now.
 other-choice-wait = You have left tickets unpaid before. If you give these back too, you can choose again only after { $minutes } minutes.
+
+no-withdrawal = You have no statutory right of withdrawal, because these tickets are for an event on a fixed date.
+conditions = Conditions: { $conditions }
+conditions-changed = The conditions have changed. Please read them before you continue.

@@ -5,5 +5,6 @@ seller-vat-id = VAT ID: { $id }
 seller-terms = Terms of sale
 seller-privacy = Privacy notice
 seller-imprint = Imprint
+seller-accessibility = Accessibility
 seller-accept = With this button you accept the <a href="{ $link }" target="_blank">terms of sale (opens a new tab)</a>.
 about-concert = About this concert

@@ -11,3 +11,7 @@ other-choice-replace = La nueva elección sustituye su participación.
 other-choice-paying = No puede cambiar ahora, porque su pago se está procesando.
 other-choice-unavailable = Estas entradas no están a la venta ahora.
 other-choice-wait = Ya ha dejado entradas sin pagar. Si libera también estas, solo podrá volver a elegir después de { $minutes } minutos.
+
+no-withdrawal = No tiene derecho legal de desistimiento, porque estas entradas son para un evento con fecha determinada.
+conditions = Condiciones: { $conditions }
+conditions-changed = Las condiciones han cambiado. Léalas antes de continuar.

@@ -5,5 +5,6 @@ seller-vat-id = NIF-IVA: { $id }
 seller-terms = Condiciones de venta
 seller-privacy = Política de privacidad
 seller-imprint = Aviso legal
+seller-accessibility = Accesibilidad
 seller-accept = Al pulsar este botón acepta las <a href="{ $link }" target="_blank">condiciones de venta (se abren en otra pestaña)</a>.
 about-concert = Sobre este concierto

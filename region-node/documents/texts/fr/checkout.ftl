@@ -11,3 +11,7 @@ other-choice-replace = Le nouveau choix remplace votre participation.
 other-choice-paying = Vous ne pouvez pas changer maintenant, car votre paiement est en cours de traitement.
 other-choice-unavailable = Ces billets ne sont pas en vente actuellement.
 other-choice-wait = Vous avez déjà laissé des billets impayés. Si vous libérez aussi ceux-ci, vous ne pourrez choisir à nouveau qu’après { $minutes } minutes.
+
+no-withdrawal = Vous ne disposez pas du droit légal de rétractation, car ces billets concernent un événement à date déterminée.
+conditions = Conditions : { $conditions }
+conditions-changed = Les conditions ont changé. Veuillez les lire avant de continuer.

@@ -5,5 +5,6 @@ seller-vat-id = N° de TVA : { $id }
 seller-terms = Conditions générales de vente
 seller-privacy = Politique de confidentialité
 seller-imprint = Mentions légales
+seller-accessibility = Accessibilité
 seller-accept = En appuyant sur ce bouton, vous acceptez les <a href="{ $link }" target="_blank">conditions générales de vente (nouvel onglet)</a>.
 about-concert = À propos de ce concert

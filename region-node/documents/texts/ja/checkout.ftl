@@ -11,3 +11,7 @@ other-choice-replace = 現在のお申し込みは新しい選択に置き換わ
 other-choice-paying = お支払いを処理中のため、今は変更できません。
 other-choice-unavailable = このチケットは現在販売していません。
 other-choice-wait = 以前にも未払いのチケットがあります。今回も手放すと、{ $minutes }分後まで選び直せません。
+
+no-withdrawal = 日時が指定されたイベントのチケットのため、法定の撤回権（クーリング・オフ）はありません。
+conditions = 条件：{ $conditions }
+conditions-changed = 条件が変更されました。続ける前にご確認ください。

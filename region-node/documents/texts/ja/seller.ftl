@@ -5,5 +5,6 @@ seller-vat-id = 登録番号：{ $id }
 seller-terms = 販売規約
 seller-privacy = プライバシーポリシー
 seller-imprint = 事業者情報
+seller-accessibility = アクセシビリティ
 seller-accept = このボタンを押すと、<a href="{ $link }" target="_blank">販売規約（新しいタブで開きます）</a>に同意したものとみなします。
 about-concert = 公演について

@@ -11,3 +11,7 @@ other-choice-replace = A nova escolha substitui sua inscrição.
 other-choice-paying = Você não pode trocar agora, porque seu pagamento está em processamento.
 other-choice-unavailable = Estes ingressos não estão à venda agora.
 other-choice-wait = Você já deixou ingressos sem pagar. Se liberar também estes, só poderá escolher de novo após { $minutes } minutos.
+
+no-withdrawal = Você não tem direito legal de livre resolução, porque estes ingressos são para um evento com data determinada.
+conditions = Condições: { $conditions }
+conditions-changed = As condições mudaram. Leia-as antes de continuar.

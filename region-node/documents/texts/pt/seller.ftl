@@ -5,5 +5,6 @@ seller-vat-id = Identificação fiscal: { $id }
 seller-terms = Termos de venda
 seller-privacy = Política de privacidade
 seller-imprint = Informações legais
+seller-accessibility = Acessibilidade
 seller-accept = Com este botão, você aceita os <a href="{ $link }" target="_blank">termos de venda (abre em nova aba)</a>.
 about-concert = Sobre o show

@@ -5,5 +5,6 @@ seller-vat-id = 增值税号：{ $id }
 seller-terms = 销售条款
 seller-privacy = 隐私声明
 seller-imprint = 经营者信息
+seller-accessibility = 无障碍信息
 seller-accept = 点击此按钮即表示您接受<a href="{ $link }" target="_blank">销售条款（在新标签页中打开）</a>。
 about-concert = 演出介绍

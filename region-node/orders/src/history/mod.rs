@@ -1,5 +1,7 @@
 //! Reads that follow reservations through all their stages, for buyers and operators.
 
+#[doc(hidden)]
+pub mod accepted_conditions;
 pub mod buyer_overview;
 pub mod console;
 #[doc(hidden)]

@@ -74,6 +74,7 @@ WHERE e.user_hash = $3";
         "reservation_pkey(concert_id, entry)",
         "ledger_entry(concert_id, entry)",
         "payment_reservation(concert_id, entry)",
+        "accepted_conditions_pkey(concert_id, entry)",
         "webhook_event_intent(payload)",
         "refund_intent(intent)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
@@ -117,6 +118,9 @@ FROM r WHERE held_at IS NOT NULL
 UNION ALL
 SELECT pay_opens_at, 3, 'payment.allowed', 'after a wait for the provider''s limit of calls'
 FROM r WHERE pay_opens_at <= CASE WHEN state = 'held' THEN now() ELSE changed_at END
+UNION ALL
+SELECT at, 4, 'conditions.accepted', concat('SHA-256 ', hash, ', language ' || language)
+FROM accepted_conditions WHERE concert_id = $1 AND entry = $2
 UNION ALL
 SELECT created_at, 4, 'payment.opened', format('%s at %s', intent, provider) FROM payments
 UNION ALL

@@ -7,6 +7,7 @@ mod late_codes;
 mod mailbox_limit;
 mod messages;
 mod owners;
+mod sale_terms;
 
 use super::NotificationSender;
 use super::access_mail::MailedCode;
@@ -524,6 +525,11 @@ impl NotificationSender for BuyerMailer {
             buyer_mail::write_mail(*event, &order, &state, &link, shop_zone)
         };
         let Some(mut mail) = mail else { return Ok(DeliveryResult::Obsolete) };
+        if *event == NotificationEvent::OrderPaid
+            && let Err(error) = self.add_terms(&mut mail, &order).await
+        {
+            return Ok(DeliveryResult::Failed(error.to_string()));
+        }
         if *event == TicketsHeld {
             mail = self.adapt_to_offer(mail, *concert_id, &order).await?;
         }

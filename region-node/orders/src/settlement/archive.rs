@@ -69,6 +69,8 @@ SELECT count(*) FROM batch");
     BILLING_ADDRESSES finds ["billing_address_pkey(concert_id)"] = delete_batch!("billing_address");
     JOIN_DISCOUNTS finds ["join_discount_pkey(concert_id)"] = delete_batch!("join_discount");
     JOIN_PRICES finds ["join_prices_pkey(concert_id)"] = delete_batch!("join_prices");
+    CONDITIONS finds ["accepted_conditions_pkey(concert_id)"] =
+        delete_batch!("accepted_conditions");
     INVOICES_DUE finds ["invoice_due_pkey(concert_id)"] = delete_batch!("invoice_due");
     ORDER_CODES finds ["order_code_pkey(concert_id)"] = delete_batch!("order_code");
     SUMMARIES finds ["order_summary_concert(concert_id)"] = "
@@ -155,6 +157,7 @@ const DELETIONS: &[SaleStatement] = &[
     BILLING_ADDRESSES,
     JOIN_DISCOUNTS,
     JOIN_PRICES,
+    CONDITIONS,
     TRACES,
     NOTIFICATIONS,
     MESSAGES,

@@ -34,3 +34,4 @@ INSERT INTO draw_card (draw, user_hash, card_hash, saved_at, consent, customer, 
     FROM draw_entry;
 INSERT INTO draw_block SELECT 'c2', 'east', user_hash::text, entry, '' FROM draw_entry;
 INSERT INTO draw_place SELECT 'c2', user_hash, entry, 'east', 2, entry, 0, 1 FROM draw_entry;
+INSERT INTO accepted_conditions SELECT concert_id, entry, 'hash' FROM draw_entry;
