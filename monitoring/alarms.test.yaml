@@ -481,3 +481,15 @@ tests:
         exp_alerts:
           - exp_labels: { region: west, severity: critical }
             exp_annotations: { summary: The mail server accepts no mails of west }
+
+  - name: The provider of the check for humans is silent
+    interval: 1m
+    input_series:
+      - series: boxoffice_urgent_finding{region="east", kind="human_check"}
+        values: 1 1
+    alert_rule_test:
+      - alertname: BoxofficeHumanCheckFails
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { region: east, severity: critical }
+            exp_annotations: { summary: New buyers cannot pass the check for bots in east }

@@ -55,6 +55,12 @@ groups:
         annotations:
           summary: The mail server accepts no mails of {{ $labels.region }}
 
+      - alert: BoxofficeHumanCheckFails
+        expr: max by (region) (boxoffice_urgent_finding{kind="human_check"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: New buyers cannot pass the check for bots in {{ $labels.region }}
+
       # A queue entry counts until it is decided. While tickets are available, that takes seconds.
       # A sale has no available tickets during a pause or a draw.
       - alert: BoxofficeQueueStalled

@@ -20,6 +20,7 @@ const COUNTERS: &[(&str, &str)] = &[
     ("boxoffice_tls_handshakes_total", "Handshakes at `public.tls`, by protocol or failure."),
     ("boxoffice_tls_floods_total", "HTTP/2 connections closed for a flood of frames."),
     ("boxoffice_joins_taken_over_total", "Joins taken while the buyer's home region was away."),
+    ("boxoffice_human_checks_total", "Tokens of checks for humans, by their result."),
     ("boxoffice_reservations_voided_total", "Reservations ended because of too many polls."),
     ("boxoffice_allocator_decided_total", "Queue entries decided."),
     ("boxoffice_allocator_waitlisted_total", "Entries put on the waitlist, to be decided again."),

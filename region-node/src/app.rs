@@ -20,6 +20,7 @@ mod recent_reads;
 pub(crate) mod seat_reader;
 pub(crate) mod shop_brand;
 pub(crate) mod shop_service;
+mod unpaid_holds;
 pub(crate) mod wallet_service;
 
 use common::reloaded::Reloaded;
@@ -59,6 +60,7 @@ use tokio_util::sync::CancellationToken;
 use crate::config::{Config, NodeRole};
 use crate::requests::code_flow::CodeFlowClient;
 use crate::requests::credentials::Credentials;
+use crate::requests::human_check::HumanCheckClient;
 use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::peer_regions::PeerRegions;
 use crate::requests::request_admission::RequestAdmission;
@@ -147,6 +149,8 @@ pub struct AppState {
     pub(crate) code_flow: Option<CodeFlowClient>,
     /// Signs and checks the passes of gates, if a secret is configured.
     pub(crate) gate_key: Option<GateKey>,
+    /// Verifies checks for humans, if a provider is configured.
+    pub(crate) human_check: Option<HumanCheckClient>,
     /// Detects reservations that are polled too often.
     pub poll_counter: PollCounter,
     pub(crate) list_writer: orders::list_entries::writer::ListEntryWriter,

@@ -4,6 +4,7 @@
 #[cfg(test)]
 mod colour_tests;
 mod gate;
+mod human_check;
 mod identity_provider;
 mod payments;
 mod picture_host;
@@ -25,6 +26,8 @@ pub use crate::legacy::key_files::LegacyConfig;
 pub use common::config::ConfigError;
 pub use common::secrets::Secret;
 pub use gate::GateConfig;
+#[doc(hidden)]
+pub use human_check::{HumanCheckConfig, HumanCheckProvider};
 pub use identity_provider::IdentityProviderConfig;
 pub use inventory::draws::BeaconConfig;
 pub use inventory::peers::peer_tls::PeerPortConfig;
@@ -135,6 +138,9 @@ pub struct Config {
     pub beacon: BeaconConfig,
     /// Needed for concerts that are gates.
     pub gate: Option<GateConfig>,
+    /// Needed for concerts with `human_check`. The same in all regions.
+    #[doc(hidden)]
+    pub human_check: Option<HumanCheckConfig>,
     /// Connection to the arbiters. Absent in a standalone region.
     pub arbiter: Option<ArbiterClientConfig>,
     /// The port for other regions. Needed if there are `peers`.
@@ -309,6 +315,7 @@ impl ServerConfig for Config {
         paths.extend(self.seller.apple_wallet.iter_mut().flat_map(AppleWalletConfig::paths));
         paths.extend(self.seller.google_wallet.as_mut().map(|google| &mut google.key_file));
         paths.extend(self.gate.as_mut().map(|gate| &mut gate.secret_file));
+        paths.extend(self.human_check.as_mut().and_then(|check| check.secret_file.as_mut()));
         paths.extend(self.jwt.as_mut().and_then(|jwt| jwt.client_secret_file.as_mut()));
         paths.extend(self.telemetry.otlp_headers_file.as_mut());
         paths.extend(self.seller_webhook.as_mut().map(|webhook| &mut webhook.secret_file));
@@ -400,6 +407,7 @@ impl Checked for Config {
         let has_base_url = is_http(&self.public.base_url);
         check_rules([(has_base_url, "public.base_url", "must be an http or https address")])?;
         self.jwt.as_ref().map_or(Ok(()), Checked::check)?;
+        self.human_check.as_ref().map_or(Ok(()), |it| it.check(&self.payments))?;
         self.log.check()
     }
 }
@@ -438,6 +446,9 @@ pub struct NodeSecrets {
     pub client_secret: Option<Secret>,
     /// Secret that signs the passes of gates.
     pub gate_key: Option<GateKey>,
+    /// Secret at the provider of the check for humans.
+    #[doc(hidden)]
+    pub human_check: Option<Reloaded<SecretVersions>>,
     /// The seller's logo. No secret, but a bad file must also be reported before the start.
     pub logo: Option<SellerLogo>,
     /// The same for mails and passes.
@@ -507,6 +518,11 @@ impl Config {
                 "seller_webhook.secret_file",
                 self.seller_webhook.as_ref().map(|webhook| webhook.secret_file.as_path()),
             )?,
+            human_check: self
+                .human_check
+                .as_ref()
+                .map(|it| it.watch_secret(payments))
+                .transpose()?,
         })
     }
 

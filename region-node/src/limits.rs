@@ -227,6 +227,18 @@ pub(crate) const SIGN_IN_TABS_MAX: usize = 4;
 /// Sign-ins that wait for the identity provider at once. A slow provider then leaves most slots of
 /// their kind to the pages of concerts.
 pub(crate) const CODE_EXCHANGES_MAX: usize = 512;
+/// Checks for humans that wait for their provider at once, for the same reason.
+pub(crate) const HUMAN_CHECKS_MAX: usize = 512;
+/// Longest wait for that provider. Its answers usually take a tenth of a second.
+pub(crate) const HUMAN_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
+/// Pause after which a node tries that provider itself. While it is away, no buyer has a token.
+pub(crate) const HUMAN_CHECK_TRIED_EVERY: Duration = Duration::from_secs(60);
+/// How long a spent token is remembered: longer than those of both providers last.
+pub(crate) const HUMAN_CHECK_TOKEN_LIFE: Duration = Duration::from_secs(360);
+/// The time in which ended holds are compared with paid ones: three holds of the default length.
+pub(crate) const UNPAID_HOLDS_PERIOD: Duration = Duration::from_secs(1_800);
+/// Tickets of unpaid holds in that time below which there is no alarm: ten orders of four.
+pub(crate) const UNPAID_TICKETS_MIN: u64 = 40;
 /// Longest wait for the provider's token: shorter than a buyer waits for a page.
 pub(crate) const CODE_EXCHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Largest answer with the provider's tokens, which may list hundreds of groups.
@@ -352,6 +364,8 @@ pub const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
 pub const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Pause between two checks of disks, certificates and refunds. An alert is due in two minutes.
 pub(crate) const FINDINGS_INTERVAL: Duration = Duration::from_secs(10);
+/// Concerts that a node names for one kind of finding, so that its vitals stay small.
+pub(crate) const FOUND_CONCERTS_MAX: usize = 3;
 /// Time for which the mail server must have failed, so that a restart of it is no finding.
 pub(crate) const MAIL_FAULT_MIN: Duration = Duration::from_secs(20);
 /// Failed calls to the provider in the period of rates below which there is no alarm.

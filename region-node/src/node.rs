@@ -71,6 +71,7 @@ use crate::requests::client_address::with_client;
 use crate::requests::code_flow::CodeFlowClient;
 use crate::requests::credentials::Credentials;
 use crate::requests::headers::with_headers;
+use crate::requests::human_check::HumanCheckClient;
 use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::peer_regions::PeerRegions;
 use crate::requests::request_admission::RequestAdmission;
@@ -349,6 +350,7 @@ async fn build_app(
         peer_watch,
         outage_watch: Arc::new(OutageWatch::at_start()),
         wallets: WalletService::new(&secrets.wallets, client.clone()),
+        human_check: HumanCheckClient::new(&config, secrets, &client),
         code_flow: config.jwt.as_ref().and_then(|jwt| {
             CodeFlowClient::new(jwt, secrets.client_secret.clone(), client.clone())
         }),

@@ -14,6 +14,10 @@ const PREPARE_BEFORE_MS = 120000;
 const PREPARED_FOR_MS = 1200000;
 /** Up to this age, the join itself renews a session. */
 const RENEWABLE_FOR_MS = 86400000;
+/** A challenge or a check for humans counts for an hour. The page repeats it earlier. */
+const PROOF_COUNTS_MS = 3540000, PROOF_REPEATED_MS = 2700000;
+/** A check is shown so long before the opening, and so needs no repetition near it. */
+const CHECK_BEFORE_MS = 1800000;
 /** Least pause before a join is repeated. */
 const RESEND_AFTER_S = 5;
 /** Interval at which a page without refresh looks for a moved opening. */
@@ -23,7 +27,11 @@ const PATIENCE_MS = 30000;
 
 /** @type {Promise<void> | undefined} */
 let preparation;
+/** Ends with the last request for a session. They take turns, because each replaces the cookie. */
+let sessionRequests = Promise.resolve();
 let isSending = false, resendTimeout = 0;
+/** Whether the button was pressed while the widget of the check was open. */
+let joinsAfterCheck = false;
 
 const joinForm = () => /** @type {HTMLFormElement?} */ (document.querySelector('[data-join]'));
 /** @param {Document} page */
@@ -63,26 +71,80 @@ export async function fetchPage(address, options) {
 export const showPage = (page) =>
   document.dispatchEvent(new CustomEvent('live:show', { detail: page }));
 
+/** Names the time of a step in the tab's storage. A guest's steps do not count for an account. */
+const stepKey = (/** @type {string} */ step) => step + (joinForm()?.matches('[data-account]') ? ':account' : '');
+/** @param {string} key */
+const ageOf = (key) => Date.now() - Number(sessionStorage.getItem(key));
+
+/** @param {() => Promise<void>} request */
+const inTurn = (request) => (sessionRequests = sessionRequests.then(request).catch(() => {}));
+
+/** @param {string} key of the step @param {string} [body] */
+async function postSession(key, body) {
+  const { answer } = await fetchText('/v1/session', { method: 'POST', body });
+  if (!answer.ok) return;
+  for (const it of [key, stepKey('session-begun-at')]) sessionStorage.setItem(it, String(Date.now()));
+}
+
 /** @param {string} [solver] address of the script for the challenge, if one is needed */
 async function beginSession(solver) {
-  const key = solver ? 'challenge-solved-at' : 'session-begun-at';
-  const ageMaxMs = untilOpening() > QUIET_BEFORE_MS ? PREPARED_FOR_MS : RENEWABLE_FOR_MS;
-  if (Date.now() - Number(sessionStorage.getItem(key)) < ageMaxMs) return;
+  const key = stepKey(solver ? 'challenge-solved-at' : 'session-begun-at');
+  const usableMs = solver ? PROOF_REPEATED_MS : RENEWABLE_FOR_MS;
+  if (ageOf(key) < (untilOpening() > QUIET_BEFORE_MS ? PREPARED_FOR_MS : usableMs)) return;
   let body;
   if (solver) {
     const { solve } = await import(solver);
     const { nonce, difficulty_bits: bits } = JSON.parse((await fetchText('/v1/challenge')).text);
     body = JSON.stringify({ challenge: { nonce, solution: await solve(nonce, bits) } });
   }
-  const { answer } = await fetchText('/v1/session', { method: 'POST', body });
-  if (answer.ok) sessionStorage.setItem(key, String(Date.now()));
+  await postSession(key, body);
+}
+
+/** Shows the check for humans if it is due. After a failure, the join leads to a page for it. */
+async function startCheck() {
+  const box = document.getElementById('human-check'), place = document.getElementById('check-widget');
+  if (!box || !place || box.matches('[data-open], [data-failed]')) return;
+  const key = stepKey('human-checked-at');
+  // In the quiet time, a check that still counts is not repeated.
+  const ageMaxMs = holdsRefresh() ? PROOF_COUNTS_MS : PROOF_REPEATED_MS;
+  if (isSending || ageOf(key) < ageMaxMs || (isLocked() && untilOpening() > CHECK_BEFORE_MS)) return;
+
+  /** @param {'open' | 'passed' | 'failed'} state */
+  const show = (state) => {
+    for (const it of ['open', 'passed', 'failed']) {
+      box.toggleAttribute(`data-${it}`, it === state);
+      box.querySelector(`#check-${it}`)?.toggleAttribute('hidden', it !== state);
+    }
+    box.hidden = false;
+    box.querySelector('#check-first')?.setAttribute('hidden', '');
+    if (joinsAfterCheck && state !== 'open') joinForm()?.requestSubmit();
+  };
+  show('open');
+  try {
+    const { passCheck } = await import(box.dataset.script ?? '');
+    const token = await passCheck(place, box.dataset.concert, () => show('failed'));
+    if (!isSending) await inTurn(() => postSession(key, JSON.stringify({ human_check: token })));
+  } catch { /* The script is blocked. */ }
+  show(ageOf(key) < PROOF_REPEATED_MS ? 'passed' : 'failed');
+  setTimeout(() => box.removeAttribute('data-failed'), PATIENCE_MS);
+}
+
+/** Leads to an open check, after which the form is sent. A second press sends it anyway. */
+function askForCheck() {
+  const box = document.querySelector('#human-check[data-open]');
+  const stillCounts = box && ageOf(stepKey('human-checked-at')) < PROOF_COUNTS_MS;
+  joinsAfterCheck = !!box && !stillCounts && !joinsAfterCheck;
+  if (!joinsAfterCheck) return false;
+  document.getElementById('check-first')?.removeAttribute('hidden');
+  box?.scrollIntoView({ block: 'center' });
+  return true;
 }
 
 /** After a failure, the join gets its session by a redirect, like a plain form. */
 function prepare() {
   const data = joinForm()?.dataset;
   if (preparation || isSending || !data || !('session' in data)) return;
-  preparation = beginSession(data.challenge).catch(() => {});
+  preparation = inTurn(() => beginSession(data.challenge));
   preparation.then(() => setTimeout(() => (preparation = undefined), PATIENCE_MS));
 }
 
@@ -106,7 +168,7 @@ async function postForm(form, body) {
   const headers = { accept: 'text/html', prefer: 'return=representation' };
   const { answer, page } = await fetchPage(form.action, { method: 'POST', headers, body });
   const isJoin = !body.has('use_code');
-  // A sign-in, a challenge and refused cookies have pages of their own.
+  // A sign-in, a challenge, a check and refused cookies have pages of their own.
   if (isJoin && answer.status === 403) return form.submit();
   const isBusy = [408, 429].includes(answer.status) || answer.status > 500;
   if (isJoin && isBusy && !page.querySelector('[data-resend]')) {
@@ -142,7 +204,7 @@ async function sendForm(form, isJoin) {
   [isSending, resendTimeout] = [true, 0];
   updateButton();
   try {
-    await preparation;
+    await sessionRequests;
     await postForm(form, body);
   } catch {
     // Perhaps only the answer was lost. The same session gets the same place again.
@@ -175,6 +237,7 @@ function startForm() {
   const form = joinForm();
   if (form?.dataset.resend) resendLater(Number(form.dataset.resend));
   if (untilOpening() < PREPARE_BEFORE_MS && form?.matches(':valid') && !missingChoice()) prepare();
+  startCheck().catch(() => {});
 }
 
 /**
@@ -197,7 +260,7 @@ document.addEventListener('submit', (event) => {
   event.preventDefault();
   prepare();
   const isJoin = !event.submitter?.matches('[name=use_code]');
-  if (!isSending && !(isJoin && (askForTickets(form) || isLocked()))) sendForm(form, isJoin);
+  if (!isSending && !(isJoin && (askForTickets(form) || isLocked() || askForCheck()))) sendForm(form, isJoin);
 });
 for (const name of ['pointerdown', 'focusin', 'input']) {
   document.addEventListener(name, ({ target }) => {
@@ -207,4 +270,5 @@ for (const name of ['pointerdown', 'focusin', 'input']) {
 document.addEventListener('clock:tick', updateButton);
 document.addEventListener('live:shown', startForm);
 setInterval(() => watchOpening().catch(() => {}), WATCH_MS);
+setInterval(() => startCheck().catch(() => {}), WATCH_MS);
 startForm();

@@ -7,6 +7,8 @@ pub mod buyer;
 pub mod certificates;
 pub mod crowd;
 pub mod gates;
+#[doc(hidden)]
+pub mod human_check;
 pub mod node_values;
 pub mod proxy;
 pub mod raw_http;

@@ -330,6 +330,7 @@ fn purchase_obstacle(
         line.result == CheckVerdict::Failed
             && !["mail", sign_in::CHECK, cache::CHECK, node_trials::WALLET_CHECK]
                 .contains(&line.check)
+            && line.check != node_checks::BOTS_CHECK
             && line.check != crate::console::CHECK
             && !arbiter_api::server_findings::spares_purchases(&line.finding)
     };

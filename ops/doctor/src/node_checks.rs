@@ -8,6 +8,8 @@ use region_api::shop::{NodeShop, ShopKey};
 use region_api::wire::NodeStatus;
 use region_api::wire::diagnosis::{NodeDiagnosis, ProbeResult};
 
+pub(crate) const BOTS_CHECK: &str = "bots";
+
 /// `regions` are all that answer.
 pub(crate) fn judge(name: &str, node: &NodeDiagnosis, regions: &[&RegionName]) -> Vec<CheckLine> {
     let mut lines = vec![match &node.postgres {
@@ -28,7 +30,22 @@ pub(crate) fn judge(name: &str, node: &NodeDiagnosis, regions: &[&RegionName]) -
     let sender = node.sender.as_ref().filter(|_| node.mail == Some(Ok(())));
     let refusal = sender.and_then(|it| crate::sender::judge_sender(NamedCheck("mail", name), it));
     lines.push(refusal.unwrap_or_else(|| judge_mail(name, node.mail.as_ref())));
+    lines.extend(node.human_check.iter().map(|tried| judge_human_check(name, tried)));
     lines
+}
+
+fn judge_human_check(name: &str, tried: &ProbeResult) -> CheckLine {
+    let check = NamedCheck(BOTS_CHECK, name);
+    match tried {
+        Ok(()) => check.ok("the provider refuses a made-up token, and not the secret"),
+        Err(error) if error.contains("secret") => check.failed(
+            error,
+            "write the secret key of human_check.site_key into human_check.secret_file",
+        ),
+        Err(error) => {
+            check.failed(error, "let the node reach the provider, or see its status page")
+        }
+    }
 }
 
 /// One line for each key that has different values in the node's file and the shop's settings.

@@ -35,6 +35,8 @@ pub(crate) struct InstallationFile {
     pub(crate) regions: Vec<RegionDescription>,
     /// `[seller]` of all nodes.
     pub(crate) seller: Option<Table>,
+    /// `[human_check]` of all nodes.
+    pub(crate) human_check: Option<Table>,
     pub(crate) console: Option<ConsoleDescription>,
     pub(crate) mail: Option<MailDescription>,
     pub(crate) dns: Option<ZoneDescription>,

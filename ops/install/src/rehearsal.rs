@@ -50,7 +50,7 @@ fn origins(
 ) -> Vec<String> {
     let region = file.regions.iter().position(|region| site.serves(region)).unwrap_or(0);
     match server {
-        "node" if key.starts_with("mail.") || key.starts_with("seller.") => {
+        "node" if ["mail.", "seller.", "human_check."].iter().any(|it| key.starts_with(it)) => {
             vec![format!("region.{region}.node.{key}"), key.clone()]
         }
         "node" => vec![format!("region.{region}.node.{key}")],

@@ -282,7 +282,8 @@ fn check_shared_settings(source: &SourceText, file: &InstallationFile) -> Result
 
     let tables = file.regions.iter().flat_map(|region| [&region.node, &region.haproxy]);
     let tables = tables.chain(file.dns.iter().map(|dns| &dns.edge)).chain([&file.arbiters]);
-    for mut further in tables.map(|table| json!(table)).chain([json!({ "seller": file.seller })]) {
+    let of_nodes = json!({ "seller": file.seller, "human_check": file.human_check });
+    for mut further in tables.map(|table| json!(table)).chain([of_nodes]) {
         for (key, name) in settings::file_keys(&mut further) {
             source.setting_file(&key, name)?;
         }

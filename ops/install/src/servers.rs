@@ -193,10 +193,25 @@ impl SiteConfigurator<'_> {
             "payments": payments,
             "seller": file.seller,
             "mail": mail,
+            "human_check": self.human_check(),
             "peers": self.peers(region),
             "peer_nodes": peer_nodes,
         });
         changed(&text, changes)
+    }
+
+    /// `[human_check]` with all names of the shop, because a buyer may pass it at any of them.
+    fn human_check(&self) -> Option<Value> {
+        let mut section = json!(self.file.human_check.as_ref()?);
+        let hosts = self.file.regions.iter().filter_map(|region| region.url.get_ref().host_str());
+        let zone = self.file.dns.as_ref().map(|dns| dns.zone.get_ref().to_string());
+        let names = hosts.map(str::to_owned).chain(zone).map(Value::from);
+        match &mut section["hostnames"] {
+            Value::Array(further) => further.extend(names),
+            absent if absent.is_null() => *absent = names.collect(),
+            _ => {}
+        }
+        Some(section)
     }
 
     /// `[public.tls]` of a node that takes the proxy's ports and certificate.

@@ -3,6 +3,7 @@
 mod alerts;
 mod backups;
 mod console;
+mod human_check;
 mod wallets;
 
 use crate::command::{EXAMPLE, InstallationReport, initialize};

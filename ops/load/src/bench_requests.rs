@@ -23,6 +23,7 @@ pub struct BenchUsers {
     /// Number of the first buyer; differs between rounds, so that buyers do too.
     first: u64,
     have_accounts: bool,
+    human_checked_at_ms: Option<u64>,
 }
 
 impl BenchUsers {
@@ -30,12 +31,25 @@ impl BenchUsers {
     pub fn new(ring: KeyRing, region: RegionName, first: u64) -> Self {
         let since =
             std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
-        Self { ring, region, now_ms: since.as_millis() as u64, first, have_accounts: false }
+        Self {
+            ring,
+            region,
+            now_ms: since.as_millis() as u64,
+            first,
+            have_accounts: false,
+            human_checked_at_ms: None,
+        }
     }
 
     /// The same number of buyers, signed in instead of guests.
     pub fn with_accounts(self) -> Self {
         Self { have_accounts: true, ..self }
+    }
+
+    /// The same buyers, who have passed a check for humans.
+    #[doc(hidden)]
+    pub fn with_human_check(self) -> Self {
+        Self { human_checked_at_ms: Some(self.now_ms), ..self }
     }
 
     /// Signed session of a buyer.
@@ -46,7 +60,8 @@ impl BenchUsers {
         let account = self.have_accounts.then(|| (self.first + number).to_string());
         let account = account.and_then(|name| Subject::new(&name).ok());
         let user = account.map_or(UserId::Guest(guest), UserId::Subject);
-        Session::begin(user, false, self.region.clone(), self.now_ms).sign(&self.ring)
+        let session = Session::begin(user, false, self.region.clone(), self.now_ms);
+        Session { human_checked_at_ms: self.human_checked_at_ms, ..session }.sign(&self.ring)
     }
 }
 

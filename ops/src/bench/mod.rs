@@ -98,6 +98,9 @@ pub enum BenchName {
     /// A stadium tour with personal codes in three regions, with two faults, and the day after
     #[doc(hidden)]
     Tour,
+    /// Processor time of a join after a check for humans, compared with a plain one
+    #[doc(hidden)]
+    HumanCheck,
     /// All benches but `tour`; `scale` only if this user may create cgroups
     All,
 }
@@ -229,6 +232,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         BenchName::Intake,
         BenchName::Telemetry,
         BenchName::Codes,
+        BenchName::HumanCheck,
         BenchName::Poll,
         BenchName::Page,
         BenchName::Gate,
@@ -259,7 +263,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         let measured = match name {
             BenchName::Intake => intake::run(&options).await,
             BenchName::Telemetry => telemetry::run(&options).await,
-            BenchName::Codes => codes::run(&options).await,
+            BenchName::Codes | BenchName::HumanCheck => codes::run(name, &options).await,
             BenchName::Poll => poll::run(&options).await,
             BenchName::Page => page::run(&options).await,
             BenchName::Gate => gate::run(&options).await,

@@ -26,6 +26,8 @@ commands! {
     CERTIFICATE_RENEW = "cargo ops certificate renew";
     CONCERT_CREATE = "cargo ops concert create --help";
     CONCERT_CHANGE = "cargo ops concert change --help";
+    HUMAN_CHECK_ON = "cargo ops concert change NAME --human-check";
+    HUMAN_CHECK_OFF = "cargo ops concert change NAME --human-check=false";
     CONCERT_PAUSE = "cargo ops concert pause NAME";
     CONCERT_RESUME = "cargo ops concert resume NAME";
     QUOTA_SHOW = "cargo ops quota show NAME";

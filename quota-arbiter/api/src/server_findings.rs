@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use region_api::ConcertName;
 use region_api::wire::{ServerFinding, ServerFindingKind as Kind};
 
 use crate::{
@@ -15,6 +16,7 @@ use crate::{
 pub const CLOCK_SETTING: &str = "clock";
 
 const MAIL_HEADING: &str = "Mails do not leave";
+const HUMAN_CHECK_HEADING: &str = "The check for bots does not work";
 const REFUNDS_HEADING: &str = "Refunds have failed";
 
 /// The days before its end from which a kind of certificate is a finding.
@@ -62,8 +64,13 @@ pub fn describe<'a>(
     let mut alarms = Vec::new();
     for ((is_note, kind), (places, causes)) in groups {
         let places = Vec::from_iter(places);
-        let causes = Vec::from_iter(causes.into_iter().take(QUOTED_CAUSES_MAX)).join("; ");
         let mut alarm = in_words(kind, !is_note, &places);
+        if matches!(kind, Kind::HumanCheck | Kind::UnpaidHolds) {
+            let names = causes.iter().filter_map(|it| ConcertName::new(it.split_once(':')?.0).ok());
+            let names = BTreeSet::from_iter(names);
+            alarm.command = alarm.command.map(|command| advice::about_any(&command, names));
+        }
+        let causes = Vec::from_iter(causes.into_iter().take(QUOTED_CAUSES_MAX)).join("; ");
         alarm.meaning =
             format!("{} Cause: {causes}.", alarm.meaning).replace(char::is_control, " ");
         alarms.push(alarm);
@@ -74,7 +81,7 @@ pub fn describe<'a>(
 /// Whether the text of a finding is about something that a purchase does not need.
 pub fn spares_purchases(text: &str) -> bool {
     let heading = text.split(". ").next().unwrap_or_default();
-    [MAIL_HEADING, REFUNDS_HEADING].iter().any(|it| heading.starts_with(it))
+    [MAIL_HEADING, HUMAN_CHECK_HEADING, REFUNDS_HEADING].iter().any(|it| heading.starts_with(it))
         || heading.contains("backup")
 }
 
@@ -125,6 +132,20 @@ fn in_words(kind: Kind, is_urgent: bool, places: &[&str]) -> ConsoleAlarm {
             "Buyers are owed money that no node sends.",
             "Send each again, or pay it in another way. This lists them with their reasons:",
             Some(advice::REFUND_LIST),
+        ),
+        Kind::HumanCheck => (
+            HUMAN_CHECK_HEADING,
+            "New buyers cannot join the concerts that demand it. All others keep their places.",
+            "Correct [human_check] at the nodes. If its provider is away, turn the check off, \
+             which acts within seconds:",
+            Some(advice::HUMAN_CHECK_OFF),
+        ),
+        Kind::UnpaidHolds => (
+            "Most holds end unpaid",
+            "A program may be keeping tickets from the buyers who wait.",
+            "If payments work, shorten the time to pay, and check new buyers for bots. The nodes \
+             need [human_check] for that:",
+            Some(advice::HUMAN_CHECK_ON),
         ),
         // The provider's fault has its words among the faults of regions.
         Kind::Provider | Kind::Other => (

@@ -65,6 +65,9 @@ pub struct NodeVitals {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mails_per_s: Option<f64>,
+    /// Whether it has `[human_check]`.
+    #[doc(hidden)]
+    pub checks_humans: bool,
     /// Parts that do not work.
     pub faults: Vec<RegionFault>,
     /// Unsafe settings of PostgreSQL and Redis.

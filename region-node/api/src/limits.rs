@@ -165,6 +165,11 @@ pub const TYPED_EMAIL_MAX_BYTES: usize = 1_024;
 
 /// A session lives half an hour; a sale's page renews it long before.
 pub const SESSION_MS: u64 = 30 * 60 * 1_000;
+/// How long a solved challenge or a passed check for humans counts. Nobody can then collect
+/// sessions for weeks before a sale.
+pub(crate) const CHECK_VALID_MS: u64 = 3_600_000;
+/// A token of a check for humans. Turnstile's have up to 2,048 bytes; hCaptcha's are longer.
+pub(crate) const HUMAN_CHECK_TOKEN_MAX_BYTES: usize = 12_288;
 /// For so long after its end a session may still be renewed: a phone that slept over night.
 pub const SESSION_RENEW_MS: u64 = 24 * 60 * 60 * 1_000;
 /// A guest's recovery token: from the sale to the concert's door can be a year.

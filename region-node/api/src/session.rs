@@ -23,13 +23,17 @@ pub struct Session {
     /// The guests that this browser was before the user signed in, at most
     /// [`limits::FORMER_GUESTS_MAX`]. Their reservations and tickets belong to the user too.
     pub former_guests: Vec<[u8; 16]>,
-    /// Has solved a challenge.
+    /// Has solved a challenge, which counts for an hour from `issued_at_ms`.
     pub challenge_solved: bool,
+    /// When this user last passed a check for humans. Renewed sessions keep it.
+    #[doc(hidden)]
+    pub human_checked_at_ms: Option<u64>,
     /// Home region: it takes the joins of this session.
     pub home: RegionName,
     /// Time of the sign-in, in milliseconds since 1970. Renewed sessions keep it.
     pub signed_in_at_ms: u64,
-    /// When this token was made, milliseconds since 1970.
+    /// When this token was made, milliseconds since 1970. While a solved challenge counts, renewed
+    /// sessions keep it: a field for the time of the solution would be refused by older nodes.
     pub issued_at_ms: u64,
     /// When it ends, milliseconds since 1970.
     pub expires_at_ms: u64,
@@ -86,12 +90,15 @@ pub enum TokenError {
 const GUEST: u8 = 1;
 const CHALLENGE_SOLVED: u8 = 1 << 1;
 const FORMER_GUEST: u8 = 1 << 2;
+/// The time of the check follows the other times. Release 0.1.3 refuses this flag.
+const HUMAN_CHECKED: u8 = 1 << 3;
 /// Three times of 48 bits: of the sign-in, of this token, of its end.
 const TIMES_BYTES: usize = 3 * 6;
-/// Head, flags, times, home, user, former guests, tag.
+/// Head, flags, times, time of the check, home, user, former guests, tag.
 const SESSION_MAX_BYTES: usize = HEAD_BYTES
     + 1
     + TIMES_BYTES
+    + 6
     + 1
     + RegionName::LEN_MAX
     + 1
@@ -110,6 +117,7 @@ impl Session {
             user,
             former_guests: Vec::new(),
             challenge_solved,
+            human_checked_at_ms: None,
             home,
             signed_in_at_ms: now_ms,
             issued_at_ms: now_ms,
@@ -119,14 +127,31 @@ impl Session {
 
     /// The next session of the same sign-in.
     pub fn renewed(&self, now_ms: u64) -> Session {
-        let next =
-            Session::begin(self.user.clone(), self.challenge_solved, self.home.clone(), now_ms);
-        let former_guests = self.former_guests.clone();
-        Session { signed_in_at_ms: self.signed_in_at_ms, former_guests, ..next }
+        let challenge_solved = self.has_solved_challenge(now_ms);
+        Session {
+            challenge_solved,
+            issued_at_ms: if challenge_solved { self.issued_at_ms } else { now_ms },
+            expires_at_ms: now_ms.saturating_add(limits::SESSION_MS),
+            ..self.clone()
+        }
+    }
+
+    /// Whether a solved challenge still counts.
+    #[doc(hidden)]
+    pub fn has_solved_challenge(&self, now_ms: u64) -> bool {
+        self.challenge_solved && now_ms.saturating_sub(self.issued_at_ms) < limits::CHECK_VALID_MS
+    }
+
+    /// Whether a passed check for humans still counts.
+    #[doc(hidden)]
+    pub fn has_human_check(&self, now_ms: u64) -> bool {
+        let is_recent = |at_ms| now_ms.saturating_sub(at_ms) < limits::CHECK_VALID_MS;
+        self.human_checked_at_ms.is_some_and(is_recent)
     }
 
     /// The session of a user who signs in now, at `region`, in a browser with the session
     /// `earlier`. A guest's reservations and tickets stay with the browser, and so does their home.
+    /// Their challenge and check do not pass on: one would serve any number of accounts.
     pub fn sign_in(
         user: UserId,
         earlier: Option<&Session>,
@@ -134,9 +159,9 @@ impl Session {
         now_ms: u64,
     ) -> Session {
         match earlier {
-            Some(Session { user: UserId::Guest(guest), home, challenge_solved, .. }) => Session {
+            Some(Session { user: UserId::Guest(guest), home, .. }) => Session {
                 former_guests: vec![*guest],
-                ..Session::begin(user, *challenge_solved, home.clone(), now_ms)
+                ..Session::begin(user, false, home.clone(), now_ms)
             },
             _ => Session::begin(user, false, region, now_ms),
         }
@@ -164,8 +189,12 @@ impl Session {
         let guest = if self.user.is_guest() { GUEST } else { 0 };
         let challenge_solved = if self.challenge_solved { CHALLENGE_SOLVED } else { 0 };
         let former_guest = if self.former_guests.is_empty() { 0 } else { FORMER_GUEST };
-        writer.u8(guest | challenge_solved | former_guest);
+        let human_checked = if self.human_checked_at_ms.is_some() { HUMAN_CHECKED } else { 0 };
+        writer.u8(guest | challenge_solved | former_guest | human_checked);
         put_times(&mut writer, [self.signed_in_at_ms, self.issued_at_ms, self.expires_at_ms]);
+        if let Some(at_ms) = self.human_checked_at_ms {
+            writer.u48(at_ms.min(U48_MAX));
+        }
         writer.short(self.home.as_str());
         match &self.user {
             UserId::Guest(id) => writer.put(id),
@@ -194,10 +223,12 @@ impl Session {
     fn read(body: &[u8]) -> Option<Session> {
         let mut reader = Reader::new(body);
         let flags = reader.u8()?;
-        if flags & !(GUEST | CHALLENGE_SOLVED | FORMER_GUEST) != 0 {
+        if flags & !(GUEST | CHALLENGE_SOLVED | FORMER_GUEST | HUMAN_CHECKED) != 0 {
             return None;
         }
         let [signed_in_at_ms, issued_at_ms, expires_at_ms] = times(&mut reader)?;
+        let human_checked_at_ms =
+            if flags & HUMAN_CHECKED != 0 { Some(reader.u48()?) } else { None };
         let home = RegionName::new(reader.short()?).ok()?;
         let user = if flags & GUEST != 0 {
             UserId::Guest(reader.array()?)
@@ -215,6 +246,7 @@ impl Session {
             user,
             former_guests,
             challenge_solved,
+            human_checked_at_ms,
             home,
             signed_in_at_ms,
             issued_at_ms,

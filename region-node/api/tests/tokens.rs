@@ -196,6 +196,23 @@ fn a_guest_who_signs_in_keeps_reservations_and_their_home() {
 }
 
 #[test]
+fn a_challenge_and_a_check_count_for_one_user_and_one_hour() {
+    let proofs = |it: &Session, at_ms| (it.has_solved_challenge(at_ms), it.has_human_check(at_ms));
+    let guest = Session { challenge_solved: true, human_checked_at_ms: Some(NOW_MS), ..session() };
+    let ann = UserId::Subject(Subject::new("ann").unwrap());
+    let signed_in = Session::sign_in(ann, Some(&guest), guest.home.clone(), NOW_MS);
+    assert_eq!(proofs(&signed_in, NOW_MS), (false, false));
+
+    let end_ms = NOW_MS + 2 * HALF_AN_HOUR_MS;
+    let renewed = guest.renewed(NOW_MS + HALF_AN_HOUR_MS).renewed(end_ms - 1);
+    let read = Session::verify(&renewed.sign(&key_ring()), &key_ring(), end_ms);
+    assert_eq!(read, Ok(VerifiedSession::Fresh(renewed.clone())));
+    assert_eq!(proofs(&renewed, end_ms - 1), (true, true));
+    assert_eq!(proofs(&renewed, end_ms), (false, false));
+    assert_eq!(proofs(&renewed.renewed(end_ms), end_ms), (false, false));
+}
+
+#[test]
 fn user_ids_are_read_back() {
     for text in ["guest:07070707-0707-0707-0707-070707070707", "auth0|5f7c8ec7", "guest:nobody"] {
         assert_eq!(text.parse::<UserId>().unwrap().to_string(), text);
@@ -265,9 +282,11 @@ proptest! {
         user in any_user(),
         home in any_region(),
         challenge_solved: bool,
+        human_checked_at_ms in proptest::option::of(0u64..1 << 46),
         now_ms in 0u64..1 << 46,
     ) {
         let session = Session::begin(user, challenge_solved, home, now_ms);
+        let session = Session { human_checked_at_ms, ..session };
         let text = session.sign(&key_ring());
         let verified = Session::verify(&text, &key_ring(), now_ms);
         prop_assert_eq!(verified, Ok(VerifiedSession::Fresh(session)));

@@ -5,17 +5,20 @@
 
 use arbiter_api::server_findings::{CertificateReserve, judge_disk};
 use common::disks::DiskSpace;
+use inventory::catalog::concert_view::ConcertView;
 use orders::payments::refunds::sql::open_refunds;
 use parking_lot::Mutex;
-use region_api::wire::{ServerFinding, ServerFindingKind as Kind};
+use region_api::wire::{ConcertState, ServerFinding, ServerFindingKind as Kind};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Instant;
 use store::db::full_disk;
 use tokio::time::{sleep, timeout};
 
 use super::AppState;
-use crate::limits::{FINDINGS_INTERVAL, MAIL_FAULT_MIN, PROVIDER_FAILURES_MIN};
+use super::unpaid_holds::{EndedHolds, HoldHistory};
+use crate::limits::{FINDINGS_INTERVAL, FOUND_CONCERTS_MAX, MAIL_FAULT_MIN, PROVIDER_FAILURES_MIN};
 
 /// The latest results of the task.
 #[derive(Default)]
@@ -62,9 +65,12 @@ impl AppState {
 /// Measures until shutdown.
 pub(crate) async fn run(app: Arc<AppState>) {
     let rounds = async {
+        let mut holds = BTreeMap::new();
         loop {
             let before = app.payments.provider().watch.counts();
             measure_machine(&app);
+            measure_holds(&app, &mut holds);
+            measure_human_check(&app).await;
             // Other tasks report a database that is away.
             let _ = timeout(FINDINGS_INTERVAL, measure_database(&app)).await;
             sleep(app.db.idle().align(FINDINGS_INTERVAL)).await;
@@ -93,6 +99,50 @@ fn measure_machine(app: &AppState) {
     };
     let certificates = common::certificates::expiring().into_iter().filter_map(judge);
     app.measured.replace(Kind::Certificate, certificates);
+}
+
+/// Reports a sale only while buyers wait in it: otherwise unpaid holds keep nobody from a ticket.
+fn measure_holds(app: &AppState, histories: &mut BTreeMap<i32, HoldHistory>) {
+    let (mut earlier, mut found) = (std::mem::take(histories), Vec::new());
+    for (name, view) in app.catalog.views().iter() {
+        if view.is_gate() || view.state(app.catalog.now_ms()) != ConcertState::Open {
+            continue;
+        }
+        let stock = &view.parts().snapshot.stock;
+        let unpaid = stock.iter().map(|tier| tier.released).sum();
+        let paid = stock.iter().map(|tier| tier.sold + tier.sales_to_roll_up).sum();
+        let mut history = earlier.remove(&view.concert_id()).unwrap_or_default();
+        let figures = history.judge(Instant::now(), EndedHolds { unpaid, paid });
+        histories.insert(view.concert_id(), history);
+
+        if let Some(figures) = figures.filter(|_| view.waiting() > 0) {
+            let cause = format!("{name}: {figures}");
+            found.push(ServerFinding { kind: Kind::UnpaidHolds, is_urgent: false, cause });
+        }
+    }
+    app.measured.replace(Kind::UnpaidHolds, found.into_iter().take(FOUND_CONCERTS_MAX));
+}
+
+/// Calls the provider only while a concert needs it.
+async fn measure_human_check(app: &AppState) {
+    let needs_check = |view: &ConcertView| {
+        let (definition, state) =
+            (&view.parts().concert.definition, view.state(app.catalog.now_ms()));
+        let is_over = matches!(state, ConcertState::Closed | ConcertState::Cancelled);
+        definition.human_check && !definition.draft && !is_over
+    };
+    let mut names = Vec::new();
+    for (name, view) in app.catalog.views().iter() {
+        names.extend(needs_check(view).then(|| name.to_string()));
+    }
+    let fault = match &app.human_check {
+        _ if names.is_empty() => None,
+        Some(client) => client.find_fault().await,
+        None => Some("a node has no [human_check]".to_owned()),
+    };
+    let named =
+        |name: &String| Some(urgent(Kind::HumanCheck, format!("{name}: {}", fault.as_ref()?)));
+    app.measured.replace(Kind::HumanCheck, names.iter().take(FOUND_CONCERTS_MAX).filter_map(named));
 }
 
 async fn measure_database(app: &AppState) {

@@ -64,7 +64,9 @@ pub(crate) async fn get_concert(
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
     let view = find_public_concert(&app, &concert).await?;
-    let concert = view.concert(app.catalog.now_ms());
+    let mut concert = view.concert(app.catalog.now_ms());
+    let client = app.human_check.as_ref().filter(|_| concert.human_check);
+    concert.human_check_widget = client.map(|client| client.widget.clone());
     let mut without_time = concert.clone();
     without_time.as_of = region_api::Timestamp::MAX;
     respond_with_etag(&headers, &concert, &without_time)

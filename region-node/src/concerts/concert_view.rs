@@ -257,6 +257,10 @@ struct ConcertFormPage<'a> {
     /// The place to give up, if the buyer came from its page and lacks only document or code.
     instead_of: Option<&'a str>,
     has_challenge: bool,
+    /// The concert's name, if it demands a check for humans.
+    human_check: Option<&'a str>,
+    /// The check of a guest does not count after a sign-in.
+    is_signed_in: bool,
     list_link: Option<String>,
     wait: HtmlText,
     draw: Option<DrawNotice>,
@@ -419,6 +423,8 @@ fn render_form(
         presale: describe_presale(request, concert, now),
         identity_fields,
         has_challenge: concert.challenge,
+        human_check: concert.human_check.then(|| concert.concert.as_str()),
+        is_signed_in: request.sign_in_state() == SignInState::Done,
         list_link: link_to_list(request, offered, &chosen, &problems),
         wait: describe_wait(language, concert, now),
         draw: DrawNotice::of(request, concert, now),

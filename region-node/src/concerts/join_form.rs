@@ -61,6 +61,8 @@ pub(crate) struct JoinForm {
     pub(crate) nonce: String,
     /// Its solution.
     pub(crate) solution: String,
+    /// The token of a check for humans, from the page of that check. May be empty.
+    pub(crate) human_check: String,
 }
 
 impl JoinForm {

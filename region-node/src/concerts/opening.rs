@@ -50,7 +50,7 @@ fn form_version(concert: &Concert) -> u64 {
         tier.availability = TierAvailability::Plenty;
     }
     let times = (concert.sale_opens_at, concert.public_opens_at, concert.starts_at);
-    let needs = (concert.guests, concert.challenge, concert.max_per_identity);
+    let needs = (concert.guests, concert.challenge, concert.human_check, concert.max_per_identity);
     let form = (
         tiers,
         &concert.trip_prices,

@@ -19,6 +19,7 @@ use super::lookup;
 use crate::app::AppState;
 use crate::pages::frame::{PageFrame, PageRequest, private_page, query_value, render};
 use crate::pages::public_pages::public_variant;
+use crate::pages::widget_policy::allow_human_check;
 use crate::requests::handler_helpers::PathParam;
 
 /// Lists up to this length need no search.
@@ -135,12 +136,13 @@ pub(crate) async fn show_concert(
         return super::preview::show_preview(&app, &parts, &view, &form);
     }
     let query = form.from.or(form.to).map(|_| form.to_query()).unwrap_or_default();
-    respond_public(&app, &parts, &request, &query, || {
+    let page = respond_public(&app, &parts, &request, &query, || {
         let now_ms = app.catalog.now_ms();
         let problems = JoinFormProblems::default();
         let concert = view.concert(now_ms).translated(&request.language().tag);
         render_concert(&request, &concert, &form, problems, Timestamp::from_ms(now_ms))
-    })
+    })?;
+    Ok(allow_human_check(&app, view.parts().concert.definition.human_check, page))
 }
 
 /// Pages with unusual options are rendered for each visitor.

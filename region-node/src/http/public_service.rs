@@ -97,7 +97,7 @@ fn call_handler(
         (parts.method == method && is_plain(segment)).then(|| PathParam(segment.to_owned()))
     };
     if parts.method == Method::POST && path == "/v1/session" {
-        sessions::api::create_session(app, parts.headers, body).boxed()
+        sessions::api::create_session(app, parts, body).boxed()
     } else if let Some(concert) = between(Method::GET, "/concerts/", "") {
         join::page::show_linked_concert(app, concert, parts).boxed()
     } else if let Some(concert) = between(Method::POST, "/concerts/", "/join") {

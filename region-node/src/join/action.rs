@@ -1,7 +1,7 @@
 //! Adds the buyer to the queue. The entry is on disk before the response is sent.
 //!
 //! Checks run in a fixed order: session, home region (`takeover`), body, concert, sale window,
-//! guests, challenge, code, tiers, limits, identity, earlier purchases, seats, and finally the
+//! guests, `proofs`, code, tiers, limits, identity, earlier purchases, seats, and finally the
 //! queue's own checks. Nothing is stored before all of them have passed.
 
 use common::http::Refusal;
@@ -20,6 +20,7 @@ use region_api::{
 use super::adjacent_seats::check_adjacent_seats;
 use super::draw_size::check_draw_size;
 use super::open_stock;
+use super::proofs::check_proofs;
 use super::sale_window::{check_sale_open, has_entry_opened};
 use crate::app::AppState;
 use crate::codes::action::keep_codes;
@@ -80,6 +81,10 @@ async fn check_and_enqueue(
 
     check_sale_open(app, view).map_err(UnlessRetry)?;
     check_session(view, session)?;
+    if let Err(refusal) = check_proofs(app, &view.parts().concert.definition, session) {
+        let place = Box::pin(find_place_before_sign_in(app, view, session, request)).await;
+        return place.ok_or(UnlessRetry(refusal));
+    }
     let codes = read_codes(app, parts, view, request).map_err(UnlessRetry)?;
     let terms = JoinTerms::check(app, view, &codes, &request.tiers)
         .map_err(|refusal| UnlessRetry(refusal.into()))?;
@@ -118,17 +123,11 @@ async fn check_and_enqueue(
     Ok(joined)
 }
 
-/// Refuses a session without the sign-in or the solved challenge that the concert demands.
+/// Refuses a session without the sign-in that the concert demands.
 pub(super) fn check_session(view: &ConcertView, session: &Session) -> Result<(), Refusal> {
     let definition = &view.parts().concert.definition;
     if !definition.guests && session.user.is_guest() {
         return Err(Refusal::new(Code::Forbidden, "this concert is not open to guests; sign in"));
-    }
-    if definition.challenge && !session.challenge_solved {
-        return Err(Refusal::new(
-            Code::ChallengeRequired,
-            "solve a challenge first: GET /v1/challenge",
-        ));
     }
     Ok(())
 }
@@ -218,6 +217,24 @@ async fn find_place_of_guest(
     let user = buyer_hash(app, view, &UserId::Guest(guest)).ok()?;
     let found = app.queue.find_entry(view.queue(), QueueItem { user, ..queue_item.clone() }).await;
     found.ok().flatten().filter(|joined| joined.outcome == JoinOutcome::Repeat)
+}
+
+/// Like [`find_place_of_guest`], for all former guests. A sign-in drops their challenge and check.
+async fn find_place_before_sign_in(
+    app: &AppState,
+    view: &ConcertView,
+    session: &Session,
+    request: &JoinRequest,
+) -> Option<AcceptedJoin> {
+    for guest in &session.former_guests {
+        let user = buyer_hash(app, view, &UserId::Guest(*guest)).ok()?;
+        let found =
+            find_entry(app, view, request, queue_item(app, view, user, request).ok()?).await;
+        if let Some(joined) = found.ok().flatten().filter(|it| it.outcome == JoinOutcome::Repeat) {
+            return Some(joined);
+        }
+    }
+    None
 }
 
 /// Checks the limit per person over all orders, for users who have bought before. A retry of an

@@ -12,6 +12,7 @@ use region_api::{Code, Session, UserHash};
 
 use super::action::{check_limit_per_person, check_session, queue_item};
 use super::adjacent_seats::check_adjacent_seats;
+use super::proofs::check_proofs;
 use super::sale_window::check_sale_open;
 use crate::app::AppState;
 use crate::codes::action::TypedCodes;
@@ -47,6 +48,8 @@ pub(crate) async fn check_list_entry(
         return Err(Refusal::new(Code::SaleNotOpen, "the waiting list opens after the draw"));
     }
     session.map(|session| check_session(view, session)).transpose()?;
+    let newcomer = session.filter(|_| former.is_empty());
+    newcomer.map(|session| check_proofs(app, &concert.definition, session)).transpose()?;
 
     let lacks_document =
         concert.definition.max_per_identity.is_some() && request.identity.is_none();

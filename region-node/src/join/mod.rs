@@ -10,6 +10,7 @@ pub(crate) mod list_checks;
 mod open_stock;
 mod other_choice;
 pub(crate) mod page;
+mod proofs;
 pub(crate) mod requirements;
 mod sale_window;
 pub(crate) mod takeover;

@@ -33,6 +33,7 @@ use crate::limits::{CHOICES_QUERY_MAX_BYTES, PLAIN_FORM_MAX_BYTES};
 use crate::pages::frame::{PageRequest, private_page, query_value, redirect, redirect_with};
 use crate::pages::order_page::order_page;
 use crate::pages::public_pages::page_of_code;
+use crate::pages::widget_policy::allow_human_check;
 use crate::problems::{cookies_needed, overloaded_join};
 use crate::requests::handler_helpers::PathParam;
 use crate::requests::peer_regions::PREFER;
@@ -58,7 +59,7 @@ pub(crate) async fn join_queue(
         return requirements::ask_to_sign_in(&app, &parts, &form);
     }
     let Some(visitor) = visitor else { return begin_session(&app, &parts) };
-    let visitor = match required.pass_challenge(&app, &parts, visitor, &form).await? {
+    let visitor = match required.pass_proofs(&app, &parts, visitor, &form).await? {
         ChallengeStep::Passed(visitor) => visitor,
         ChallengeStep::Asked(page) => return Ok(page),
     };
@@ -115,7 +116,8 @@ async fn show_opened_tiers(
     if is_plain_link && problems.is_empty() && visitor.is_none_or(|it| it.session.user.is_guest()) {
         let (page, now) = (page.timeless(), Timestamp::from_ms(app.catalog.now_ms()));
         let render = || render_concert(&page, &concert, &form, problems, now);
-        return page_of_code(app, &parts.headers, &page, &query, render);
+        let answer = page_of_code(app, &parts.headers, &page, &query, render)?;
+        return Ok(allow_human_check(app, concert.human_check, answer));
     }
     respond_with_problems(app, parts, &page, &concert, &form, problems)
 }
@@ -362,5 +364,5 @@ fn respond_with_problems(
     let is_large = html.len() > PLAIN_FORM_MAX_BYTES;
     let mut answer = order_page(app, parts, html, is_large);
     *answer.status_mut() = status;
-    Ok(answer)
+    Ok(allow_human_check(app, concert.human_check, answer))
 }

@@ -199,7 +199,7 @@ pub(crate) async fn enter(
         return ask_to_sign_in(&app, &parts, &form);
     }
     let Some(visitor) = visitor else { return begin_session(&app, &parts) };
-    let visitor = match required.pass_challenge(&app, &parts, visitor, &form).await? {
+    let visitor = match required.pass_proofs(&app, &parts, visitor, &form).await? {
         ChallengeStep::Passed(visitor) => visitor,
         ChallengeStep::Asked(page) => return Ok(page),
     };

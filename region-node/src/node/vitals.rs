@@ -243,6 +243,7 @@ impl<'a> VitalsTask<'a> {
             owes_withdrawal_notice: owes_withdrawal_notice(app.seller().country.as_deref()),
             sends_mails: app.mailer.is_some(),
             mails_per_s: app.config.mail.as_ref().and_then(|mail| mail.mails_per_s()),
+            checks_humans: app.human_check.is_some(),
             node: self.node.clone(),
             faults: faults.iter().filter(|(_, is_so)| *is_so).map(|(fault, _)| *fault).collect(),
             settings: app.services.setting_findings(),

@@ -37,7 +37,7 @@ use crate::server_certificates::TlsServer;
 /// `GET /v1/diagnosis`
 pub(crate) async fn get_diagnosis(State(app): State<Arc<AppState>>) -> Response {
     let (received_at, begun) = (Timestamp::from_ms(clock::now_ms()), Instant::now());
-    let (postgres, arbiters, peers, certificates, mail, provider, sign_in, sender) = tokio::join!(
+    let (postgres, arbiters, peers, certificates, mail, provider, sign_in, sender, human_check) = tokio::join!(
         probe(try_postgres(&app)),
         try_arbiters(&app),
         try_peers(&app),
@@ -46,6 +46,7 @@ pub(crate) async fn get_diagnosis(State(app): State<Arc<AppState>>) -> Response 
         try_provider(&app),
         try_sign_in(&app),
         try_sender(&app),
+        try_human_check(&app),
     );
     let diagnosis = NodeDiagnosis {
         region: app.config.region.clone(),
@@ -62,6 +63,7 @@ pub(crate) async fn get_diagnosis(State(app): State<Arc<AppState>>) -> Response 
         provider,
         sign_in,
         sender,
+        human_check,
         shop: Some(app.describe_shop()),
         trials: Some(TrialSettings {
             methods: app.config.payments.methods_by_currency(),
@@ -171,6 +173,10 @@ async fn try_mail(app: &AppState) -> Option<ProbeResult> {
     let mailer = app.mailer.as_ref()?;
     let log_in = async { mailer.check_login().await?.then_some(()).context("the server hung up") };
     Some(probe(log_in).await)
+}
+
+async fn try_human_check(app: &AppState) -> Option<ProbeResult> {
+    Some(probe(app.human_check.as_ref()?.try_secret()).await)
 }
 
 async fn try_sender(app: &AppState) -> Option<SenderDiagnosis> {

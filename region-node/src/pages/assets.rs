@@ -19,7 +19,7 @@ use crate::requests::handler_helpers::PathParam;
 const LOGO_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; \
                            frame-ancestors 'none'; sandbox";
 
-static ASSETS: LazyLock<[PageAsset; 13]> = LazyLock::new(|| {
+static ASSETS: LazyLock<[PageAsset; 14]> = LazyLock::new(|| {
     const STYLE: &str = "text/css; charset=utf-8";
     const SCRIPT: &str = "text/javascript; charset=utf-8";
     let icon = PageAsset::new("icon.svg", "image/svg+xml", include_str!("../../web/icon.svg"));
@@ -34,6 +34,7 @@ static ASSETS: LazyLock<[PageAsset; 13]> = LazyLock::new(|| {
         PageAsset::new("history.js", SCRIPT, include_str!("../../web/history.js")),
         icon,
         PageAsset::new("challenge.js", SCRIPT, include_str!("../../web/challenge.js")),
+        PageAsset::new("human-check.js", SCRIPT, include_str!("../../web/human-check.js")),
         PageAsset::new("draw.js", SCRIPT, include_str!("../../web/draw.js")),
         PageAsset::new("gate.js", SCRIPT, include_str!("../../web/gate.js")),
         PageAsset::new("share-link.js", SCRIPT, include_str!("../../web/share-link.js")),

@@ -18,14 +18,19 @@ pub(super) const CODE_SENDER: HeaderName = HeaderName::from_static("x-boxoffice-
 #[derive(Clone, Copy)]
 struct CodeSender(IpAddr);
 
-/// Adds the client's address to a request that may contain a code. Clients that escape the name of
-/// the field get none, and so share one limit.
+/// Adds the client's address to a request that may contain a `code` or a `human_check`. Clients
+/// that escape the name of the field get none, and so share one limit.
 pub(crate) fn note_sender(parts: &mut Parts, source: ConnectionSource, body: &[u8]) {
     let is_in_link = parts.uri.query().is_some_and(|query| query.contains("code="));
-    if is_in_link || body.windows(4).any(|word| word == b"code") {
+    if is_in_link || body.windows(4).any(|word| word == b"code" || word == b"huma") {
         let sender = CodeSender(source.client_address(parts));
         parts.extensions.insert(sender);
     }
+}
+
+/// The address from which a code or a check came to this region.
+pub(crate) fn sender_address(parts: &Parts) -> Option<IpAddr> {
+    parts.extensions.get().map(|CodeSender(address)| *address)
 }
 
 /// The value of [`CODE_SENDER`] for a request that is forwarded.

@@ -10,6 +10,7 @@ pub(crate) mod google_wallet;
 pub(crate) mod handler_helpers;
 pub(crate) mod headers;
 pub(crate) mod hold_link;
+pub(crate) mod human_check;
 pub(crate) mod identity_provider;
 pub(crate) mod outside_client;
 pub(crate) mod peer_regions;

@@ -1,14 +1,18 @@
 //! Begins and revokes sessions.
 
 use crate::app::AppState;
+use crate::limits;
+use crate::requests::code_sender::sender_address;
 use crate::requests::identity_provider::{IdentityProviderKeys, IdentityTokenError};
 use common::http::Refusal;
+use http::request::Parts;
 use inventory::catalog::revocations;
 use region_api::challenge::Challenge;
 use region_api::wire::{ChallengeSolution, SessionRequest};
 use region_api::{
-    Recovery, RegionName, Revocation, Session, SignIns, SignedSession, Timestamp, UserId,
+    Code, Recovery, RegionName, Revocation, Session, SignIns, SignedSession, Timestamp, UserId,
 };
+use sha2::{Digest as _, Sha256};
 use std::time::Duration;
 use store::clock;
 
@@ -71,6 +75,24 @@ pub(super) async fn check_challenge(
     }
 }
 
+/// Spends the token of a check for humans, which came with this request.
+pub(super) async fn check_human(app: &AppState, parts: &Parts, token: &str) -> Result<(), Refusal> {
+    let unconfigured =
+        || Refusal::unavailable("this node cannot verify a check", "[human_check] is missing");
+    let client = app.human_check.as_ref().ok_or_else(unconfigured)?;
+    client.verify(token, sender_address(parts)).await?;
+
+    // Turnstile may pass a token again until all its servers know of the first use.
+    let digest = Sha256::digest(token);
+    let digest = u128::from_be_bytes(std::array::from_fn(|index| digest[index]));
+    let key = format!("human-check:{digest:032x}");
+    if app.queue.claim_once(&key, limits::HUMAN_CHECK_TOKEN_LIFE).await? {
+        Ok(())
+    } else {
+        Err(Refusal::new(Code::Forbidden, "human_check: was used before"))
+    }
+}
+
 fn other_regions(app: &AppState) -> Vec<&RegionName> {
     app.config.peers.keys().collect()
 }
@@ -78,6 +100,7 @@ fn other_regions(app: &AppState) -> Vec<&RegionName> {
 /// Renews the `earlier` session, or begins one for the user who signs in or for a new guest.
 pub(super) async fn begin_or_renew(
     app: &AppState,
+    parts: &Parts,
     request: &SessionRequest,
     earlier: Option<Session>,
     now_ms: u64,
@@ -89,16 +112,19 @@ pub(super) async fn begin_or_renew(
         }
         (None, _) => None,
     };
-    let solved = match &request.challenge {
-        Some(solution) => check_challenge(app, solution, now_ms).await.map(|()| true)?,
-        None => false,
-    };
     let mut session = match (user, earlier) {
         (Some(user), earlier) => sign_in(app, user, earlier, now_ms),
         (None, Some(earlier)) => earlier.renewed(now_ms),
         (None, None) => Session::begin(new_guest(app), false, app.config.region.clone(), now_ms),
     };
-    session.challenge_solved |= solved;
+    if let Some(solution) = &request.challenge {
+        check_challenge(app, solution, now_ms).await?;
+        (session.challenge_solved, session.issued_at_ms) = (true, now_ms);
+    }
+    if let Some(token) = &request.human_check {
+        check_human(app, parts, token).await?;
+        session.human_checked_at_ms = Some(now_ms);
+    }
     Ok(session)
 }
 

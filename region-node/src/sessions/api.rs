@@ -2,8 +2,8 @@
 //!
 //! A session lasts half an hour. A request with an older session or a guest's recovery cookie
 //! continues as the same user with the same home region. A guest who signs in keeps reservations
-//! and tickets. Only ending a session uses the database; the nonce of a solved challenge is marked
-//! as used in Redis.
+//! and tickets. Only ending a session uses the database; the nonce of a solved challenge and the
+//! token of a check for humans are marked as used in Redis.
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
@@ -11,6 +11,7 @@ use axum::{Extension, Json};
 use bytes::Bytes;
 use common::http::{NO_STORE, Refusal, bearer_token};
 use http::header::{CACHE_CONTROL, SET_COOKIE};
+use http::request::Parts;
 use http::{HeaderMap, HeaderValue, StatusCode};
 use region_api::challenge::Challenge;
 use region_api::guest_links::GuestLinks;
@@ -43,23 +44,25 @@ use crate::requests::handler_helpers::json_response;
 )]
 pub(crate) async fn create_session(
     State(app): State<Arc<AppState>>,
-    headers: HeaderMap,
+    parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
     // The body is optional: guests may send none.
     let request: SessionRequest =
         if body.is_empty() { SessionRequest::default() } else { region_api::body::parse(&body)? };
     let now_ms = clock::now_ms();
-    let earlier = match renewable_session(&app, &headers, now_ms)? {
+    let headers = &parts.headers;
+    let earlier = match renewable_session(&app, headers, now_ms)? {
         Some(session) => Some(session),
-        None => remembered_guest(&app, &headers, now_ms)?.map(|guest| guest.session(now_ms)),
+        None => remembered_guest(&app, headers, now_ms)?.map(|guest| guest.session(now_ms)),
     };
-    if earlier.is_none() && request.id_token.is_none() && request.challenge.is_none() {
+    if earlier.is_none() && request == SessionRequest::default() {
         return Ok(session_response(&app, action::begin_guest(&app, now_ms)));
     }
 
-    let mut session = Box::pin(action::begin_or_renew(&app, &request, earlier, now_ms)).await?;
-    let links = request.id_token.and_then(|_| link_guests(&app, &headers, &mut session));
+    let mut session =
+        Box::pin(action::begin_or_renew(&app, &parts, &request, earlier, now_ms)).await?;
+    let links = request.id_token.and_then(|_| link_guests(&app, headers, &mut session));
     let mut response = session_response(&app, SignedSession::new(session, &app.keys.load()));
     if let Some(cookie) = links {
         response.headers_mut().append(SET_COOKIE, cookie);

@@ -103,7 +103,21 @@ impl PageVisitor {
     ) -> Result<Self, Refusal> {
         let now_ms = clock::now_ms();
         action::check_challenge(app, solution, now_ms).await?;
-        Ok(Self::begin(app, Session { challenge_solved: true, ..self.session.renewed(now_ms) }))
+        let next = self.session.renewed(now_ms);
+        Ok(Self::begin(app, Session { challenge_solved: true, issued_at_ms: now_ms, ..next }))
+    }
+
+    /// The same visitor with a passed check for humans, if the provider confirms the token.
+    pub(crate) async fn with_human_check(
+        &self,
+        app: &AppState,
+        parts: &Parts,
+        token: &str,
+    ) -> Result<Self, Refusal> {
+        action::check_human(app, parts, token).await?;
+        let now_ms = clock::now_ms();
+        let next = self.session.renewed(now_ms);
+        Ok(Self::begin(app, Session { human_checked_at_ms: Some(now_ms), ..next }))
     }
 
     /// Begins the session of a new guest.

@@ -1,6 +1,7 @@
 //! Steps for a buyer who comes before the sale opens.
 
 use serde_json::{Value, json};
+use tests::human_check::SANDBOX_SECTION;
 use tests::wait_until;
 
 use super::purchases::{chosen, join};
@@ -85,6 +86,74 @@ pub(crate) async fn join_at_the_opening(shop: &TestShop, phone: &mut WebPhone) {
     phone.reload_until_heading("2 tickets are yours until").await;
     phone.go_back().await;
     phone.find("#join", "").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_passes_the_check_for_humans_before_the_opening_or_learns_why_it_cannot() {
+    const OUTSIDE: &str = "performance.getEntriesByType('resource')
+        .some(({ name }) => !name.startsWith(location.origin))";
+    const ALLOWS_FRAMES: &str = "fetch(location)
+        .then(it => it.headers.get('content-security-policy').includes('frame-src'))";
+    let seller = "[seller]\nname = 'Harbour Live'\ncontact = 'help@tickets.example'\n";
+    let shop = TestShop::with_sections(&format!("{SANDBOX_SECTION}{seller}")).await;
+    let mut phone = WebPhone::start("human-check", "en", true).await;
+    shop.announce("plain", "Ninety Lanterns", json!({})).await;
+    phone.open(&shop.address("/concerts/plain")).await;
+    phone.find("#join", "").await;
+    assert_eq!([read(&phone, OUTSIDE).await, read(&phone, ALLOWS_FRAMES).await], [false, false]);
+
+    // The check waits for the last half hour, and the opening then needs one request.
+    let open_at = |at: &str| {
+        shop.announce("dawn", "Dawn Chorus", json!({ "sale_opens_at": at, "human_check": true }))
+    };
+    open_at(OPENS_AT).await;
+    phone.open(&shop.address("/concerts/dawn")).await;
+    let has_time = "performance.getEntriesByName(location.origin + '/clock').length > 0";
+    wait_until("the page has the time", async || read(&phone, has_time).await == true).await;
+    assert_eq!([read(&phone, OUTSIDE).await, read(&phone, ALLOWS_FRAMES).await], [false, true]);
+    phone.evaluate(WATCH_REQUESTS, vec![]).await;
+    reach_opening(&phone).await;
+    phone.evaluate("startCheck()", vec![]).await;
+    phone.find("#check-passed", "You have passed the check").await;
+    open_at("2020-01-01T00:00:00Z").await;
+    let is_open = "fetch('/v1/concerts/dawn').then(it => it.json()).then(it => it.state)";
+    wait_until("the sale opens", async || read(&phone, is_open).await == "open").await;
+    reach_opening(&phone).await;
+    join(&phone, "").await;
+    phone.wait_for_heading("2 tickets are yours until").await;
+    assert_eq!(read(&phone, "network.posts").await, json!([201, 200]));
+
+    // Another visitor has a content blocker.
+    phone.command("Network.enable", json!({})).await;
+    phone.command("Network.clearBrowserCookies", json!({})).await;
+    phone.command("Network.setBlockedURLs", json!({ "urls": ["*/human-check/api.js*"] })).await;
+    phone.evaluate("sessionStorage.clear()", vec![]).await;
+    phone.open(&shop.address("/concerts/dawn")).await;
+    phone.find("#check-failed", "The check could not run").await;
+    phone.inspect("failed").await;
+    join(&phone, "").await;
+    phone.find("#check-blocked", "Allow it in your content blocker").await;
+    phone.find("main p", "help@tickets.example").await;
+    phone.inspect("blocked").await;
+
+    // The token of the next try is refused, and the choices outlast both.
+    phone.command("Network.setBlockedURLs", json!({ "urls": [] })).await;
+    phone.evaluate("document.querySelector('[name=human_check]').value = 'x'", vec![]).await;
+    phone.tap("button", "Try again").await;
+    phone.find("[role=alert]", "was not accepted").await;
+    let has_token = "!!document.querySelector('[name=human_check]').value";
+    wait_until("the widget passes", async || read(&phone, has_token).await == true).await;
+    phone.inspect("refused").await;
+    phone.tap("button", "Try again").await;
+    phone.wait_for_heading("2 tickets are yours until").await;
+
+    phone.evaluate("sessionStorage.clear()", vec![]).await;
+    phone.command("Network.setBlockedURLs", json!({ "urls": ["*/human-check/token"] })).await;
+    phone.open(&shop.address("/concerts/dawn")).await;
+    phone.find("#check-widget iframe", "").await;
+    join(&phone, "").await;
+    phone.find("#check-first", "Please finish this check first").await;
+    phone.photograph("open").await;
 }
 
 /// A phone without scripts has a button that always works.

@@ -13,9 +13,15 @@ pub(crate) struct TestShop {
 
 impl TestShop {
     pub(crate) async fn open() -> Self {
+        Self::with_sections("").await
+    }
+
+    /// Like [`Self::open`], with further sections of the node's configuration.
+    pub(crate) async fn with_sections(sections: &str) -> Self {
         let (smtp_url, mails) = start_mail_viewer().await;
         let from = "Boxoffice <tickets@tickets.example>";
         let extra_config = format!("\n[mail]\nsmtp_url = \"{smtp_url}\"\nfrom = \"{from}\"\n");
+        let extra_config = extra_config + sections;
         let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
         Self { region: TestRegion::start(spec).await.unwrap(), mails }
     }

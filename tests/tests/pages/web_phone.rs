@@ -458,10 +458,11 @@ return found;";
     /// Counts the files of the page and their bytes.
     async fn check_size(&self, state: &str) {
         // What a service worker answers has no compressed size. The seller decides about its
-        // pictures.
+        // pictures, and about the provider of a check for humans.
         const SIZE: &str = "
 if (performance.getEntriesByType('navigation')[0].workerStart > 0) return null;
 const loaded = ['navigation', 'resource'].flatMap(kind => performance.getEntriesByType(kind))
+    .filter(({ name }) => !name.includes('/human-check/'))
     .filter(({ initiatorType }) => !['fetch', 'img'].includes(initiatorType));
 const sizes = new Map(loaded.map(({ name, encodedBodySize }) => [name, encodedBodySize]));
 return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";

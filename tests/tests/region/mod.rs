@@ -37,6 +37,7 @@ mod forwarding;
 mod free_concerts;
 mod gates;
 mod headers;
+mod human_check;
 mod identity;
 mod invoice_commands;
 mod invoices;

@@ -63,6 +63,10 @@ pub struct SandboxFaults {
     pub paid_after_cancel_ms: u64,
     /// The beacon publishes no round. `GET /control/beacon/{round}` still answers.
     pub beacon_withheld: bool,
+    /// The check for humans verifies no token.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub human_check_silent: bool,
 }
 
 impl Default for SandboxFaults {
@@ -81,6 +85,7 @@ impl Default for SandboxFaults {
             paid_after_cancel: PaidAfterCancel::Never,
             paid_after_cancel_ms: 0,
             beacon_withheld: false,
+            human_check_silent: false,
         }
     }
 }

@@ -43,3 +43,7 @@ pub(crate) const CALLS_PER_S: u32 = 100;
 pub(crate) const ENDPOINT_CALLS_PER_S: u32 = 25;
 /// Amount of a card payment; Stripe's limit.
 pub(crate) const AMOUNT_MAX: i64 = 999_999_999_999;
+/// How long a token of the check for humans works, as at Turnstile.
+pub(super) const HUMAN_CHECK_TOKEN_MS: u64 = 300_000;
+/// Unused tokens that are kept, in about 10 MB. A further one replaces the oldest.
+pub(super) const HUMAN_CHECK_TOKENS_MAX: usize = 100_000;

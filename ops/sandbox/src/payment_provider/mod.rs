@@ -15,6 +15,7 @@ mod checkout_session;
 mod control;
 mod errors;
 pub mod faults;
+mod human_check;
 mod legacy;
 mod limits;
 mod objects;
@@ -160,6 +161,7 @@ pub async fn run(
         .merge(control::router())
         .merge(checkout_page::router())
         .merge(bank_page::router())
+        .merge(human_check::router(sandbox.clone()))
         .merge(legacy::router())
         .layer(axum::middleware::from_fn_with_state(sandbox.clone(), seller_calls::handle))
         .with_state(sandbox);

@@ -116,7 +116,7 @@ fn plan_regions(home: &ClusterHome, regions: &[RegionLayout]) -> Result<ClusterP
     plan.settings.smtp = Some(MAIL_SMTP.into());
     plan.settings.capacity = Some(REGION_CAPACITY);
     plan.settings.payment_keys = "webhooks_to_all_regions = true\n".to_owned();
-    plan.settings.extra_config = EXAMPLE_SELLER.to_owned();
+    plan.settings.extra_config = format!("{EXAMPLE_SELLER}\n[human_check]\nprovider = 'sandbox'\n");
     Ok(plan)
 }
 

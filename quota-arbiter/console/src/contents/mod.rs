@@ -3,6 +3,7 @@
 
 mod access_checks;
 mod alarms;
+mod bot_check;
 pub(crate) mod charts;
 pub(crate) mod concert_index;
 pub(crate) mod concert_state;

@@ -146,6 +146,7 @@ impl ReadinessFacts<'_> {
         checks.extend(self.order.definition.vat_rate.map(|rate| ("Invoices", self.invoices(rate))));
         checks.extend(self.access_checks());
         checks.extend(self.draw_checks());
+        checks.push(("Bots", self.bots()));
         checks.extend(self.plan.iter().map(|it| ("Capacity", plan_check::check(it, self.sale))));
         checks
     }

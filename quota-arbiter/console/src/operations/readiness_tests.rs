@@ -41,6 +41,7 @@ fn ready_node() -> NodeVitals {
         clock: Some(ClockOffset { ahead_ms: 150, error_ms: 80 }),
         certificate_expires_at: time("2027-03-02T00:00:00Z"),
         sends_mails: true,
+        checks_humans: true,
         ..NodeVitals::default()
     }
 }
@@ -75,6 +76,7 @@ fn read_ready_cluster<T>(
     for region in &mut sale.regions {
         region.vitals.0 = vec![ready_node()];
     }
+    order.definition.human_check = true;
     change_sale(&mut sale, &mut order);
     use OperatorCheck::{Backup, Books, Edges, LoadTest};
     let report =
@@ -154,6 +156,7 @@ fn a_problem_of_one_node_fails_its_check() {
         assert_eq!(open, expected);
     };
     check(|_| {}, &[]);
+    check(|node| node.checks_humans = false, &["Bots"]);
     check(|node| node.provider.is_absent = true, &["Payments"]);
     check(|node| node.provider.is_live = false, &["Payments"]);
     check(|node| node.provider.last_call.as_mut().unwrap().succeeded = false, &["Payments"]);
@@ -276,11 +279,31 @@ fn a_concert_that_could_not_sell_fails_its_check() {
 }
 
 #[test]
+fn guests_without_a_check_or_a_personal_code_get_a_warning() {
+    for (guests, has_codes, is_hidden, expected) in [
+        (true, false, true, &["Bots"][..]),
+        (true, true, false, &["Bots"]),
+        (true, true, true, &[]),
+        (false, false, false, &[]),
+    ] {
+        let change = |_: &mut SaleFacts, order: &mut ConcertOrder| {
+            let definition = &mut order.definition;
+            (definition.human_check, definition.guests) = (false, guests);
+            definition
+                .personal_codes
+                .extend(has_codes.then(|| CodeSeries::new("fans", 9, [7; 32])));
+            definition.tiers[0].hidden = is_hidden;
+        };
+        assert_eq!(open_checks(change, |_| {}), expected, "{guests} {has_codes} {is_hidden}");
+    }
+}
+
+#[test]
 fn a_check_without_recent_knowledge_never_passes() {
     let without_vitals = open_checks(|sale, _| sale.regions[0].vitals.0.clear(), |_| {});
     assert_eq!(
         without_vitals,
-        ["Payments", "Mails", "Regions", "Databases", "Clocks", "Certificates"]
+        ["Payments", "Mails", "Regions", "Databases", "Clocks", "Certificates", "Bots"]
     );
     let check = |change: fn(&mut ReadinessFacts<'_>), expected: &[&str]| {
         assert_eq!(open_checks(|_, _| {}, change), expected);

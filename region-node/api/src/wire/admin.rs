@@ -90,6 +90,11 @@ pub enum ServerFindingKind {
     Certificate,
     /// Refunds have failed.
     Refunds,
+    /// A concert demands a check for humans, which cannot be verified. The cause begins with the
+    /// concert's name and a colon.
+    HumanCheck,
+    /// Most holds of a concert end unpaid while buyers wait. The cause begins in the same way.
+    UnpaidHolds,
     /// A kind of a later release.
     #[serde(other)]
     Other,

@@ -1,5 +1,6 @@
 //! `GET /v1/concerts` and `GET /v1/concerts/{concert}`.
 
+use super::session::HumanCheckWidget;
 use super::{
     AdmissionWindow, ConcertDefinition, DrawSettings, DrawState, GateDefinition, PriceCategory,
     SeatChoice, TrainClass, Translations, VatRate,
@@ -143,6 +144,10 @@ pub struct Concert {
     /// Whether a session needs a passed check for humans to join.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub human_check: bool,
+    /// The widget of that check. Only the answer about one concert has it.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub human_check_widget: Option<HumanCheckWidget>,
     /// How long before the doors open, or else the start, tickets get their codes: 1 s to 365 days.
     /// Without it, they have them at once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -235,6 +240,7 @@ impl Concert {
             guests: definition.guests,
             challenge: definition.challenge,
             human_check: definition.human_check,
+            human_check_widget: None,
             codes_before_ms: definition.codes_before_ms,
             named: definition.named,
             conditions: definition.conditions.clone(),

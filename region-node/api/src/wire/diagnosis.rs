@@ -52,6 +52,9 @@ pub struct NodeDiagnosis {
     /// The shop's settings in file and document. Older nodes leave them out.
     #[doc(hidden)]
     pub shop: Option<crate::shop::NodeShop>,
+    /// The secret of the check for humans, tried at its provider; null without `[human_check]`.
+    #[doc(hidden)]
+    pub human_check: Option<ProbeResult>,
 }
 
 /// The mail server's answer to the beginning of a mail.

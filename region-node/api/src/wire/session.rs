@@ -19,6 +19,21 @@ pub struct SessionRequest {
     /// Solved challenge, for concerts that ask for one.
     #[serde(default, deserialize_with = "object_or_null", skip_serializing_if = "Option::is_none")]
     pub challenge: Option<ChallengeSolution>,
+    /// Token of a concert's `human_check_widget`. The check counts for an hour, for this user.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub human_check: Option<String>,
+}
+
+/// The widget that gives tokens for `human_check` of a session.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct HumanCheckWidget {
+    /// `turnstile`, `hcaptcha`, or `sandbox`, which imitates Turnstile.
+    pub provider: String,
+    /// The shop's public key at the provider.
+    pub site_key: String,
+    /// Address of the provider's script.
+    pub script_url: String,
 }
 
 /// A solved challenge.
@@ -120,6 +135,11 @@ impl Checked for SessionRequest {
         };
         let solution = self.challenge.as_ref().map(|challenge| &challenge.solution);
         check_length("id_token", self.id_token.as_ref(), limits::ID_TOKEN_MAX_BYTES)?;
+        check_length(
+            "human_check",
+            self.human_check.as_ref(),
+            limits::HUMAN_CHECK_TOKEN_MAX_BYTES,
+        )?;
         check_length("challenge.solution", solution, limits::SOLUTION_MAX_BYTES)
     }
 }
@@ -130,6 +150,7 @@ impl fmt::Debug for SessionRequest {
         f.debug_struct("SessionRequest")
             .field("id_token", &self.id_token.as_ref().map(|_| "…"))
             .field("challenge", &self.challenge)
+            .field("human_check", &self.human_check.as_ref().map(|_| "…"))
             .finish()
     }
 }
