@@ -27,6 +27,7 @@ pub mod limits;
 mod list_entries;
 pub mod metrics;
 mod more_time;
+mod names;
 pub mod node;
 mod operators;
 mod order_access;

@@ -133,6 +133,7 @@ fn new_facts<'a>(concert: &'a Concert, reservation: &'a Reservation) -> Reservat
         visit_step: VisitStep::Admitted,
         card_charge: None,
         takes_code: false,
+        names: None,
         may_change_seats: false,
         price_notice: None,
         other_concerts: Vec::new(),

@@ -180,7 +180,7 @@ async function check(code) {
   // A conductor also needs the trip of a ticket that was checked before.
   const tier = list.about?.tiers[ticket.tier], { isOpen, isToday } = findDay(ticket.tier);
   if (online && !online.valid) return { answer: toRefusal(online), tier };
-  if (online && !online.first_use) return { answer: 'used', tier, at: online.first_used_at, seat: online.seat };
+  if (online && !online.first_use) return { ...describeUsed(online), tier };
   if (!online && ticket.isUnproven) return { answer: 'forged' };
   const holder = list.transferred?.[ticket.id]?.holder ?? ticket.holder;
   if (!online && holder !== ticket.holder) return { answer: 'transferred' };
@@ -190,14 +190,19 @@ async function check(code) {
   if (!online && isToday(list.as_of) && list.used.includes(ticket.id)) return { answer: 'used', tier };
   remember(ticket.id, { at: new Date().toISOString(), ...online ? {} : { code, scan } });
   changeCount(1);
-  // The code has no price category and no seat, so only the region knows them.
+  // The code has no price category, seat or name, so only the region knows them.
   return describeValid({ ...online, tier: ticket.tier });
 }
 
-/** @param {{ tier: string, category_title?: string, proof?: string, seat?: object }} ticket */
-function describeValid({ tier, category_title, proof, seat }) {
+/** @param {{ tier: string, category_title?: string, proof?: string, seat?: object, name?: string }} ticket */
+function describeValid({ tier, category_title, proof, seat, name }) {
   const titles = [list.about?.tiers[tier] ?? tier, category_title];
-  return { answer: 'valid', tier: titles.filter(Boolean).join(', '), proof, seat };
+  return { answer: 'valid', tier: titles.filter(Boolean).join(', '), proof, seat, name };
+}
+
+/** @param {{ first_used_at: string, seat?: object, name?: string }} ticket */
+function describeUsed({ first_used_at, seat, name }) {
+  return { answer: 'used', at: first_used_at, seat, name };
 }
 
 async function loadCount() {
@@ -268,7 +273,7 @@ async function admitGuest({ ticket, region }) {
     remember(ticket, { at: new Date().toISOString() });
     changeCount(1);
   }
-  const used = { answer: 'used', at: online.first_used_at, seat: online.seat };
+  const used = describeUsed(online);
   showAnswer(online.first_use ? describeValid(online) : online.valid ? used : { answer: toRefusal(online) });
   const back = find('back').content.firstElementChild.cloneNode(true);
   back.addEventListener('click', () => {
@@ -378,12 +383,15 @@ function describeSeat({ section, row, seat, admits, companions }) {
   return content;
 }
 
-function showAnswer({ answer, at, tier, proof, seat }) {
+function showAnswer({ answer, at, tier, proof, seat, name }) {
   const template = find(answer), content = template.content.cloneNode(true);
   const when = content.querySelector('.when');
   if (at) showTime(when, at); else when?.remove();
   if (tier) content.querySelector('.tier').textContent = tier; else content.querySelector('.tier')?.remove();
   if (proof) content.querySelector('.proof b').textContent = proof; else content.querySelector('.proof')?.remove();
+  // Without the name, the template of a valid ticket asks staff to read it there.
+  if (name) content.querySelector('.name').textContent = name;
+  else if (answer !== 'valid' || !list.about?.named) content.querySelector('.name')?.remove();
   const place = content.querySelector('.place');
   if (seat) place.append(describeSeat(seat)); else place?.remove();
   if (!settings.isPersonal && !list.about?.personal) content.querySelector('.personal')?.remove();

@@ -109,6 +109,8 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/{concert}/orders/{number}/resend", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/orders/{number}/contact", &[Finance, BoxOffice]),
     ("POST /console/concerts/{concert}/orders/{number}/contact", &[Finance, BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}/rename", &[Finance, BoxOffice]),
+    ("POST /console/concerts/{concert}/orders/{number}/rename", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/orders/{number}/refund", &[Finance]),
     ("POST /console/concerts/{concert}/orders/{number}/refund", &[Finance]),
     ("GET /console/concerts/{concert}/orders/{number}/refund-amount", &[Finance]),

@@ -275,6 +275,7 @@ fn golden_payment_and_ticket() {
         code: "FQ".into(),
         code_from: None,
         transfer: None,
+        name: None,
         seat: None,
     };
     assert_json(
@@ -306,6 +307,7 @@ fn golden_ticket_check_and_overview() {
         seat: None,
         proof: None,
         holder: Some(true),
+        name: None,
         transferred: false,
     };
     assert_json(

@@ -79,6 +79,11 @@ impl TicketPdf {
         self
     }
 
+    /// The ticket's own name, or else that of the order.
+    pub(crate) fn name_on<'a>(&'a self, ticket: &'a Ticket) -> Option<&'a str> {
+        ticket.name.as_deref().or(self.buyer.as_deref())
+    }
+
     pub(crate) fn clock(&self) -> VenueClock<'_> {
         let language = PageLanguage::or_default(&self.language).about(&self.concert);
         VenueClock { language, zone: self.concert.time_zone.as_ref(), shop_zone: &self.time_zone }
@@ -120,6 +125,7 @@ impl TicketPdf {
                 seat: ShapedText::new(&seat.unwrap_or_default(), Bold, language),
                 companions: ShapedText::new(&companions.unwrap_or_default(), Regular, language),
                 proof: ShapedText::new(&proof.unwrap_or_default(), Regular, language),
+                name: ShapedText::new(self.name_on(ticket).unwrap_or_default(), Regular, language),
                 admission,
             };
             let mut page = document.start_page_with(size.clone());
@@ -152,7 +158,6 @@ impl TicketPdf {
             day: ShapedText::new(&day.unwrap_or_default(), Regular, language),
             address: ShapedText::new(&schedule.address, Regular, language),
             venue: ShapedText::new(&schedule.venue, Regular, language),
-            buyer: ShapedText::new(self.buyer.as_deref().unwrap_or_default(), Regular, language),
         }
     }
 }
@@ -184,6 +189,7 @@ mod tests {
             code: code.into(),
             code_from: None,
             transfer: None,
+            name: None,
             seat: None,
         }
     }

@@ -54,6 +54,8 @@ pub(crate) struct TicketSheet<'a> {
     pub(crate) companions: ShapedText,
     /// What the holder shows at the door.
     pub(crate) proof: ShapedText,
+    /// The name on the ticket.
+    pub(crate) name: ShapedText,
     pub(crate) admission: TicketAdmission,
 }
 
@@ -66,7 +68,6 @@ pub(crate) struct OrderTexts {
     pub(crate) day: ShapedText,
     pub(crate) address: ShapedText,
     pub(crate) venue: ShapedText,
-    pub(crate) buyer: ShapedText,
 }
 
 /// The lower part of a ticket.
@@ -126,7 +127,7 @@ impl<'a> TextBlock<'a> {
 impl TicketSheet<'_> {
     /// The texts of the upper part. None is cut: the highest shrinks until all fit.
     fn upper_blocks(&self, height_max: f32) -> [TextBlock<'_>; 11] {
-        let OrderTexts { title, day, venue, buyer, .. } = self.order;
+        let OrderTexts { title, day, venue, .. } = self.order;
         let mut blocks = [
             TextBlock::new(&self.number, 20.0),
             TextBlock::fit(title, 22.0..=46.0, 110.0),
@@ -137,7 +138,7 @@ impl TicketSheet<'_> {
             TextBlock::fit(&self.seat, 18.0..=28.0, 48.0),
             TextBlock::fit(&self.companions, 12.0..=16.0, 44.0),
             TextBlock::fit(&self.proof, 14.0..=18.0, 34.0),
-            TextBlock::fit(buyer, 16.0..=22.0, 34.0),
+            TextBlock::fit(&self.name, 16.0..=22.0, 34.0),
             TextBlock::fit(&self.order.order_number, 10.0..=14.0, 22.0),
         ];
         while blocks.iter().map(TextBlock::height).sum::<f32>() > height_max

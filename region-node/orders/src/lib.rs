@@ -26,5 +26,7 @@ pub mod revenue;
 pub mod review;
 pub mod settlement;
 pub mod statement_list;
+#[doc(hidden)]
+pub mod ticket_names;
 pub mod tickets;
 pub mod traces;

@@ -1,5 +1,5 @@
-//! The words by which staff find orders: at the door those of the buyer's name, and in the back
-//! office also those of the e-mail address and the invoice.
+//! The words by which staff find orders: at the door those of the names of buyer and tickets, and
+//! in the back office also those of the e-mail address and the invoice.
 //!
 //! They are stored with the summary of an order, so a purchase does not wait for them. They end
 //! with its contact or billing address, although its invoice is kept.
@@ -21,17 +21,19 @@ statements! {
         "billing_address_pkey(concert_id, entry)", "invoice_order(concert_id, entry)",
     ] returns BuyerTexts {
         entry: i64, user_hash: Uuid, name: Option<String>, email: Option<String>,
-        billed: Option<Value>, invoiced: Option<Value>,
+        billed: Option<Value>, invoiced: Option<Value>, names: Option<Vec<String>>,
     } = "
 SELECT o.entry, r.user_hash, k.name, k.email, b.address AS billed, (
     SELECT document -> 'buyer' FROM invoice i WHERE i.concert_id = $1 AND i.entry = o.entry
-    ORDER BY i.ordinal DESC LIMIT 1) AS invoiced
+    ORDER BY i.ordinal DESC LIMIT 1) AS invoiced,
+    array_remove(k.names[1:r.quantity], NULL) AS names
 FROM unnest($2::bigint[]) o (entry)
 CROSS JOIN LATERAL (
-    SELECT user_hash FROM reservation r WHERE r.concert_id = $1 AND r.entry = o.entry LIMIT 1
+    SELECT user_hash, quantity FROM reservation r
+    WHERE r.concert_id = $1 AND r.entry = o.entry LIMIT 1
 ) r
 LEFT JOIN LATERAL (
-    SELECT name, email FROM contact k
+    SELECT name, email, names FROM contact k
     WHERE k.concert_id = $1 AND k.entry = o.entry AND k.user_hash = r.user_hash
     LIMIT 1 FOR KEY SHARE SKIP LOCKED
 ) k ON true
@@ -117,7 +119,7 @@ fn stored_words(text: &str) -> BTreeSet<String> {
 }
 
 impl BuyerTexts {
-    /// The words of all texts but the name.
+    /// The words of all texts but the names.
     fn further_words(&self) -> BTreeSet<String> {
         let mut words = BTreeSet::new();
         if let Some((user, domain)) = self.email.as_ref().and_then(|it| it.split_once('@')) {
@@ -140,7 +142,8 @@ pub(crate) async fn index(
     let mut orders = Vec::new();
     for row in query(tx, BUYER_TEXTS.sql, &[&concert_id, &entries]).await? {
         let texts = BuyerTexts::read(&row);
-        let of_name = stored_words(texts.name.as_deref().unwrap_or_default());
+        let names = texts.name.iter().chain(texts.names.iter().flatten());
+        let of_name: BTreeSet<String> = names.flat_map(|name| stored_words(name)).collect();
         let words = &of_name | &texts.further_words();
         orders.push(json!({
             "entry": texts.entry, "user_hash": texts.user_hash, "of_name": of_name, "words": words,

@@ -103,6 +103,8 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("review::payers", crate::review::payers::STATEMENTS),
     ("tickets::order_links", crate::tickets::order_links::STATEMENTS),
     ("ticket_copies", crate::tickets::sql::ticket_copies::STATEMENTS),
+    ("ticket_names", crate::ticket_names::STATEMENTS),
+    ("ticket_renaming", crate::back_office::renaming::STATEMENTS),
     ("ticket_transfers", crate::tickets::sql::transfers::STATEMENTS),
     ("tickets", crate::tickets::sql::tickets::STATEMENTS),
 ];

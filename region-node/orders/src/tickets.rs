@@ -347,6 +347,7 @@ impl TicketService {
             }
         }
         let seat = self.seat_for_door(sold.as_ref()).await;
+        let name = sold.as_ref().and_then(|sold| sold.name.clone());
         let line = sold.and_then(|sold| sold.line).unwrap_or_default();
         let own = match used_before {
             Some(at) => CheckInResult::AlreadyUsed(at),
@@ -377,6 +378,7 @@ impl TicketService {
             category: line.category,
             category_title: line.title,
             proof: line.proof,
+            name,
             ..refusal(None, Some(code))
         })
     }
@@ -432,6 +434,7 @@ impl TicketService {
             refund_id: row.refund_id,
             issued_at: row.issued_at,
             used_at: row.used_at,
+            name: row.name,
             voided_at: row.voided_at,
             former_seats: row.former_seats,
             concert,
@@ -513,6 +516,7 @@ pub fn refusal(reason: Option<TicketRefusal>, code: Option<TicketCode>) -> Ticke
         seat: None,
         proof: None,
         holder: None,
+        name: None,
     }
 }
 

@@ -13,6 +13,8 @@ use orders::notifications::sql::contact::{self, GivenContact};
 use orders::payments::sql::box_office::{self, BoxOfficeSale};
 use orders::prices::choice::{self, PriceChoice, PriceChoiceError};
 use orders::prices::offer::{HoldPrices, category_of};
+use orders::ticket_names;
+use region_api::wire::TicketNames;
 use region_api::wire::{
     CategoryName, Contact, FULL_PRICE, IssueRequest, JoinRequest, PaidBy, Reservation,
     ReservationReason, ReservationStatus, SoldTicket, TierDefinition,
@@ -125,6 +127,9 @@ async fn reserve(
     if lacks_country && app.seller().e_invoices {
         let problem = "needs its country for the electronic invoice";
         return Err(Refusal::invalid("billing_address", problem));
+    }
+    if view.is_named() {
+        TicketNames::read_name(&request.name)?;
     }
     if !request.anytime {
         return join(app, view, user, request, identity).await.map_err(advise_if_lifted);
@@ -259,6 +264,13 @@ async fn sell(
         return Ok(());
     }
     store_contact(app, owned, signed_id, request, language).await?;
+    if view.is_named() {
+        let (id, names) = (&owned.id, vec![request.name.clone(); request.quantity.into()]);
+        // If the hold has ended, it is not sold either.
+        let stored =
+            ticket_names::give(&app.db, view.concert_id(), (id, signed_id), language, &names);
+        stored.await.map_err(write_error)?;
+    }
     let address = request.billing_address.as_ref();
     let stored = billing_address::set(&app.db, view.concert_id(), &owned.id, address).await;
     stored.map_err(write_error)?;

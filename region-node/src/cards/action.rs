@@ -1,6 +1,7 @@
 //! Stores a buyer's consent to a charge, and opens the provider's page for the card.
 
 use crate::app::AppState;
+use crate::names;
 use crate::reservation::card_view::find_card_entry;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::{conditions, reservation_lookup};
@@ -32,7 +33,9 @@ pub(super) async fn save_card(
     }
 
     crate::contact::action::require_address(app, owned).await?;
+    names::action::check_entry(app, owned).await?;
     conditions::record(app, owned, options.language).await?;
+
     let highest = cards::load_terms(&app.db, entry).await?.highest_charge;
     let amount = options.shown_amount.map_or(highest.amount, |shown| shown.min(highest.amount));
     let request = CardPageRequest {

@@ -76,7 +76,7 @@ pub(crate) async fn keep_contact(
     let parse = |text: &str| ReservationId::parse(text, &app.keys.load()).ok();
     let Some(former_id) = parse(former) else { return false };
     let Some(new_id) = parse(new) else { return false };
-    if app.mailer.is_none() || former_id.concert != new_id.concert {
+    if app.mailer.is_none() && !view.is_named() || former_id.concert != new_id.concert {
         return false;
     }
     match Box::pin(contact::copy(&app.db, view.concert_id(), &former_id, &new_id, new)).await {

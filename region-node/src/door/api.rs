@@ -216,5 +216,6 @@ fn describe_concert(view: &ConcertView) -> DoorConcert {
         tiers: tiers.map(|tier| (tier.tier.to_string(), tier.title().to_owned())).collect(),
         personal: definition.max_per_identity.is_some(),
         door_search: definition.door_search,
+        named: definition.named,
     }
 }

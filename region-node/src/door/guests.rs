@@ -118,7 +118,7 @@ async fn admit_here(
     let refused = match app.tickets.verify_code(&sold.code) {
         _ if sold.concert != request.concert => refusal(Some(TicketRefusal::OtherConcert), None),
         // The name on the order is not that of the new owner.
-        code if sold.is_given_away() => {
+        code if sold.is_given_away() && sold.name.is_none() => {
             TicketCheckAnswer { transferred: true, ..refusal(Some(TicketRefusal::Void), code) }
         }
         None => refusal(Some(TicketRefusal::Forged), None),

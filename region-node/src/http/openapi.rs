@@ -38,6 +38,7 @@ const CACHING: [(http::HeaderName, &str); 1] = [(CACHE_CONTROL, "public, max-age
         crate::payment::api::start_payment,
         crate::cards::api::save_card,
         crate::contact::api::put_contact,
+        crate::names::api::put_names,
         crate::invoices::api::put_billing_address,
         crate::invoices::api::delete_billing_address,
         crate::invoices::api::list_invoices,

@@ -47,6 +47,10 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
             post(contact::page::give_contact).merge(get(reservation::page::back)),
         )
         .route(
+            "/r/{reservation}/names",
+            post(crate::names::page::save_names).merge(get(reservation::page::back)),
+        )
+        .route(
             "/r/{reservation}/prices",
             post(prices::page::choose).merge(get(reservation::page::back)),
         )

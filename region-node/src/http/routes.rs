@@ -53,6 +53,7 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/payment", post(payment::api::start_payment))
         .route("/v1/reservations/{id}/card", post(cards::api::save_card))
         .route("/v1/reservations/{id}/contact", put(contact::api::put_contact))
+        .route("/v1/reservations/{id}/names", put(crate::names::api::put_names))
         .route(
             "/v1/reservations/{id}/billing-address",
             put(invoices::api::put_billing_address)

@@ -18,8 +18,8 @@ use orders::notifications::sql::contact::load_guest_name;
 use orders::payments::refunds::sql::manual_refund::RefundRequester;
 use orders::payments::refunds::sql::preview::preview_refund;
 use region_api::wire::{
-    AddressChange, OrderSearch, RefundOrderAnswer, RefundPreviewRequest, ResendRequest, Ticket,
-    TicketStatus, VoidRequest,
+    AddressChange, NameChange, OrderSearch, RefundOrderAnswer, RefundPreviewRequest, ResendRequest,
+    Ticket, TicketStatus, VoidRequest,
 };
 use region_api::{Code, Entry, Money, OrderNumber};
 use std::sync::Arc;
@@ -42,6 +42,7 @@ pub(crate) fn routes() -> Router<Arc<AppState>> {
         .route("/v1/concerts/{concert}/orders/{number}/pdf", get(get_pdf))
         .route("/v1/concerts/{concert}/orders/{number}/resend", post(resend_tickets))
         .route("/v1/concerts/{concert}/orders/{number}/contact", put(change_address))
+        .route("/v1/concerts/{concert}/orders/{number}/name", put(rename_ticket))
         .route("/v1/concerts/{concert}/orders/{number}/seats", put(super::other_seats::put_seats))
         .route("/v1/concerts/{concert}/orders/{number}/void", post(void_tickets))
 }
@@ -182,6 +183,17 @@ async fn change_address(requested: RequestedOrder, body: Bytes) -> Result<Respon
         app.status_reader.invalidate(view.concert_id(), entry);
     }
     Ok(json_response(StatusCode::OK, &done))
+}
+
+async fn rename_ticket(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {
+    let change: NameChange = region_api::body::parse(&body)?;
+    let RequestedOrder { app, view, order, .. } = &requested;
+    if !view.is_named() {
+        return Err(Refusal::new(Code::Conflict, "the tickets of this concert have no names"));
+    }
+    wait_for_backup_report(app, order.first().ticket_id).await?;
+
+    Ok(json_response(StatusCode::OK, &requested.editor().rename(&change).await?))
 }
 
 async fn void_tickets(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {

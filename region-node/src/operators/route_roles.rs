@@ -67,6 +67,7 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /v1/concerts/{concert}/orders/{number}/void", &[Finance]),
     ("GET /v1/concerts/{concert}/orders/{number}", &[Finance, BoxOffice]),
     ("PUT /v1/concerts/{concert}/orders/{number}/contact", &[Finance, BoxOffice]),
+    ("PUT /v1/concerts/{concert}/orders/{number}/name", &[Finance, BoxOffice]),
     ("GET /v1/concerts/{concert}/orders/{number}/details", &[Finance, BoxOffice]),
     ("GET /v1/concerts/{concert}/orders/{number}/pdf", &[Finance, BoxOffice]),
     ("POST /v1/concerts/{concert}/orders/{number}/resend", &[Finance, BoxOffice]),

@@ -3,6 +3,7 @@
 //! Text that cannot be stored is shown again in its field. It never becomes part of an address.
 
 use super::billing_form::BillingDraft;
+use super::name_fields::TypedNames;
 use common::http::Refusal;
 use region_api::wire::Contact;
 use region_api::{EmailAddress, EmailAddressError};
@@ -20,18 +21,24 @@ pub(crate) struct ContactDraft {
     /// The billing address in the same form.
     #[serde(skip)]
     pub(crate) billing: Option<Box<BillingDraft>>,
+    /// The names for the tickets in the same form.
+    #[serde(skip)]
+    pub(crate) names: TypedNames,
 }
 
 impl ContactDraft {
     pub(crate) fn read(form: &[u8]) -> Result<Self, Refusal> {
         let contact: Self =
             serde_urlencoded::from_bytes(form).map_err(|error| Refusal::invalid("body", error))?;
-        Ok(Self { billing: BillingDraft::read(form)?.map(Box::new), ..contact })
+        let names = TypedNames::read(form);
+        Ok(Self { billing: BillingDraft::read(form)?.map(Box::new), names, ..contact })
     }
 
-    /// Whether the form has text that its page must show again, also a billing address.
+    /// Whether the form has text that its page must show again, also a billing address or names.
     pub(crate) fn has_text(&self) -> bool {
-        !self.is_empty() || self.billing.as_ref().is_some_and(|it| it.address().is_some())
+        !self.is_empty()
+            || self.names.has_text()
+            || self.billing.as_ref().is_some_and(|it| it.address().is_some())
     }
 
     /// The same, with the request for the address that late codes need.

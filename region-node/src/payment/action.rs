@@ -1,6 +1,7 @@
 //! Opens the payment of a hold, and takes the provider's webhooks.
 
 use crate::app::AppState;
+use crate::names;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::{conditions, reservation_lookup, visit_pass};
 use common::http::Refusal;
@@ -36,7 +37,9 @@ pub(crate) async fn open_payment(
     }
 
     crate::contact::action::require_address(app, owned).await?;
+    names::action::check_hold(app, owned).await?;
     conditions::record(app, owned, language).await?;
+
     let concert_id = view.concert_id();
     let started =
         app.payments.open(concert_id, id.entry, text, return_urls, language, shown_amount).await?;

@@ -4,6 +4,7 @@ use super::action;
 use crate::app::AppState;
 use crate::contact;
 use crate::invoices::action::set_billing_address;
+use crate::names;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::pages::price_form::{PriceForm, PriceNotice};
@@ -51,6 +52,9 @@ pub(crate) async fn pay(
         }
 
         let mut draft = ContactDraft::read(&body)?;
+        if !names::page::store_typed(&app, &owned, &text, &mut draft, language).await? {
+            return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
+        }
         if draft.billing.as_mut().is_some_and(|billing| !billing.check(app.seller().e_invoices)) {
             return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
         }

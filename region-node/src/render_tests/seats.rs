@@ -73,6 +73,7 @@ fn a_refunded_ticket_keeps_its_name_but_is_neither_marked_nor_listed() {
         code: "CODE".into(),
         code_from: None,
         transfer: None,
+        name: None,
     };
     let order = TicketOrder {
         concert: &concert,

@@ -20,6 +20,7 @@ fn tickets_have_codes_as_long_as_they_are_valid_and_show_the_price_that_was_paid
         code: "CODE".into(),
         code_from: None,
         transfer: None,
+        name: None,
         seat: None,
     };
     let order = |statuses: &[TicketStatus]| TicketOrder {
@@ -69,6 +70,7 @@ pub(super) fn family_order<'a>(concert: &'a Concert, letters: &str) -> TicketOrd
             code: "CODE".into(),
             code_from: None,
             transfer: None,
+            name: None,
             seat: None,
         }
     };

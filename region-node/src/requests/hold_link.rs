@@ -5,7 +5,7 @@ use percent_encoding::percent_decode_str;
 use region_api::hold_key::HoldKey;
 
 /// The routes below a reservation that a buyer needs until the payment.
-const STEPS: [&str; 7] = ["", "pay", "payment", "prices", "seats", "more-time", "cancel"];
+const STEPS: [&str; 8] = ["", "pay", "payment", "prices", "names", "seats", "more-time", "cancel"];
 
 /// Whether the page or the API route with this path accepts the key.
 pub(crate) fn takes_hold_key(path: &str) -> bool {

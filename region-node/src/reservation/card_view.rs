@@ -14,7 +14,7 @@ pub(crate) struct CardPart {
     pub(crate) is_saved: bool,
     pub(crate) heading: HtmlText,
     pub(crate) text: HtmlText,
-    /// Which cards count, in a draw with one number per card.
+    /// Which cards count, in a draw with one number per card, or that names come first.
     pub(crate) rule: Option<HtmlText>,
     /// `None` while the consent covers all entries.
     pub(crate) form: Option<ConsentForm>,
@@ -79,6 +79,7 @@ pub(crate) async fn load(
     app: &AppState,
     request: &PageRequest<'_>,
     owned: &OwnedReservation,
+    lacks_names: bool,
 ) -> Result<Option<CardPart>, Refusal> {
     let Ok(entry) = find_card_entry(app, owned) else { return Ok(None) };
     let terms = cards::load_terms(&app.db, entry).await?;
@@ -89,6 +90,9 @@ pub(crate) async fn load(
     part.rule = needs_number.then(|| request.language().say("card-needs-number"));
     if is_rejected {
         part.heading = request.language().say("card-rejected");
+    }
+    if lacks_names && part.form.take().is_some() {
+        part.rule = Some(request.language().say("names-before-card"));
     }
     Ok(Some(part))
 }

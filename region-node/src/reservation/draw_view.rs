@@ -21,6 +21,7 @@ use crate::concerts::concert_view::{ConcertFacts, Countdown, ListRow, is_sold_ou
 use crate::concerts::draw_notice::{DrawTime, draw_times};
 use crate::concerts::list_form::hold_time;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+use crate::pages::name_fields::NameFields;
 
 /// A state that has a page of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -125,6 +126,7 @@ struct DrawEntryPage<'a> {
     win_promise: HtmlText,
     card: Option<&'a CardPart>,
     terms: OrderTerms,
+    names: Option<&'a NameFields>,
     can_rank: bool,
     list: Option<String>,
     is_waiting: bool,
@@ -167,6 +169,7 @@ pub(crate) fn render_entry(
         win_promise: language.fill(promise, [("time", time.into())]),
         card: entry.card,
         terms: entry.card.map(|_| OrderTerms::of(request, facts)).unwrap_or_default(),
+        names: facts.names.as_ref().filter(|_| stage != EntryStage::NoCard),
         can_rank: has_choice && matches!(stage, EntryStage::NeedsCard | EntryStage::Entered),
         is_waiting,
         can_join_again: !is_waiting && !is_sold_out(concert),

@@ -19,6 +19,7 @@ use super::reservation_view::{ReservationFacts, URGENT_POLL_MS, poll_ms};
 use crate::concerts::concert_view::{ConcertFacts, Countdown};
 use crate::pages::billing_form::BillingDraft;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+use crate::pages::name_fields::NameFields;
 use crate::pages::price_form::PriceNotice;
 use crate::tickets::seat_view::SeatPicture;
 
@@ -167,6 +168,7 @@ struct HeldPage<'a> {
     pays_with_contact: bool,
     /// The fields for a billing address in that form.
     billing: Option<&'a BillingDraft>,
+    names: Option<&'a NameFields>,
     more_time: Option<MoreTimeOffer>,
     give_back: Option<GiveBackOffer>,
     offline: HtmlText,
@@ -201,7 +203,7 @@ pub(super) fn render_held(
         page.title = language.fill("error-title", [("title", page.title.into())]);
     }
     let offers_more_time = stage.is_payable() && reservation.more_time_available;
-    let takes_text = page.takes_contact() || request.billing().is_some();
+    let takes_text = page.takes_contact() || request.billing().is_some() || facts.names.is_some();
     if stage.is_payable() && takes_text || choice.is_some() {
         // Without scripts, reload only for the offer of more time, and at the end.
         let until_offer_s = left_s.checked_sub(MORE_TIME_FROM_S + 1).filter(|_| offers_more_time);
@@ -231,6 +233,7 @@ pub(super) fn render_held(
         shown_amount: amount.map_or(0, |total| total.amount),
         terms: OrderTerms::of(request, facts),
         button,
+        names: facts.names.as_ref().filter(|_| stage.can_give_back()),
         more_time: offers_more_time.then_some(MoreTimeOffer {
             from_s: MORE_TIME_FROM_S,
             is_due: left_s <= MORE_TIME_FROM_S,

@@ -14,6 +14,7 @@ mod invoice_parts;
 pub(crate) mod kept_invoices;
 pub(crate) mod linked_order;
 mod lost_order;
+mod name_parts;
 mod offered_hold;
 pub(crate) mod order_terms;
 pub(crate) mod page;

@@ -24,8 +24,8 @@ use super::reservation_lookup::ReservationLookup;
 use super::reservation_view::{ReservationFacts, WishedTier, render_reservation};
 use super::visit_view::VisitStep;
 use super::{
-    action, card_view, invoice_parts, kept_invoices, linked_order, lost_order, offered_hold,
-    reservation_lookup,
+    action, card_view, invoice_parts, kept_invoices, linked_order, lost_order, name_parts,
+    offered_hold, reservation_lookup,
 };
 use crate::app::AppState;
 use crate::concerts::page::offers;
@@ -187,7 +187,9 @@ async fn show(
         return Box::pin(offered_hold::redirect_to_order(app, parts, owned, &text)).await;
     }
     let billing = invoice_parts::load_billing_fields(app, parts, owned, lookup.status()).await?;
-    let page = PageRequest::of(app, parts).with_known_contact(lookup.has_contact());
+    let names = name_parts::load(app, parts, owned, lookup.status()).await?;
+    let has_contact = lookup.has_contact() || names.as_ref().is_some_and(|it| it.has_address);
+    let page = PageRequest::of(app, parts).with_known_contact(has_contact);
     let is_buyer = visitor.is_buyer(app, id);
     let page = if is_buyer { page } else { page.without_contact_form() };
     let page = page.with_billing(billing.as_ref());
@@ -226,6 +228,7 @@ async fn show(
             progress: lookup.progress_link(view, id, &reservation),
             card_charge: lookup.card_charge(),
             takes_code: lookup.hold_prices(view).is_some_and(|hold| hold.takes_code()),
+            names: names.map(|it| name_parts::fields(parts, &page, &it, reservation.quantity)),
             may_change_seats: lookup.may_change_seats(view, now_ms),
             price_notice: parts.extensions.get().or(of_offer.as_ref()),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
@@ -286,7 +289,8 @@ async fn show_entry(
     let draw = facts.concert.draw.as_ref().ok_or_else(|| Refusal::not_found("draw"))?;
     let card = if draw.save_card && stage == EntryStage::Entered {
         let _permit = app.draws.wait_to_read_entries().await?;
-        card_view::load(app, page, owned).await?
+        let lacks_names = facts.names.as_ref().is_some_and(|names| !names.is_complete);
+        card_view::load(app, page, owned, lacks_names).await?
     } else {
         None
     };

@@ -19,6 +19,7 @@ use crate::concerts::concert_view::{ConcertFacts, JoinForm, tickets_left};
 use crate::concerts::trip_choice::TripChoice;
 use crate::limits;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+use crate::pages::name_fields::NameFields;
 use crate::pages::prepared_parts::PreparedParts;
 
 /// Positions from the head of the queue that are usually decided within a second.
@@ -45,6 +46,7 @@ struct QueuedPage<'a> {
     /// Set if the usual pause of a hidden tab is too long for the hold.
     hidden_poll_ms: Option<u64>,
     watch: Option<WatchedPlace<'a>>,
+    names: Option<&'a NameFields>,
 }
 
 /// The values that `queue.js` compares with the progress document.
@@ -107,6 +109,7 @@ pub(super) fn render_queued(
         any_quantity: facts.any_quantity,
         hidden_poll_ms: (hold_third_ms < limits::HIDDEN_TAB_POLL_MS).then_some(hold_third_ms),
         watch,
+        names: facts.names.as_ref(),
     })
 }
 

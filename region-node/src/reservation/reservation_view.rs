@@ -22,6 +22,7 @@ use crate::concerts::concert_view::{
 };
 use crate::concerts::list_form::{render_list_form, takes_list_entries};
 use crate::pages::frame::{PageFrame, PageRequest, render};
+use crate::pages::name_fields::NameFields;
 use crate::pages::poster::Poster;
 use crate::pages::price_form::PriceNotice;
 use crate::tickets::seat_view::{SeatsInHall, name_kept_seats};
@@ -59,6 +60,8 @@ pub(crate) struct ReservationFacts<'a> {
     /// A discount code could open another price for the hold.
     pub(crate) takes_code: bool,
     pub(crate) may_change_seats: bool,
+    /// The fields for the names on the tickets, if they have names.
+    pub(crate) names: Option<NameFields>,
     /// The answer to the prices that the buyer has just sent.
     pub(crate) price_notice: Option<&'a PriceNotice>,
     /// Other concerts on sale, for reservations that ended without tickets.

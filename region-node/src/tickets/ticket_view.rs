@@ -330,7 +330,7 @@ fn view(
     });
     let seat = ticket.seat.as_ref().filter(|_| ticket.status != TicketStatus::Void);
     TicketView {
-        guest: order.guest.clone(),
+        guest: ticket.name.clone().or_else(|| order.guest.clone()),
         code: code.flatten(),
         code_time: (ticket.code_from)
             .map(|at| name_code_time(request, order.concert, "late-codes-ticket", at)),

@@ -95,6 +95,14 @@ pub(super) async fn load_rights<'a>(
     Ok(VisitorRights { app, session, buyer })
 }
 
+/// Whether the person who accepts the ticket must give a name for it.
+pub(super) async fn needs_name(
+    app: &AppState,
+    ticket: &TransferableTicket<'_>,
+) -> Result<bool, Refusal> {
+    Ok(lookup::find_concert(app, ticket.sold.concert.as_str()).await?.is_named())
+}
+
 /// The hash under which the session's user would own the ticket. Waits first until it is known
 /// whether the backup region has admitted the ticket.
 pub(super) async fn prepare_acceptance(

@@ -9,12 +9,14 @@ use http::request::Parts;
 use http::{Method, StatusCode};
 use orders::tickets::sql::owner_contacts::OwnerContact;
 use orders::tickets::transfers::TransferableTicket;
+use region_api::wire::TicketNames;
 use region_api::wire::transfer::{AcceptTransferRequest, TransferOffer};
 use region_api::{EmailAddress, Session, TransferKey};
 use std::sync::Arc;
 
 use super::action::{
-    FoundTicket, TransferRequest, accept_url, is_user_of, needs_address, prepare_acceptance,
+    FoundTicket, TransferRequest, accept_url, is_user_of, needs_address, needs_name,
+    prepare_acceptance,
 };
 use crate::app::AppState;
 use crate::requests::handler_helpers::{PathParam, json_response};
@@ -132,7 +134,9 @@ pub(crate) async fn accept_ticket(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     answer_caller(&app, &parts, &id, body.clone(), async |session, ticket| {
-        let AcceptTransferRequest { key, email } = region_api::body::parse(&body)?;
+        let AcceptTransferRequest { key, email, name } = region_api::body::parse(&body)?;
+        let name = needs_name(&app, &ticket).await?.then(|| name.unwrap_or_default());
+        let ticket = ticket.with_new_name(name.as_deref().map(TicketNames::read_name).transpose()?);
         let email = email.map(|text| text.parse::<EmailAddress>()).transpose();
         let email = email.map_err(|error| Refusal::invalid("email", error))?;
         if email.is_none() && needs_address(&app, &ticket.sold).await? {

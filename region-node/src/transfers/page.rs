@@ -22,7 +22,8 @@ use region_api::{EmailAddress, Timestamp, TransferKey};
 use std::sync::Arc;
 
 use super::action::{
-    FoundTicket, TransferRequest, accept_url, load_rights, needs_address, prepare_acceptance,
+    FoundTicket, TransferRequest, accept_url, load_rights, needs_address, needs_name,
+    prepare_acceptance,
 };
 use crate::app::AppState;
 use crate::concerts::concert_view::ConcertFacts;
@@ -31,6 +32,7 @@ use crate::pages::contact_form::{ContactDraft, address_problem};
 use crate::pages::frame::{
     PageFrame, PageRequest, key_in, private_page, query_value, redirect, redirect_with, render,
 };
+use crate::pages::name_fields::NameFields;
 use crate::problems::cookies_needed;
 use crate::requests::handler_helpers::PathParam;
 use crate::sessions::order_rights;
@@ -43,8 +45,8 @@ enum TransferStep {
     Offer(bool),
     /// The open link, and the form that withdraws it.
     Withdraw(String),
-    /// The form that accepts the ticket, with its address.
-    Accept(String),
+    /// The form that accepts the ticket, with its address, and a field for the name if it has one.
+    Accept(String, Option<NameFields>),
     /// Only an explanation, with the id of its text.
     Explain(&'static str),
 }
@@ -110,7 +112,7 @@ async fn show_step(
     let (heading, state) = match step {
         TransferStep::Offer(_) => ("transfer", "sold"),
         TransferStep::Withdraw(_) => ("transfer-open", "sold"),
-        TransferStep::Accept(_) => ("accept", "sold"),
+        TransferStep::Accept(..) => ("accept", "sold"),
         TransferStep::Explain(_) => ("transfer-impossible", "ended"),
     };
     let needs_address = needs_address(app, sold).await?;
@@ -307,7 +309,10 @@ async fn show_link_here(
         // The new owner opens it again.
         (Some(owner), Err(_)) => lead_to_ticket(app, &request, owner, ticket).await,
         (None, Ok(())) => {
-            let step = TransferStep::Accept(link_with_key(&request, parts, ""));
+            let typed = parts.extensions.get::<ContactDraft>().cloned().unwrap_or_default().names;
+            let names = needs_name(app, ticket).await?;
+            let names = names.then(|| NameFields::for_new_owner(request.language(), &typed));
+            let step = TransferStep::Accept(link_with_key(&request, parts, ""), names);
             show_step(app, &request, &ticket.sold, step, None).await
         }
         (None, Err(obstacle)) => show_obstacle(app, &request, obstacle),
@@ -323,11 +328,11 @@ pub(crate) async fn accept(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     check_same_site(&app, &parts.headers)?;
-    let draft = ContactDraft::read(&body)?;
+    let mut draft = ContactDraft::read(&body)?;
+    let name = draft.names.check().and_then(|names| names.into_iter().next());
     let email = (!draft.is_empty()).then(|| draft.email.parse::<EmailAddress>()).transpose();
-    if let Err(error) = email {
-        parts.extensions.insert(ContactDraft { problem: Some(address_problem(error)), ..draft });
-    }
+    let problem = email.as_ref().err().copied().map(address_problem);
+    parts.extensions.insert(ContactDraft { problem, ..draft });
     let request = PageRequest::of(&app, &parts);
     let Some(visitor) = PageVisitor::of(&app, &parts.headers) else {
         if query_value(&parts, "cookie").is_some() {
@@ -347,6 +352,11 @@ pub(crate) async fn accept(
             parts.extensions.insert(ContactDraft::read(&body)?.asking_for_address());
             return show_link_here(&app, &parts, Some(&visitor), &ticket).await;
         }
+        let is_named = needs_name(&app, &ticket).await?;
+        if is_named && name.is_none() {
+            return show_link_here(&app, &parts, Some(&visitor), &ticket).await;
+        }
+        let ticket = ticket.with_new_name(name.clone().filter(|_| is_named));
         let language = request.language().tag.clone();
         let contact = email.map(|email| OwnerContact { email, language });
         let (key, session) = (key_in(&parts.uri).map(TransferKey::from), &visitor.session);

@@ -94,6 +94,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V43__conditions_compatible",
         include_str!("../../../migrations/V43__conditions_compatible.sql"),
     ),
+    (
+        "V44__ticket_names_compatible",
+        include_str!("../../../migrations/V44__ticket_names_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -46,6 +46,7 @@ mod simulated_browser;
 mod stadium_map;
 mod steppers;
 mod team;
+mod ticket_names;
 mod transfers;
 mod waiting_list;
 mod web_phone;

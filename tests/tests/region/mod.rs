@@ -86,6 +86,7 @@ mod sessions;
 mod shared_account;
 mod simultaneous_revocations;
 mod start_and_stop;
+mod ticket_names;
 mod ticket_seats;
 mod tls;
 mod tls_clients;

@@ -21,6 +21,7 @@ use super::draws::{Entrant, ballot, close_entry, open_entry, until_state};
 use super::fixtures::*;
 use super::mails::{give_address, mail_config};
 use super::outages::swap_in;
+use super::ticket_names::give_names;
 
 /// Each comes later in a charge than the one before, so that each is reached.
 const CRASHES: [&str; 4] = [
@@ -36,6 +37,15 @@ const SAVED: &str = "SELECT count(saved_at) FROM draw_card";
 
 /// Starts a region whose draw `ballot` takes cards, and opens its entry.
 async fn open_ballot(extra_config: String, per: &str, concerts: &[(&str, [u32; 2])]) -> TestRegion {
+    open_ballot_with(extra_config, per, concerts, false).await
+}
+
+async fn open_ballot_with(
+    extra_config: String,
+    per: &str,
+    concerts: &[(&str, [u32; 2])],
+    is_named: bool,
+) -> TestRegion {
     let listener = TcpListener::bind((own_address(), 0)).await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let (sandbox_url, payment_keys) = (Some(url.clone()), "calls_per_s = 100");
@@ -59,6 +69,7 @@ async fn open_ballot(extra_config: String, per: &str, concerts: &[(&str, [u32; 2
         let mut concert = ballot(created_ms, *totals);
         (concert["draw"]["save_card"], concert["draw"]["per"]) = (true.into(), per.into());
         (concert["waitlist_factor"], concert["hold_ms"]) = (1.0.into(), 3_600_000.into());
+        concert["named"] = is_named.into();
         test_region.create_concert(name, concert).await.unwrap();
     }
     open_entry(&test_region, &Vec::from_iter(concerts.iter().map(|(name, _)| *name))).await;
@@ -361,4 +372,44 @@ async fn a_winner_pays_once_after_a_restore_from_before_the_charge_or_before_the
     assert_eq!(kept, [0, 5_000]);
     winner.until("sold").await;
     verify_books(test_region).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_saved_card_is_charged_only_for_an_entry_with_names() {
+    let server = MailServer::start().await.unwrap();
+    let concerts = [("demo", [9, 0]), ("second", [9, 0])];
+    let region = &open_ballot_with(mail_config(&server.url()), "user", &concerts, true).await;
+    let names = ["Ann Lee", "Bo Quill", "Zoë Weiß", "王小明"];
+    let (named, first) = (Entrant::new(region, 4).await, Entrant::new(region, 1).await);
+    assert_refused(&post(&named, "card").await, 409, "conflict", "a card before the names");
+    let page = named.buyer.call("GET", &format!("/r/{}", named.id), &Value::Null).await.text();
+    assert!(page.contains("Save the names first") && !page.contains("/card\""), "{page}");
+    for (entrant, names) in [(&named, names.as_slice()), (&first, &names[..1])] {
+        assert_eq!(give_names(&entrant.buyer, &entrant.id, names).await.status, 204);
+        save_card(region, entrant, "card=good").await;
+    }
+    until_count(region, SAVED, 2).await;
+    // The card also counts for a later entry, which has no names.
+    let unnamed = Entrant::join(first.buyer.clone(), "second", 1, &["A"]).await;
+    assert_eq!(give_address(&unnamed.buyer, &unnamed.id, "ann@example.org").await, 204);
+    assert_eq!(first.buyer.cancel(&first.id).await.status, 200);
+
+    close_entry(region, "demo").await;
+    let sold = named.until("sold").await;
+    for (ticket, name) in sold["tickets"].as_array().unwrap().iter().zip(names) {
+        let path = format!("/v1/tickets/{}", ticket.as_str().unwrap());
+        assert_eq!(named.buyer.call("GET", &path, &Value::Null).await.json()["name"], name);
+    }
+    let can_pay = |seen: &Value| seen["status"] == "held" && seen["last_payment"].is_null();
+    unnamed.buyer.poll_until(&unnamed.id, "the card is not charged", can_pay).await;
+    let asks = || {
+        let mails = server.mails_to("ann@example.org");
+        mails.iter().any(|it| it.text.contains("Pay by") && it.text.contains("are missing"))
+    };
+    wait_within(WAIT_MAX, "a mail asks for the names", async || asks()).await;
+    assert_eq!(charged_amounts(region).await, [20_000]);
+    assert_eq!(give_names(&unnamed.buyer, &unnamed.id, &["Kim"]).await.status, 204);
+    pay_by_hand(region, &unnamed).await;
+    until_count(region, SOLD, 2).await;
+    verify_books(region).await;
 }

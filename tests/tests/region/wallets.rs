@@ -21,6 +21,7 @@ use super::fixtures::{definition, operate};
 use super::forwarding::east_and_west_with;
 use super::mails::{ADDRESS, give_address, mail_config};
 use super::refunds::refund;
+use super::ticket_names::give_names;
 
 const ACCOUNT: &str = "passes@tickets.example";
 const VERIFY_TOKEN: &str = "
@@ -301,4 +302,22 @@ async fn check_failures(wallets: &TestWallets, home: &TestRegion, holder: &Buyer
     let reason = "Google refused the ticket with 403 Forbidden: no such issuer";
     let is_logged = async || std::fs::read_to_string(home.nodes[0].log()).unwrap().contains(reason);
     wait_until("the reason is logged", is_logged).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn passes_have_the_names_of_their_tickets() {
+    let wallets = TestWallets::start().await;
+    let spec = harness::TestRegionSpec { extra_config: wallets.config(), ..Default::default() };
+    let terms = json!({ "named": true, "starts_at": "2047-06-13T03:00:00Z" });
+    let region = super::fixtures::region_with_spec(spec, 2, terms).await;
+    let buyer = Buyer::new(&region).await;
+    let id = buyer.hold(2).await;
+    assert_eq!(give_names(&buyer, &id, &["Ann Lee", "王小明"]).await.status, 204);
+    buyer.confirm(&region, &buyer.payment(&id).await).await;
+    let sold = buyer.until(&id, &["sold"]).await;
+
+    let pass = wallets.add_to_apple(&buyer, text(&sold["tickets"][1])).await;
+    assert_eq!(pass["eventTicket"]["auxiliaryFields"][0]["value"], "王小明");
+    let [_, object] = wallets.add_to_google(&buyer, text(&sold["tickets"][1])).await;
+    assert_eq!(object["ticketHolderName"], "王小明");
 }

@@ -1,11 +1,11 @@
-//! `ops order resend`, `ops order change-address` and `ops ticket void`.
+//! `ops order resend`, `ops order change-address`, `ops order rename` and `ops ticket void`.
 
 use super::show::{NamedOrder, describe};
 use crate::confirmation::Confirmation;
 use crate::{CommandContext, output};
 use anyhow::Result;
 use region_api::EmailAddress;
-use region_api::wire::{AddressChange, OrderChanged, ResendRequest, VoidRequest};
+use region_api::wire::{AddressChange, NameChange, OrderChanged, ResendRequest, VoidRequest};
 
 /// Runs `ops order resend`.
 pub(super) async fn resend(context: &CommandContext, named: &NamedOrder) -> Result<()> {
@@ -42,6 +42,31 @@ pub(super) async fn change_address(
     let mail = if done.mailed { "the tickets are being sent" } else { "no mail was sent" };
     let text = format!("saved; {mail}; new codes: {}", done.tickets);
     report(context, done, &text)
+}
+
+/// Arguments of `ops order rename`.
+#[derive(Debug, clap::Args)]
+pub(super) struct RenameArgs {
+    #[command(flatten)]
+    named: NamedOrder,
+    /// The ticket: 2 for "Ticket 2 of 4"
+    #[arg(long, value_name = "NUMBER")]
+    ticket: u16,
+    /// Its new name
+    #[arg(long)]
+    name: String,
+}
+
+/// Runs `ops order rename`.
+pub(super) async fn rename(context: &CommandContext, args: RenameArgs) -> Result<()> {
+    let RenameArgs { named, ticket, name } = args;
+    let (region, _) = named.load(context).await?;
+    let change = NameChange { ticket_number: ticket, name, request_id: None };
+    let done: OrderChanged = region.put(&named.route("name"), &change).await?;
+
+    let code = if done.tickets > 0 { "the ticket has a new code" } else { "the code stays" };
+    let mail = if done.mailed { "it is being sent" } else { "no mail was sent: tell its owner" };
+    report(context, done, &format!("saved; {code}; {mail}"))
 }
 
 /// Arguments of `ops ticket void`.

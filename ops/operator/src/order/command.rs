@@ -1,6 +1,6 @@
 //! The subcommands of `ops order`.
 
-use super::changes::{self, ChangeAddressArgs};
+use super::changes::{self, ChangeAddressArgs, RenameArgs};
 use super::list::{self, OrderListArgs};
 use super::other_seats::{self, ReseatArgs};
 use super::show::{self, NamedOrder, OrderPdfArgs};
@@ -24,6 +24,8 @@ enum OrderSubcommand {
     Resend(NamedOrder),
     /// Mail the tickets to another address, and end the former links and codes
     ChangeAddress(ChangeAddressArgs),
+    /// Put another name on a ticket, replace its code, and mail it to its owner
+    Rename(RenameArgs),
     /// Give tickets other seats at the same price, and mail them to their owners
     Reseat(Box<ReseatArgs>),
     /// Write the tickets of an order to a PDF file
@@ -37,6 +39,7 @@ pub(crate) async fn run(context: &CommandContext, args: OrderArgs) -> Result<()>
         OrderSubcommand::Show(named) => show::run(context, &named).await,
         OrderSubcommand::Resend(named) => changes::resend(context, &named).await,
         OrderSubcommand::ChangeAddress(args) => changes::change_address(context, args).await,
+        OrderSubcommand::Rename(args) => changes::rename(context, args).await,
         OrderSubcommand::Reseat(args) => other_seats::run(context, *args).await,
         OrderSubcommand::Pdf(args) => show::write_pdf(context, args).await,
     }

@@ -83,6 +83,7 @@ pub(super) fn describe(order: &OrderDetails) -> String {
     let mut tickets = output::table(&["ticket", "state", "price", "details", "id"]);
     for ticket in &order.tickets {
         let details = [
+            ticket.name.clone(),
             Some(order.tier_title.clone()),
             ticket.category.clone(),
             ticket.seat.as_ref().map(ToString::to_string),

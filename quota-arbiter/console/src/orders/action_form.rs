@@ -18,6 +18,7 @@ use crate::sessions::ConsoleForm;
 pub(super) enum OrderAction {
     Resend,
     ChangeAddress,
+    Rename,
     Refund,
     RefundAmount,
     /// The box office takes its own last sale back.
@@ -33,6 +34,7 @@ impl FromStr for OrderAction {
         match name {
             "resend" => Ok(Self::Resend),
             "contact" => Ok(Self::ChangeAddress),
+            "rename" => Ok(Self::Rename),
             "refund" => Ok(Self::Refund),
             "refund-amount" => Ok(Self::RefundAmount),
             "undo" => Ok(Self::Undo),
@@ -50,7 +52,7 @@ impl OrderAction {
         match self {
             Self::Resend => !ticket.transferred && matches!(ticket.state, Valid | Used),
             Self::Refund | Self::RefundAmount | Self::Undo => ticket.state != Refunded,
-            Self::Void => !matches!(ticket.state, Refunded | Void),
+            Self::Void | Self::Rename => !matches!(ticket.state, Refunded | Void),
             Self::ChangeAddress | Self::CorrectInvoice => false,
         }
     }
@@ -61,6 +63,7 @@ impl OrderAction {
         match self {
             Self::Resend => has_tickets && order.can_mail && order.email.is_some(),
             Self::ChangeAddress => !order.inherited,
+            Self::Rename => has_tickets && order.named && !order.inherited,
             Self::Refund => has_tickets,
             Self::RefundAmount => has_tickets && !order.inherited && order.total.amount > 0,
             Self::Undo => has_tickets && order.may_undo,
@@ -79,6 +82,7 @@ impl OrderAction {
         match self {
             Self::Resend => "Resend tickets",
             Self::ChangeAddress => "Change address",
+            Self::Rename => "Rename ticket",
             Self::Refund => "Refund tickets",
             Self::RefundAmount => "Refund an amount",
             Self::Undo => "Undo the sale",
@@ -93,6 +97,7 @@ impl OrderAction {
             Self::Resend | Self::Undo => &[],
             Self::RefundAmount => &[("amount", "Amount"), ("reason", "Reason")],
             Self::ChangeAddress => &[("email", "E-mail address"), ("name", "Name")],
+            Self::Rename => &[("name", "New name")],
             Self::Refund | Self::Void => &[("reason", "Reason")],
             Self::CorrectInvoice => &[
                 ("name", "Name or business"),
@@ -119,6 +124,11 @@ impl OrderAction {
                 "A new address gets the tickets by mail. The links in earlier mails stop working, \
                  and so do the former codes of unused tickets, unless they need an identity \
                  document. Make sure that you are talking to the buyer."
+            }
+            Self::Rename => {
+                "The ticket gets a new code, unless it is used or needs an identity document. The \
+                 former code stops working. The owner gets the ticket by mail, if the shop has \
+                 their address. Make sure that you are talking to the owner."
             }
             Self::Refund | Self::Undo if is_paid_by_hand(order) => {
                 "The tickets stop working at once. The box office sold them, so no money is sent: \
@@ -150,7 +160,7 @@ impl OrderAction {
             }
             Self::CorrectInvoice => Some("both documents"),
             Self::Void => Some("the numbers of these tickets, but not the reason"),
-            Self::ChangeAddress => None,
+            Self::ChangeAddress | Self::Rename => None,
         };
         let mail = order.email.as_ref().filter(|_| order.can_mail).zip(content);
         let mail = mail.map(|(to, content)| format!("This sends 1 mail to {to}, with {content}."));
@@ -209,6 +219,7 @@ pub(super) fn present_value(action: OrderAction, order: &OrderDetails, field: &s
     match field {
         "email" => order.email.clone().unwrap_or_default(),
         "name" if action == OrderAction::ChangeAddress => order.name.clone().unwrap_or_default(),
+        "name" if action == OrderAction::Rename => String::new(),
         "name" => billed.name,
         "address" => billed.address,
         "country" => billed.country,
@@ -230,7 +241,7 @@ impl OrderActionForm {
             name,
             label,
             value: order.map(|order| present_value(action, order, name)).unwrap_or_default(),
-            is_required: matches!(name, "reason" | "amount"),
+            is_required: matches!(name, "reason" | "amount") || action == OrderAction::Rename,
             has_lines: name == "address",
             is_wrong: false,
         });

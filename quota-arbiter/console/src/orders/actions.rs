@@ -13,7 +13,7 @@ use http::{
 use region_api::{
     Code, Money, RegionName,
     wire::{
-        AddressChange, CorrectedInvoice, InvoiceCorrection, OrderChanged, OrderDetails,
+        AddressChange, CorrectedInvoice, InvoiceCorrection, NameChange, OrderChanged, OrderDetails,
         RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest, RefundPreview,
         RefundPreviewRequest, ResendRequest, VatRate, VoidRequest,
         ticket_copies::{CopyRefundAnswer, CopyRefundRequest},
@@ -145,6 +145,14 @@ impl SentOrderForm<'_> {
                 let change = AddressChange { email, name, request_id };
                 let done = self.change(&RegionCall::put(named.route("contact"), &change)).await?;
                 Ok(done.changed.then_some(if done.mailed { "address" } else { "contact" }))
+            }
+            OrderAction::Rename => {
+                let [ticket_number] = self.tickets()?[..] else {
+                    return Err(Refusal::new(Code::InvalidRequest, "choose only one ticket"));
+                };
+                let change = NameChange { ticket_number, name: self.text("name"), request_id };
+                let done = self.change(&RegionCall::put(named.route("name"), &change)).await?;
+                Ok(done.changed.then_some(if done.mailed { "name" } else { "name-unmailed" }))
             }
             OrderAction::Void => {
                 let ticket_numbers = Some(self.tickets()?);

@@ -99,6 +99,7 @@ struct TicketPass {
     facts: String,
     may_refund: bool,
     may_void: bool,
+    may_rename: bool,
 }
 
 impl PaidOrderPage {
@@ -139,6 +140,7 @@ impl PaidOrderPage {
             facts: ticket_facts(&self.order, ticket),
             may_refund: self.offers("refund") && OrderAction::Refund.applies_to(ticket),
             may_void: self.offers("void") && OrderAction::Void.applies_to(ticket),
+            may_rename: self.offers("rename") && OrderAction::Rename.applies_to(ticket),
         };
         self.order.tickets.iter().map(pass).collect()
     }
@@ -200,6 +202,8 @@ fn done_text(query: &str) -> Option<&'static str> {
         "resend" => "The tickets are being sent again.",
         "address" => "The address is changed, and the tickets are being sent there.",
         "contact" => "Name and address are saved. No mail was sent.",
+        "name" => "The name is changed, and the ticket is being sent.",
+        "name-unmailed" => "The name is changed. No mail was sent: tell the owner yourself.",
         "refund" => "The tickets are refunded.",
         "refund-by-hand" => "The tickets are refunded. No money is sent: pay it back yourself.",
         "amount" => "The amount is being sent back. The tickets stay valid.",

@@ -32,7 +32,7 @@ pub(super) fn ticket_title(order: &OrderDetails, ticket: &OrderedTicket) -> Stri
     format!("{}{}, {}", order.tier_title, category.unwrap_or_default(), ticket.price)
 }
 
-/// Seat and state.
+/// Name, seat and state.
 pub(super) fn ticket_facts(order: &OrderDetails, ticket: &OrderedTicket) -> String {
     let state = match ticket.state {
         ExportedState::Valid => Some("Valid"),
@@ -42,6 +42,7 @@ pub(super) fn ticket_facts(order: &OrderDetails, ticket: &OrderedTicket) -> Stri
         ExportedState::Refunded => Some("Refunded"),
     };
     let facts = [
+        ticket.name.as_ref().map(|name| format!("\u{2068}{name}\u{2069}")),
         ticket.seat.as_ref().map(ToString::to_string),
         state.map(str::to_owned),
         ticket.used_at.map(|at| format!("Used on {}", moment_text(order.time_zone.as_ref(), at))),
@@ -97,6 +98,7 @@ pub(super) fn action_text(action: &StaffAction) -> String {
         "resend tickets" => "Tickets sent again",
         "print tickets" => "PDF downloaded",
         "change contact" => "Name or address changed",
+        "rename ticket" => "Ticket renamed",
         "refund order" => "Tickets refunded",
         "refund amount" => "Amount refunded",
         "retry refund" => "Failed refund sent again",

@@ -119,7 +119,7 @@ pub struct ExportedTicket {
     pub vat_rate: Option<VatRate>,
     /// Number of the order's invoice; after a correction, of the new one.
     pub invoice: Option<String>,
-    /// The buyer's name.
+    /// The name on the ticket, or else the buyer's.
     pub name: Option<String>,
     /// The buyer's e-mail address.
     pub email: Option<String>,

@@ -130,7 +130,11 @@ impl TicketCheckAnswer {
             None if self.first_use => {
                 let seat = self.seat.as_ref().map(|seat| format!(" {seat}."));
                 let proof = self.proof.as_ref().map(|proof| format!(" Ask to see: {proof}"));
-                Ok(format!("Admitted.{}{}", seat.unwrap_or_default(), proof.unwrap_or_default()))
+                let name = self.name.as_ref().map(|name| format!(" Name: {name}."));
+                Ok(format!(
+                    "Admitted.{}",
+                    String::from_iter([name, seat, proof].into_iter().flatten())
+                ))
             }
             None => Err("the ticket is already used"),
             Some(_) if self.transferred => Err("the ticket was given away; scan its new code"),
@@ -164,6 +168,9 @@ pub struct DoorConcert {
     pub personal: bool,
     /// Whether doors may search by name.
     pub door_search: bool,
+    /// Whether tickets have names.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub named: bool,
 }
 
 /// Answer to `POST /v1/concerts/{concert}/door-tokens`. Not `Debug`, because of the token.

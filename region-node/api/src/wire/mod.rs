@@ -68,6 +68,7 @@ pub mod settlement;
 pub mod ticket;
 pub mod ticket_changes;
 pub mod ticket_copies;
+mod ticket_names;
 #[doc(hidden)]
 pub mod ticket_schedule;
 pub mod till;
@@ -157,6 +158,7 @@ pub use ticket::{
 pub use ticket_changes::{
     CopyPosition, SoldTicket, TicketChangesAnswer, TicketChangesRequest, TicketUse,
 };
+pub use ticket_names::{NameChange, TicketNames};
 pub use train::TrainClass;
 #[doc(hidden)]
 pub use train::{Train, Trip};

@@ -70,6 +70,9 @@ pub struct OrderDetails {
     /// Whether the operator who asks may `undo` it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_undo: bool,
+    /// Whether its tickets have names.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub named: bool,
 }
 
 /// A ticket in [`OrderDetails`].
@@ -94,6 +97,9 @@ pub struct OrderedTicket {
     /// The part of it that went back while the ticket stayed valid; missing if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refunded_parts: Option<Money>,
+    /// The name on it, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
 }
 
 /// A mail about an order.
@@ -263,7 +269,7 @@ impl Checked for VoidRequest {
     }
 }
 
-/// Answer to `resend`, `contact` and `void`.
+/// Answer to `resend`, `contact`, `name` and `void`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderChanged {
     /// False if the request was repeated, or the order was as requested.

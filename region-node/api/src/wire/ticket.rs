@@ -43,6 +43,10 @@ pub struct Ticket {
     /// Missing if the ticket was never transferred.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transfer: Option<TicketTransfer>,
+    /// The name on it, if the concert is `named`. A ticket that was given away has none, and
+    /// neither has one whose region is lost.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
 }
 
 impl Ticket {
@@ -176,6 +180,9 @@ pub struct TicketCheckAnswer {
     /// and for tickets that were sold without one.
     #[serde(default)]
     pub holder: Option<bool>,
+    /// The name on a valid ticket, if the concert is `named`. A backup region does not know it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
 }
 
 /// Content of the signed answer to `GET /v1/tickets/void`: tickets of a concert that admit nobody

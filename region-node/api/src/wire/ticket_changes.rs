@@ -140,6 +140,9 @@ pub struct SoldTicket {
     pub issued_at: Timestamp,
     /// Time of the first check at the entrance.
     pub used_at: Option<Timestamp>,
+    /// The name on it. Only the selling region has it: it is not copied.
+    #[serde(skip)]
+    pub name: Option<String>,
     /// When staff voided it without a refund; missing if they did not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub voided_at: Option<Timestamp>,
@@ -218,6 +221,7 @@ impl SoldTicket {
             tier: self.tier.clone(),
             seat: None,
             line: self.line.clone(),
+            name: self.name.clone().filter(|_| !self.is_given_away()),
         }
     }
 }

@@ -36,6 +36,9 @@ pub struct AcceptTransferRequest {
     /// Gets the ticket by mail, in the language of the header `Accept-Language`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
+    /// The new name on the ticket. Required if the concert is `named`, and ignored otherwise.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
 }
 
 impl Checked for AcceptTransferRequest {

@@ -157,7 +157,8 @@ impl MailTicket {
             let seat = SeatTexts::new(language, &ticket.seat);
             let proof = proof_text(language, ticket.line.as_ref());
             let notes = seat.iter().flat_map(|seat| &seat.spaces).chain(&proof);
-            let notes = file.buyer.iter().cloned().chain(notes.map(HtmlText::to_plain_text));
+            let name = file.name_on(ticket).map(str::to_owned);
+            let notes = name.into_iter().chain(notes.map(HtmlText::to_plain_text));
             Self {
                 number: language.fill("ticket-of", values).to_plain_text(),
                 tier: format!("{}, {}", isolate(&tier), price.to_plain_text()),

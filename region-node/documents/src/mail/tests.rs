@@ -35,6 +35,7 @@ fn list_tickets(statuses: &[TicketStatus]) -> Vec<MailTicket> {
         code: code_of(number),
         code_from: None,
         transfer: None,
+        name: None,
         seat: None,
     }));
     MailTicket::list(&TicketPdf {

@@ -14,6 +14,7 @@ pub(super) struct BuiltInTexts {
 macro_rules! folder {
     ($tag:literal) => {
         folder!($tag: "main" "seller" "prices" "invoices" "codes" "orders" "transfers" "seats"
+            "names"
             "waiting-list" "checkout"
             "posters" "ticket-box" "tickets" "order-access" "mails" "wallet" "passes" "late-codes")
     };

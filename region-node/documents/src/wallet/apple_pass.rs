@@ -102,6 +102,7 @@ fn describe_fields(content: &PassContent) -> Value {
             field("wallet-venue", &schedule.venue),
         ],
         "auxiliaryFields": [
+            field("wallet-name", content.ticket.name.as_deref().unwrap_or_default()),
             field("wallet-tier", &content.tier),
             field("wallet-section", &content.section),
             field("wallet-row", &content.row),

@@ -65,6 +65,7 @@ fn describe_ticket(content: &PassContent) -> Value {
             "value": content.ticket.code,
             "alternateText": content.number,
         },
+        "ticketHolderName": content.ticket.name,
         "ticketType": localized(content, &content.tier),
         "seatInfo": {
             "section": localized(content, &content.section),
@@ -107,6 +108,7 @@ mod tests {
             code: "ABC".into(),
             code_from: None,
             transfer: None,
+            name: None,
         };
         let order = TicketPdf {
             language: "en".into(),

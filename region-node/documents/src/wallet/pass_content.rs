@@ -94,7 +94,7 @@ fn list_details(order: &TicketPdf, ticket: &Ticket, tier: &str, language: &PageL
         plain(seat.as_ref().map(|it| it.names.clone())),
         plain(seat.and_then(|it| it.spaces.first().cloned())),
         plain(proof_text(language, ticket.line.as_ref())),
-        order.buyer.clone().unwrap_or_default(),
+        order.name_on(ticket).unwrap_or_default().to_owned(),
         plain(name_order(language, &ticket.reservation)),
         plain(order.seller.sold_by(language)),
     ];

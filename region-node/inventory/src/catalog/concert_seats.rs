@@ -16,6 +16,12 @@ impl ConcertView {
             && !concert.awaits_draw()
     }
 
+    /// Whether tickets have names.
+    #[doc(hidden)]
+    pub fn is_named(&self) -> bool {
+        self.parts().concert.definition.named
+    }
+
     /// The seats of an order of this tier, by the numbers of its tickets.
     pub fn ticket_seats(&self, tier: u8, seats: SeatRun) -> Vec<TicketSeat> {
         let tier = self.parts().concert.definition.tiers.get(usize::from(tier));

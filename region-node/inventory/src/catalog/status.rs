@@ -39,7 +39,7 @@ SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, 
                  ORDER BY number)
        END AS refunded_tickets,
        CASE WHEN r.state IN ('held', 'expiring', 'sold') THEN
-           (SELECT true FROM contact c
+           (SELECT c.email <> '' FROM contact c
             WHERE c.concert_id = r.concert_id AND c.entry = r.entry AND c.user_hash = r.user_hash
             LIMIT 1)
        END AS has_contact,

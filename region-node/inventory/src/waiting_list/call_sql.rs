@@ -105,7 +105,8 @@ WITH own AS MATERIALIZED (
 ), given AS (
     INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
     SELECT $1, own.entry, $2, signed_id, name, email, language FROM own, extended
-    ON CONFLICT DO NOTHING
+    ON CONFLICT (concert_id, entry, user_hash) DO UPDATE
+    SET name = excluded.name, email = excluded.email WHERE contact.email = ''
 ), mail AS (
     INSERT INTO notification (notification_id, channel, event, concert_id, entry)
     SELECT $5, 'mail', 'tickets.held', $1, entry FROM extended

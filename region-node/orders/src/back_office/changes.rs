@@ -60,10 +60,11 @@ ON CONFLICT (concert_id, entry, user_hash) DO UPDATE
 SET name = excluded.name, email = excluded.email, links_used_until = NULL,
     changes = coalesce(contact.changes, '{}') || excluded.changes";
 
-    /// A transfer to the buyer `$2`, so that doors and copies learn of it in the same way.
+    /// A transfer to the owner, so that doors and copies learn of it in the same way. `$2` is the
+    /// buyer.
     REPLACE_CODES finds ["ticket_pkey(ticket_id)"] = "
-UPDATE ticket SET owner_hash = $2, holder_hash = gen_random_uuid(), offer_key = NULL,
-    transfers = coalesce(transfers, 0) + 1
+UPDATE ticket SET owner_hash = coalesce(owner_hash, $2), holder_hash = gen_random_uuid(),
+    offer_key = NULL, transfers = coalesce(transfers, 0) + 1
 WHERE ticket_id = ANY ($1::uuid[])";
 
     VOID_TICKETS finds ["ticket_pkey(ticket_id)"] = "
@@ -88,6 +89,9 @@ pub enum OrderChangeError {
     /// Nothing is left to send or print (409).
     #[error("the buyer has no ticket left: all are refunded, void or given away")]
     NoTickets,
+    /// The ticket admits nobody for good (409).
+    #[error("this ticket is refunded or void")]
+    TicketEnded,
     /// The request does not fit the order (400).
     #[error(transparent)]
     Invalid(#[from] InvalidField),
@@ -254,7 +258,7 @@ impl OrderEditor<'_> {
     }
 
     /// Returns `false` if the buyer has no ticket to send.
-    async fn mail_tickets(
+    pub(super) async fn mail_tickets(
         &self,
         tx: &Transaction<'_>,
         tickets: &[LockedTicket],

@@ -203,6 +203,7 @@ impl StaffOrder {
         let describe = |sold: &SoldTicket| OrderedTicket {
             ticket: sold.ticket_id,
             number: sold.number,
+            name: sold.name.clone(),
             state: match sold.status {
                 _ if sold.refunded || is_cancelled => ExportedState::Refunded,
                 TicketStatus::Void if sold.voided_at.is_some() => ExportedState::Void,
@@ -249,6 +250,7 @@ impl StaffOrder {
             history: None,
             user_hash: Some(first.user_hash),
             may_undo: false,
+            named: concert.named,
         }
     }
 }

@@ -4,6 +4,7 @@ pub mod changes;
 pub mod details;
 pub mod guest_attempts;
 pub mod other_seats;
+pub(crate) mod renaming;
 pub mod search;
 #[doc(hidden)]
 pub mod till;

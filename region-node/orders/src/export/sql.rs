@@ -31,7 +31,7 @@ CROSS JOIN LATERAL (
 ) r
 CROSS JOIN LATERAL (SELECT * FROM tier n WHERE n.concert_id = $1 AND n.tier = t.tier LIMIT 1) n
 LEFT JOIN LATERAL (
-    SELECT name, nullif(email, '') AS email FROM contact c
+    SELECT coalesce(names[t.number], name) AS name, nullif(email, '') AS email FROM contact c
     WHERE c.concert_id = $1 AND c.entry = t.entry AND c.user_hash = r.user_hash LIMIT 1
 ) c ON true
 CROSS JOIN LATERAL (

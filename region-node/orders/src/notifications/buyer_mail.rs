@@ -33,7 +33,7 @@ pub(crate) fn write_mail(
         && order.card_charge != Some(CardChargeState::Waiting);
     let notes = ["mail-link"].into_iter().chain(awaits_buyer.then_some("mail-other-browser"));
     Some(BuyerMail {
-        details: list_prices(language, order) + &seats,
+        details: list_prices(language, order) + &seats + &order.describe_names(),
         explanation: explanation.to_plain_text(),
         button: Some(order_button(language, state, link)),
         notes: notes.map(|id| language.say(id).to_plain_text()).collect(),
@@ -303,6 +303,8 @@ mod tests {
             state,
             quantity: 2,
             tickets: Vec::new(),
+            names: Vec::new(),
+            lacks_names: false,
             seats: Vec::new(),
             seats_gone: Vec::new(),
             amount: euros(24_000),

@@ -72,8 +72,9 @@ pub(super) fn write_mail(
     };
     let notes = [key.map(|_| "mail-ticket-link"), has_tickets.then_some("mail-received-more")];
     let trip = concert.is_train().then(|| product_title(concert, &ticket.tier));
+    let name = ticket.name.clone().filter(|_| is_owner);
     Some(BuyerMail {
-        details: trip.unwrap_or_default(),
+        details: Vec::from_iter(trip.into_iter().chain(name)).join("\n"),
         explanation,
         button: Some(MailLink::new(language, label, &format!("{shop_url}{path}"))),
         notes: notes.into_iter().flatten().map(say).collect(),

@@ -17,14 +17,16 @@ use store::db::statements::statements;
 use store::db::{Db, DbError, execute, query_one};
 use uuid::Uuid;
 
+use crate::ticket_names;
+
 statements! {
     /// Leaves out what grants access: signed ids, ticket codes, and the secrets of payments and
     /// links. Buyer and new owner of a ticket learn nothing about each other.
     EXPORT finds [
-        "contact_email(lower(email))", "contact_pkey(user_hash)",
+        "contact_email(lower(email))", "contact_pkey(user_hash)", "contact_pkey(concert_id, entry)",
         "reservation_request(concert_id, user_hash)", "ticket_copy_user(user_hash)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
-        "payment_reservation(concert_id, entry)",
+        "payment_reservation(concert_id, entry)", "reservation_pkey(concert_id, entry)",
         "ticket_owner(owner_hash)", "ticket_copy_owner(owner_hash)",
         "billing_address_user(user_hash)", "invoice_user(user_hash)",
         "invoice_recipient_user(user_hash)", "invoice_recipient_email_hash(email_hash)",
@@ -39,7 +41,12 @@ SELECT json_build_object(
         SELECT json_build_object(
             'concert', (SELECT concert FROM concert c WHERE c.concert_id = n.concert_id),
             'entry', entry, 'user_hash', user_hash, 'name', name, 'email', email,
-            'language', language, 'changes', changes)
+            'language', language, 'changes', changes,
+            'names', CASE WHEN names IS NOT NULL THEN ARRAY(
+                SELECT names[place] FROM generate_series(1, array_upper(names, 1)) place
+                WHERE (SELECT bool_or(t.number = place AND t.owner_hash <> n.user_hash)
+                       FROM ticket t WHERE t.concert_id = n.concert_id AND t.entry = n.entry
+                      ) IS NOT TRUE) END)
         FROM contact n WHERE user_hash = ANY ($1) OR lower(email) = lower($2)
         UNION ALL
         SELECT json_build_object(
@@ -75,10 +82,14 @@ SELECT json_build_object(
     'received_tickets', ARRAY(
         SELECT to_jsonb(t) FROM unnest($1::uuid[]) u (owner_hash) CROSS JOIN LATERAL (
             SELECT (SELECT concert FROM concert c WHERE c.concert_id = t.concert_id),
-                   ticket_id, owner_hash, status, used_at, transferred_at
+                   ticket_id, owner_hash, status, used_at, transferred_at,
+                   (SELECT max(names[t.number]) FILTER (WHERE k.user_hash = (
+                        SELECT user_hash FROM reservation r
+                        WHERE r.concert_id = t.concert_id AND r.entry = t.entry))
+                    FROM contact k WHERE k.concert_id = t.concert_id AND k.entry = t.entry) AS name
             FROM ticket t WHERE t.owner_hash = u.owner_hash
             UNION ALL
-            SELECT concert, ticket_id, owner_hash, status, used_at, NULL
+            SELECT concert, ticket_id, owner_hash, status, used_at, NULL, NULL
             FROM ticket_copy t WHERE t.owner_hash = u.owner_hash
             OFFSET 0
         ) t),
@@ -185,8 +196,8 @@ async fn load(tx: &Transaction<'_>, person: &PersonRequest) -> Result<PersonalDa
     })
 }
 
-/// Deletes a person's contacts, entries of waiting lists, billing addresses and salts, but no
-/// invoice. Idempotent.
+/// Deletes a person's contacts, names on tickets, entries of waiting lists, billing addresses and
+/// salts, but no invoice. Idempotent.
 pub async fn forget(
     db: &Db,
     person: &PersonRequest,
@@ -197,7 +208,8 @@ pub async fn forget(
     let email = person.email.as_deref().map(EmailAddress::search_text);
     // First, because the contacts lead to them.
     execute(&tx, END_LINKS.sql, &[&person.users, &email]).await?;
-    let contacts = execute(&tx, DELETE_BILLING_ADDRESSES.sql, &[&person.users, &email]).await?
+    let contacts = ticket_names::forget_received(&tx, &person.users, email.as_deref()).await?
+        + execute(&tx, DELETE_BILLING_ADDRESSES.sql, &[&person.users, &email]).await?
         + execute(&tx, DELETE_CONTACTS.sql, &[&person.users, &email]).await?
         + execute(&tx, DELETE_OWNERS.sql, &[&person.users, &email]).await?
         + execute(&tx, DELETE_LIST_ENTRIES.sql, &[&person.users, &email]).await?

@@ -79,6 +79,7 @@ impl TicketService {
                     valid: true,
                     first_used_at: sold.used_at,
                     seat: self.seat_for_door(Some(&sold)).await,
+                    name: sold.name,
                     ..refusal(None, Some(code))
                 },
             });

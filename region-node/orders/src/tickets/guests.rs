@@ -14,7 +14,7 @@ use crate::name_words;
 use region_api::wire::admission_days::AdmissionDays;
 
 impl TicketService {
-    /// Finds the tickets that this region answers for, by order number or by the buyer's name.
+    /// Finds the tickets that this region answers for, by order number or by a name.
     #[doc(hidden)]
     pub async fn search_guests(
         &self,
@@ -36,16 +36,19 @@ impl TicketService {
             let sold = sold?;
             let id = ReservationId::parse_unverified(&sold.reservation).ok()?;
             let days = view.parts().concert.admission_days(sold.tier.as_str());
+            // A ticket with the name of its new owner admits that person.
+            let admitted =
+                if sold.name.is_some() { sold.clone().without_order() } else { sold.clone() };
             order.as_ref().is_none_or(|order| order.fits(&id)).then(|| DoorTicket {
                 ticket: sold.ticket_id,
                 region: self.region.clone(),
-                name: row.name.unwrap_or_default(),
+                name: sold.name.clone().or(row.name).unwrap_or_default(),
                 order: OrderNumber::of(&id).to_string(),
                 number: sold.number,
                 title: ticket_title(view, &sold),
                 seat: view.seat_of(&sold),
-                status: days.status_at(&sold, days.present(self.now())),
-                transferred: sold.is_given_away(),
+                status: days.status_at(&admitted, days.present(self.now())),
+                transferred: admitted.is_given_away(),
             })
         });
         Ok(tickets.collect())

@@ -7,6 +7,7 @@
 use super::sql::owner_contacts::{self, OwnerContact};
 use super::sql::transfers::{self, OfferRow};
 use super::{TicketError, TicketService};
+use crate::ticket_names;
 use common::http::Refusal;
 use deadpool_postgres::Transaction;
 use region_api::wire::{PaidBy, SoldTicket};
@@ -106,6 +107,8 @@ pub struct TransferableTicket<'a> {
     /// The ticket as it was when it was found. Not to be shown: it has the owner's code.
     pub sold: SoldTicket,
     is_written_off: bool,
+    /// The name that it gets when it is accepted.
+    new_name: Option<String>,
 }
 
 impl TicketService {
@@ -120,7 +123,7 @@ impl TicketService {
         if sold.region != self.region && !is_written_off {
             return Err(TransferError::RegionAway(sold.region));
         }
-        Ok(TransferableTicket { service: self, sold, is_written_off })
+        Ok(TransferableTicket { service: self, sold, is_written_off, new_name: None })
     }
 
     /// Like [`Self::find`], but also for the user to whom the ticket was transferred.
@@ -154,6 +157,13 @@ impl TicketService {
 }
 
 impl TransferableTicket<'_> {
+    /// Lets an acceptance put this checked name on the ticket.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_new_name(self, new_name: Option<String>) -> Self {
+        Self { new_name, ..self }
+    }
+
     /// Reads owner and link.
     pub async fn state(&self) -> Result<TransferState, TransferError> {
         if self.is_written_off {
@@ -258,6 +268,10 @@ impl TransferableTicket<'_> {
         let (ticket, buyer) = (self.sold.ticket_id, UserHash::from_uuid(self.sold.user_hash));
         let owner = if is_caller(buyer) { buyer } else { user };
         transfers::set_owner(&tx, ticket, owner).await?;
+        if let Some(name) = &self.new_name {
+            let concert_id = transfers::lock(&tx, ticket).await?.ok_or(TicketError::NotFound)?;
+            ticket_names::set(&tx, concert_id, &self.sold, name, None).await?;
+        }
         if self.service.db.enabled_channels().mail {
             let given = (state.owner == buyer).then_some(NotificationEvent::TicketGiven);
             let for_buyer = given.or((owner == buyer).then_some(NotificationEvent::OrderPaid));

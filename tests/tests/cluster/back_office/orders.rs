@@ -30,6 +30,7 @@ pub(super) async fn run(office: &mut Office) {
     forms_keep_their_input_and_act_once(office, &finance, &number).await;
     a_guest_without_an_address_gets_another_name(&finance).await;
     filters_keep_one_kind_of_order(office, &finance, &number).await;
+    one_ticket_gets_another_name(office).await;
 }
 
 fn text(value: &Value) -> &str {
@@ -175,6 +176,30 @@ async fn a_guest_without_an_address_gets_another_name(console: &ConsoleClient) {
     })
     .await;
     assert!(console.get(&format!("{LIST}/{guest}/pdf")).await.bytes.starts_with(b"%PDF"));
+}
+
+async fn one_ticket_gets_another_name(office: &Office) {
+    let mut definition = concert_definition(900);
+    definition["named"] = true.into();
+    office.open_concert("named", definition).await;
+    let region = AdminClient::of(&office.cluster.cluster_file().regions[1]).unwrap();
+    let body = json!({"request_id": Uuid::new_v4(), "tier": "B", "quantity": 2,
+        "paid_by": "guest", "name": "Ida Lamp", "reason": "list", "anytime": true});
+    let issued: Value = region.post("/v1/concerts/named/issue?format=json", &body).await.unwrap();
+
+    let console = office.log_in("box_office").await;
+    let path = format!("/console/concerts/named/orders/{}", text(&issued["order"]));
+    console.get(&path).await.assert_shows(200, "/rename?ticket=2");
+    let (form, name) = (format!("{path}/rename"), ("name", "Ole Wick"));
+    console.get(&format!("{form}?ticket=2")).await.assert_shows(200, "Ida Lamp");
+    let refused = console.post(&form, &[("ticket-1", "yes"), ("ticket-2", "yes"), name]).await;
+    refused.assert_shows(400, "only one ticket");
+    assert_eq!(refused.field("name"), name.1);
+    let saved = console.post(&form, &[("ticket-2", "yes"), name]).await;
+    console
+        .get(&saved.location)
+        .await
+        .assert_shows(200, "Ticket 2 · From “Ida Lamp” to “Ole Wick”");
 }
 
 async fn filters_keep_one_kind_of_order(office: &Office, console: &ConsoleClient, refunded: &str) {

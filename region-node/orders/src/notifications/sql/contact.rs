@@ -73,10 +73,10 @@ SELECT nullif(name, '') FROM contact WHERE concert_id = $1 AND entry = $2 AND us
 
     /// `$4` to `$6` belong to the new reservation.
     COPY_CONTACT finds ["contact_pkey(concert_id, entry, user_hash)"] = "
-INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
-SELECT concert_id, $4::bigint, $5::uuid, $6::text, name, email, language FROM contact
+INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language, names)
+SELECT concert_id, $4::bigint, $5::uuid, $6::text, name, email, language, names FROM contact
 WHERE concert_id = $1 AND entry = $2 AND user_hash = $3
-ON CONFLICT DO NOTHING";
+ON CONFLICT DO NOTHING RETURNING email <> '' AS has_address";
 }
 
 /// The contact that a buyer gives for a reservation.
@@ -117,7 +117,7 @@ pub async fn give(db: &Db, given: &GivenContact<'_>) -> Result<bool, DbError> {
 }
 
 /// Copies the contact of a reservation to the one that the buyer has chosen instead, whose id is
-/// `signed_id`. Returns `false` if there is none.
+/// `signed_id`. Returns `false` if there is no address.
 pub async fn copy(
     db: &Db,
     concert_id: i32,
@@ -129,7 +129,7 @@ pub async fn copy(
     let [former_user, user] = [former, new].map(|id| id.user.to_uuid());
     let values: [&(dyn ToSql + Sync); 6] =
         [&concert_id, &former_entry, &former_user, &entry, &user, &signed_id];
-    Ok(db.execute(COPY_CONTACT.sql, &values).await? > 0)
+    Ok(db.query_opt(COPY_CONTACT.sql, &values).await?.is_some_and(|row| row.get("has_address")))
 }
 
 /// The name on a ticket: the one that the box office has entered for its guest.

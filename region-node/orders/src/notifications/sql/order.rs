@@ -50,7 +50,14 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
            IS NOT NULL AS is_draw_win,
        (SELECT state FROM card_charge h WHERE h.concert_id = $1 AND h.entry = $2) AS card_charge,
        ARRAY(SELECT ticket_id FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry
-             ORDER BY i.number) AS tickets
+             ORDER BY i.number) AS tickets,
+       CASE WHEN c.settings ? 'named' THEN (
+           SELECT array_remove(array_agg(k.names[i.number] ORDER BY i.number) FILTER (
+               WHERE i.status <> 'void' AND (i.owner_hash <> r.user_hash) IS NOT TRUE), NULL)
+           FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry)
+       END AS names,
+       (c.settings ? 'named' AND coalesce(cardinality(k.names), 0) < r.quantity) IS TRUE
+           AS lacks_names
 FROM (SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2 LIMIT 1) r
 JOIN concert c ON c.concert_id = r.concert_id
 JOIN tier t ON t.concert_id = r.concert_id AND t.tier = r.tier
@@ -99,6 +106,12 @@ pub struct ReservedOrder {
     pub quantity: u16,
     /// Ids of the tickets, if they are sold.
     pub tickets: Vec<Uuid>,
+    /// The names on the tickets that the buyer has.
+    #[doc(hidden)]
+    pub names: Vec<String>,
+    /// Whether the tickets need names that the buyer has not given.
+    #[doc(hidden)]
+    pub lacks_names: bool,
     /// The seat of each ticket; empty in a tier without seats.
     pub seats: Vec<TicketSeat>,
     /// Numbers of the tickets whose seats were returned or given away, from 1.
@@ -149,6 +162,17 @@ impl ReservedOrder {
     /// The texts for its mails.
     pub(crate) fn texts(&self) -> &'static PageLanguage {
         PageLanguage::or_default(&self.language).for_train(self.is_train)
+    }
+
+    /// The line of a mail about the names on its tickets, after a line end. Empty without names.
+    pub(crate) fn describe_names(&self) -> String {
+        let (language, names) = (self.texts(), self.names.join(", "));
+        let text = match self.state {
+            ReservationState::Held if self.lacks_names => language.say("mail-names-missing"),
+            _ if names.is_empty() => return String::new(),
+            _ => language.fill("mail-names", [("names", (&names).into())]),
+        };
+        format!("\n{}", text.to_plain_text())
     }
 
     /// The times and the place of its tickets.
@@ -204,6 +228,8 @@ impl ReservedOrder {
             state: row.state()?,
             quantity: row.small("quantity"),
             tickets: row.get("tickets"),
+            names: row.get::<_, Option<_>>("names").unwrap_or_default(),
+            lacks_names: row.get("lacks_names"),
             seats,
             seats_gone: row.get::<_, Option<_>>("seats_gone").unwrap_or_default(),
             amount: money("amount").unwrap_or(Money { amount: 0, currency }),

@@ -62,6 +62,9 @@ impl PaymentService {
         if !due.has_consent_for(hold) {
             return self.refuse_charge(due, ChargeFailure::AboveConsent).await;
         }
+        if due.lacks_names {
+            return self.refuse_charge(due, ChargeFailure::WithoutNames).await;
+        }
         let Some(card) = &due.card else {
             return self.refuse_charge(due, ChargeFailure::Refused(None)).await;
         };

@@ -46,7 +46,7 @@ CROSS JOIN LATERAL (
 ) r
 LEFT JOIN LATERAL (SELECT * FROM payment p WHERE p.intent = r.intent LIMIT 1) p ON true
 LEFT JOIN LATERAL (
-    SELECT email, language FROM contact c
+    SELECT nullif(email, '') AS email, language FROM contact c
     WHERE c.concert_id = r.concert_id AND c.entry = r.entry AND c.user_hash = r.user_hash LIMIT 1
 ) buyer ON true
 CROSS JOIN LATERAL (SELECT * FROM concert_lock l WHERE l.concert_id = r.concert_id LIMIT 1) l");

@@ -29,7 +29,8 @@ statements! {
 SELECT t.*, CASE WHEN t.status = 'void' THEN
     (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at,
     CASE WHEN t.seat IS NOT NULL THEN
-    (SELECT former_seats FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS former_seats
+    (SELECT former_seats FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS former_seats,
+    NULL::text AS name
 FROM ticket_with_seat t
 WHERE changed_in > $1
 ORDER BY changed_in FETCH FIRST ($2) ROWS WITH TIES";

@@ -16,11 +16,19 @@ use uuid::Uuid;
 pub use crate::deprecated::tickets::{check_in, check_in_scan};
 
 statements! {
-    READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
+    READ finds [
+        "ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)",
+        "contact_pkey(concert_id, entry, user_hash)",
+    ] = "
 SELECT asked.n, t.*, CASE WHEN t.status = 'void' THEN
     (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at,
     CASE WHEN t.seat IS NOT NULL THEN
-    (SELECT former_seats FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS former_seats
+    (SELECT former_seats FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS former_seats,
+    (SELECT CASE WHEN c.settings ? 'named' THEN (
+         SELECT names[t.number] FROM contact k
+         WHERE k.concert_id = c.concert_id AND k.entry = t.entry AND k.user_hash = t.user_hash
+         LIMIT 1) END
+     FROM concert c WHERE c.concert = t.concert LIMIT 1) AS name
 FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
 CROSS JOIN LATERAL (
     SELECT * FROM ticket_with_seat t WHERE t.ticket_id = asked.ticket_id LIMIT 1
@@ -111,6 +119,9 @@ pub struct TicketRow {
     pub intent: Option<String>,
     /// How it was paid, if the box office has sold it.
     pub paid_by: Option<PaidBy>,
+    /// The name on the ticket.
+    #[doc(hidden)]
+    pub name: Option<String>,
 }
 
 impl TicketRow {
@@ -150,6 +161,7 @@ impl TicketRow {
             line: row.json_or_null("line")?,
             currency: row.get("price_currency"),
             intent: row.get("intent"),
+            name: row.get("name"),
             paid_by: (row.get::<_, Option<&str>>("paid_by").map(str::parse::<PaidBy>).transpose())
                 .map_err(|error| DbError::Corrupt(format!("paid_by {error}")))?,
         })

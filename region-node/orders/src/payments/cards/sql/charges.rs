@@ -64,6 +64,7 @@ UPDATE reservation r SET hold_expires_at = now() + late.length FROM late WHERE r
     CLAIM finds [
         "card_charge_due(try_after)", "reservation_pkey(concert_id, entry)",
         "draw_card_pkey(draw, user_hash)", "draw_entry_pkey(concert_id, entry)",
+        "contact_pkey(concert_id, entry, user_hash)",
     ] = "
 WITH due AS MATERIALIZED (
     SELECT ctid FROM card_charge c
@@ -81,7 +82,12 @@ WITH due AS MATERIALIZED (
 SELECT c.concert_id, c.entry, c.user_hash, c.intent, k.customer, k.consent,
        CASE WHEN k.saved_at IS NOT NULL THEN k.payment_method END AS payment_method,
        e.arrival_ms, e.quantity, e.tiers, e.any_quantity, e.identity_hash,
-       (SELECT concert FROM concert n WHERE n.concert_id = c.concert_id)
+       (SELECT concert FROM concert n WHERE n.concert_id = c.concert_id),
+       CASE WHEN (SELECT settings ? 'named' FROM concert n WHERE n.concert_id = c.concert_id)
+           THEN (SELECT cardinality(names) >= e.quantity FROM contact n
+                 WHERE n.concert_id = c.concert_id AND n.entry = c.entry
+                     AND n.user_hash = c.user_hash LIMIT 1) IS NOT TRUE
+           ELSE false END AS lacks_names
 FROM claimed c
 LEFT JOIN LATERAL (
     SELECT * FROM draw_card k WHERE k.draw = c.draw AND k.user_hash = c.user_hash LIMIT 1
@@ -134,7 +140,7 @@ WITH hold AS MATERIALIZED (
         changed_at = now(), check_after = now() + make_interval(secs => $4)
     WHERE intent = (SELECT intent FROM refused)
 ), unlinked AS (
-    UPDATE reservation SET intent = NULL, last_payment = nullif($5, 'above_consent'),
+    UPDATE reservation SET intent = NULL, last_payment = CASE WHEN $5 = 'refused' THEN $5 END,
         last_payment_at = date_trunc('second', now()), changed_at = now()
     WHERE concert_id = $1 AND entry = $2 AND EXISTS (SELECT FROM refused)
 )
@@ -151,6 +157,8 @@ pub(crate) struct DueCharge {
     pub(crate) intent: Option<String>,
     /// `None` if it was deleted or rejected.
     pub(crate) card: Option<ProviderCard>,
+    /// Whether the tickets need names, and the buyer has not given them.
+    pub(crate) lacks_names: bool,
     /// The highest charge by currency.
     consent: Option<serde_json::Value>,
 }
@@ -174,6 +182,7 @@ impl DueCharge {
             },
             intent: row.get("intent"),
             card: ids.map(|(customer, payment_method)| ProviderCard { customer, payment_method }),
+            lacks_names: row.get("lacks_names"),
             consent: row.get("consent"),
         })
     }
@@ -212,6 +221,8 @@ pub(crate) enum ChargeFailure<'a> {
     Refused(Option<&'a str>),
     /// The price has risen above the consent.
     AboveConsent,
+    /// The card was saved for another entry, and this one has no names for its tickets.
+    WithoutNames,
 }
 
 /// The payment of a charge, before it is stored.
@@ -246,6 +257,7 @@ pub(crate) async fn refuse(
     let (state, intent, mail) = match failure {
         ChargeFailure::Refused(intent) => ("refused", intent, NotificationEvent::CardRefused),
         ChargeFailure::AboveConsent => ("above_consent", None, NotificationEvent::TicketsHeld),
+        ChargeFailure::WithoutNames => ("ended", None, NotificationEvent::TicketsHeld),
     };
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
