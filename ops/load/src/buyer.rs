@@ -179,7 +179,11 @@ async fn simulate_visit(
         let region = retry!(buyer, dns_routing.route_buyer(user.seed))?;
         buyer.use_region(region);
     }
-    let session = retry!(buyer, buyer.client.begin_session())?;
+    let session = if crowd.needs.human_check && !crowd.people.is_tout(user.number) {
+        retry!(buyer, Box::pin(buyer.client.begin_checked_session()))?
+    } else {
+        retry!(buyer, buyer.client.begin_session())?
+    };
     (buyer.session, buyer.home_region) = (session.session, buyer.region);
     if let Some(dns_routing) = &crowd.dns_routing {
         dns_routing.check_arrival(buyer.region, &session.home_region)?;

@@ -21,6 +21,8 @@ pub(crate) struct ConcertAnswer {
     draw: Option<DrawSettings>,
     gate: Option<serde::de::IgnoredAny>,
     as_of: Option<Timestamp>,
+    #[serde(default)]
+    human_check_widget: serde_json::Value,
     #[serde(flatten)]
     pub(crate) needs: ConcertNeeds,
 }
@@ -29,6 +31,7 @@ pub(crate) struct ConcertAnswer {
 #[derive(Default, serde::Deserialize)]
 #[serde(default)]
 pub(crate) struct ConcertNeeds {
+    pub(crate) human_check: bool,
     pub(crate) named: bool,
     pub(crate) codes_before_ms: Option<u64>,
 }
@@ -99,6 +102,12 @@ pub(crate) async fn fetch_concert(
              cannot buy there. Name a concert that sells tickets"
         ),
         (Some((mut answer, url)), _) => {
+            if answer.needs.human_check && answer.human_check_widget["provider"] != "sandbox" {
+                bail!(
+                    "{concert} has a check for bots, and simulated buyers pass only the sandbox's. \
+                     Rehearse with --human-check=false"
+                );
+            }
             if let Some(code) = codes.of(0) {
                 answer.apply_code(try_code(http, url, concert, code).await?);
             }

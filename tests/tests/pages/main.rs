@@ -47,6 +47,7 @@ mod stadium_map;
 mod steppers;
 mod team;
 mod ticket_names;
+mod touts;
 mod transfers;
 mod waiting_list;
 mod web_phone;

@@ -1,6 +1,6 @@
 //! Without a terminal, a promoter creates a concert with a presale. A family buys two tickets and
-//! gives one away, and the export adds up to the provider's money. The steps of the back office
-//! and the waiting list follow on the same cluster.
+//! gives one away, and the export adds up to the provider's money. The steps of the back office,
+//! the waiting list and a sale with touts follow on the same cluster.
 
 use harness::cluster::read_secret;
 use harness::local::testing::temporary_folder;
@@ -256,6 +256,8 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
     Box::pin(super::console_lists::run(&cluster, &mail, &mut browser)).await;
     super::back_office::run(&cluster, &mail, &mut browser).await;
     Box::pin(super::waiting_list::run(&cluster, &mail, &mut phone)).await;
+    drop(phone);
+    Box::pin(super::touts::run(&cluster, &mail, &browser)).await;
     Box::pin(super::console_review::run(&cluster, &mut browser)).await;
     cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     let books = cluster.verify().await.unwrap();

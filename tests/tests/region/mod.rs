@@ -90,6 +90,7 @@ mod ticket_names;
 mod ticket_seats;
 mod tls;
 mod tls_clients;
+mod tout_crowd;
 mod traces;
 mod transfer_mails;
 mod transfers;

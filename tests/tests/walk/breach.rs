@@ -36,6 +36,17 @@ impl Rule {
         Self("winner_served", "no entrant is rejected while the wished tickets are free");
     pub(crate) const ADMISSION: Self =
         Self("owner_admitted", "the owner's code admits once on each of its days");
+    pub(crate) const CODE_COMES: Self =
+        Self("owner_admitted", "at its time, the owner gets the code and a mail about it");
+    pub(crate) const NO_EARLY_CODE: Self = Self("manual", "no owner gets a code before its time");
+    pub(crate) const NAME: Self = Self("manual", "owner and door see the ticket's present name");
+    pub(crate) const WITHIN_LIMIT: Self = Self(
+        "fair_refusal",
+        "a review takes no order that fits the limit, or is used or given away",
+    );
+    pub(crate) const SURPLUS: Self =
+        Self("manual", "a review leaves a card no more than the limit");
+    pub(crate) const REFUNDED_ONCE: Self = Self("manual", "a repeated review refunds nothing");
     pub(crate) const ALARM: Self = Self("owner_admitted", "a wrong admission is recorded");
     pub(crate) const MAIL: Self = Self("document_kept", "a buyer with an address gets the mails");
     pub(crate) const MOVE_MAIL: Self =

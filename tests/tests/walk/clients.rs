@@ -45,6 +45,7 @@ pub(crate) struct Answer {
     pub(crate) headers: HeaderMap,
     /// `Null` unless it is JSON.
     pub(crate) body: Value,
+    pub(crate) text: String,
     /// Whether an earlier attempt may have had the effect already.
     pub(crate) is_repetition: bool,
 }
@@ -112,16 +113,20 @@ impl ClusterClients {
         Ok(())
     }
 
-    /// Runs a command of `ops`, which must succeed. Repeats it if it asks for that.
-    pub(crate) async fn ops(&self, line: &str) -> Checked {
+    /// Runs a command of `ops`, which must succeed, and returns its output. Repeats it if it asks
+    /// for that.
+    pub(crate) async fn ops(&self, line: &str) -> Checked<String> {
         let mut command = tokio::process::Command::new(program("ops").unwrap());
         command.arg("--home").arg(&self.home).args(line.split(' '));
         command.current_dir(&self.home).stdin(Stdio::null());
         eventually(async || {
             let output = command.output().await.unwrap();
-            let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+            let printed = String::from_utf8(output.stdout).unwrap();
+            let said = format!("{printed}{}", String::from_utf8_lossy(&output.stderr));
             Rule::ANSWER.require(!said.contains("the books changed while"), &said)?;
-            Ok(Rule::ANSWER.require(output.status.success(), format_args!("ops {line}: {said}")))
+            let ended =
+                Rule::ANSWER.require(output.status.success(), format!("ops {line}: {said}"));
+            Ok(ended.map(|()| printed))
         })
         .await?
     }
@@ -160,11 +165,14 @@ impl Caller {
             request = request.json(body);
         }
         let response = request.send().await?;
+        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let text = response.text().await?;
         Ok(Answer {
             request: format!("{method} {path}"),
-            status: response.status().as_u16(),
-            headers: response.headers().clone(),
-            body: serde_json::from_slice(&response.bytes().await?).unwrap_or_default(),
+            status,
+            headers,
+            body: serde_json::from_str(&text).unwrap_or_default(),
+            text,
             is_repetition: false,
         })
     }

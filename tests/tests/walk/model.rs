@@ -5,9 +5,24 @@ use crate::clients::{Caller, REGIONS};
 use crate::days::{Day, Timing};
 use crate::setup::{PASS, TIERS, pools};
 use crate::stock::{Place, TierLayout, TierStock};
-use region_api::Timestamp;
+use region_api::{OrderNumber, ReservationId, Timestamp};
 use std::fmt;
 use std::time::Instant;
+
+/// Begins the placeholder for a code that its owner has not seen.
+pub(crate) const UNSEEN_CODE: &str = "unseen-";
+
+pub(crate) fn is_seen(code: &str) -> bool {
+    !code.starts_with(UNSEEN_CODE)
+}
+
+/// Whether owners get the codes of their tickets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CodeDelivery {
+    NeverShown,
+    Shown,
+    HiddenAgain,
+}
 
 /// One concert of a walk.
 #[derive(Default)]
@@ -67,6 +82,9 @@ pub(crate) struct Order {
     /// The positions of a pass in its second tier.
     pub(crate) second_places: Vec<usize>,
     pub(crate) email: Option<String>,
+    pub(crate) has_names: bool,
+    /// The card that has paid it, if others may use that too.
+    pub(crate) card: Option<&'static str>,
     /// Whether its day has moved while it was sold to this address.
     pub(crate) is_owed_move_mail: bool,
 }
@@ -81,19 +99,23 @@ pub(crate) struct Ticket {
     pub(crate) refunded_part: u64,
     /// The owner, unless that is the buyer.
     pub(crate) given_to: Option<Caller>,
+    pub(crate) owner_email: Option<String>,
     pub(crate) former_codes: Vec<String>,
     pub(crate) record: DoorRecord,
     /// The backup region's record, while the regions are cut off from each other.
     pub(crate) copy: Option<DoorRecord>,
+    /// Whether `copy` is from a time when the owner had an address.
+    pub(crate) has_copied_link: bool,
     /// The days on which the backup region has admitted the code of `copy`.
     pub(crate) unreported_days: Vec<usize>,
     pub(crate) wrong_admissions: usize,
 }
 
 /// A region's knowledge of a ticket.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct DoorRecord {
     pub(crate) code: String,
+    pub(crate) name: Option<String>,
     pub(crate) state: TicketState,
     /// The days on which it has admitted, in that order.
     pub(crate) used_days: Vec<usize>,
@@ -200,6 +222,10 @@ impl Order {
         format!("/v1/reservations/{}{below}", self.id)
     }
 
+    pub(crate) fn number(&self) -> OrderNumber {
+        OrderNumber::of(&ReservationId::parse_unverified(&self.id).unwrap())
+    }
+
     pub(crate) fn places_by_pool(&self) -> impl Iterator<Item = (usize, &Vec<usize>)> {
         pools(self.tier).zip([&self.places, &self.second_places])
     }
@@ -222,6 +248,22 @@ impl Ticket {
         self.record.state == TicketState::Void
     }
 
+    pub(crate) fn replace_code(&mut self, code: String) -> Checked {
+        Rule::ANSWER.require(code != self.record.code, "the former code is still the ticket's")?;
+        self.former_codes.push(std::mem::replace(&mut self.record.code, code));
+        Ok(())
+    }
+
+    /// The owner sees the present code, perhaps not for the first time.
+    pub(crate) fn learn_code(&mut self, code: String) -> Checked {
+        let known = std::mem::replace(&mut self.record.code, code.clone());
+        Rule::CODE_COMES.require(!is_seen(&known) || known == code, "the code has changed")?;
+        if let Some(copy) = self.copy.as_mut().filter(|copy| copy.code == known) {
+            copy.code = code;
+        }
+        Ok(())
+    }
+
     /// What the seller keeps of its price.
     pub(crate) fn kept(&self) -> u64 {
         if self.is_void() { 0 } else { self.price - self.refunded_part }
@@ -229,6 +271,11 @@ impl Ticket {
 }
 
 impl DoorRecord {
+    /// The record of the backup region, which gets no names.
+    pub(crate) fn copied(&self) -> Self {
+        Self { name: None, ..self.clone() }
+    }
+
     /// Returns whether the code admits its holder. Without a day, all its doors are closed.
     pub(crate) fn scan(&mut self, code: &str, day: Option<usize>) -> bool {
         let admits = matches!(self.state, TicketState::Unused | TicketState::Used)

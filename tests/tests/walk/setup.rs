@@ -19,6 +19,11 @@ pub(crate) const PASS: usize = 3;
 /// Opens the presale, the hidden tier and the category `member`.
 pub(crate) const CODE: &str = "CREW-77";
 
+/// A concert with late codes begins this long after its creation, and has one of two settings.
+pub(crate) const LATE_START_MS: u64 = 100 * 86_400_000;
+pub(crate) const CODES_HIDDEN_MS: u64 = LATE_START_MS / 2;
+pub(crate) const CODES_SHOWN_MS: u64 = LATE_START_MS * 2;
+
 /// The tiers from which a tier or the pass takes its tickets.
 pub(crate) fn pools(tier: usize) -> std::ops::Range<usize> {
     if tier == PASS { 0..2 } else { tier..tier + 1 }
@@ -58,10 +63,13 @@ pub(crate) enum Feature {
     Returns,
     /// Applies while returns are allowed.
     ReturnsIfWanted,
+    /// Never with times, which would hide and show codes too.
+    LateCodes,
+    Names,
 }
 
 /// Each feature with its share of the seeds.
-const FEATURES: [(Feature, f64); 13] = [
+const FEATURES: [(Feature, f64); 15] = [
     (Feature::Draw, 0.4),
     (Feature::Presale, 0.2),
     (Feature::PersonalCodes, 0.7),
@@ -75,6 +83,8 @@ const FEATURES: [(Feature, f64); 13] = [
     (Feature::Pass, 0.75),
     (Feature::Train, 0.35),
     (Feature::Times, 0.8),
+    (Feature::LateCodes, 0.5),
+    (Feature::Names, 0.4),
 ];
 
 impl ConcertSetup {
@@ -86,6 +96,9 @@ impl ConcertSetup {
         }
         if !features.contains(&Feature::Pass) {
             features.retain(|feature| ![Feature::Train, Feature::Times].contains(feature));
+        }
+        if features.contains(&Feature::Times) {
+            features.retain(|feature| *feature != Feature::LateCodes);
         }
         let is_train = features.contains(&Feature::Train);
         features.retain(|feature| !is_train || *feature != Feature::GuestList);
@@ -128,6 +141,14 @@ impl ConcertSetup {
 
     pub(crate) fn has_times(&self) -> bool {
         self.has(Feature::Times)
+    }
+
+    pub(crate) fn has_late_codes(&self) -> bool {
+        self.has(Feature::LateCodes)
+    }
+
+    pub(crate) fn has_names(&self) -> bool {
+        self.has(Feature::Names)
     }
 
     pub(crate) fn is_festival(&self) -> bool {
@@ -234,6 +255,8 @@ impl ConcertSetup {
             "codes": Vec::from_iter(has_code.then_some(code)),
             "personal_codes": Vec::from_iter(self.code_series()),
             "vat_rate": self.has(Feature::Invoices).then_some(19),
+            "codes_before_ms": self.has_late_codes().then_some(CODES_HIDDEN_MS),
+            "named": self.has_names(),
             "transferable": self.has(Feature::Transfers),
             "refundable": self.has(Feature::Returns),
             "refundable_if_wanted":

@@ -6,7 +6,7 @@
 use crate::breach::{Breach, Checked, POLL_PAUSE, Rule, WAIT_MAX};
 use crate::clients::{Caller, ClusterClients, region_index, text};
 use crate::days::{Day, Timing, now};
-use crate::model::{Night, Order, OrderState, RefusalVerdict, Ticket, Wish};
+use crate::model::{CodeDelivery, Night, Order, OrderState, RefusalVerdict, Ticket, Wish};
 use crate::plan::{Phase, PlannedStep, WalkPlan};
 use crate::setup::{CODE, ConcertSetup, TIERS, pools};
 use crate::stock::{Place, TierStock};
@@ -32,6 +32,7 @@ pub(crate) struct Walk {
     pub(crate) orders: Vec<Order>,
     pub(crate) tickets: Vec<Ticket>,
     pub(crate) phase: Phase,
+    pub(crate) delivery: CodeDelivery,
     pub(crate) wants_archive: bool,
     /// The random numbers of the present step.
     pub(crate) dice: SmallRng,
@@ -66,6 +67,10 @@ impl Walk {
             orders: Vec::new(),
             tickets: Vec::new(),
             phase: Phase::Entry,
+            delivery: match plan.setup.has_late_codes() {
+                true => CodeDelivery::NeverShown,
+                false => CodeDelivery::Shown,
+            },
             wants_archive: false,
             dice: SmallRng::seed_from_u64(plan.seed),
             steps: std::mem::take(&mut plan.steps),
@@ -105,6 +110,13 @@ impl Walk {
 
     pub(crate) fn tickets_by_order(&self) -> impl Iterator<Item = &[Ticket]> {
         self.tickets.chunk_by(|left, right| left.order == right.order)
+    }
+
+    pub(crate) fn owner_address<'a>(&'a self, ticket: &'a Ticket) -> Option<&'a String> {
+        match ticket.given_to {
+            Some(_) => ticket.owner_email.as_ref(),
+            None => self.orders[ticket.order].email.as_ref(),
+        }
     }
 
     pub(crate) fn live_nights(&self) -> Vec<usize> {
@@ -172,6 +184,8 @@ impl Walk {
             places: Vec::new(),
             second_places: Vec::new(),
             email: None,
+            has_names: false,
+            card: None,
             is_owed_move_mail: false,
         });
     }

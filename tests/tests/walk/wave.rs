@@ -5,7 +5,7 @@ use crate::breach::{Checked, WAIT_MAX};
 use crate::clients::{ClusterClients, REGIONS};
 use crate::plan::{Phase, WalkPlan};
 use crate::setup::Feature;
-use crate::steps::{days, documents, doors, draws, seller};
+use crate::steps::{days, documents, doors, draws, late_codes, seller};
 use crate::walk::{Walk, WalkReport};
 use futures::future::join_all;
 use harness::local::testing::temporary_folder;
@@ -112,6 +112,7 @@ impl WalkCluster {
         let evening = advance(walks, async |walk| {
             walk.take_steps(Phase::Evening).await?;
             days::visit_both_days(walk).await?;
+            late_codes::deliver_codes(walk).await?;
             seller::end_sales(walk).await?;
             doors::check_owners(walk).await
         });
@@ -197,6 +198,6 @@ impl WalkCluster {
 
     /// Checks the books of all concerts. The archiving has checked those that it deleted.
     pub(crate) async fn verify(&self) -> Checked {
-        self.clients.ops("verify").await
+        self.clients.ops("verify").await.map(drop)
     }
 }

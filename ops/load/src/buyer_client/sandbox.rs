@@ -1,6 +1,7 @@
-//! A buyer's requests to the sandbox, which stands in for the payment provider.
+//! A buyer's requests to the sandbox, which stands in for the payment provider and for the check
+//! for humans.
 
-use super::{BuyerClient, CallError, StartedPayment, no_answer, parse_expected};
+use super::{BuyerClient, CallError, SessionResponse, StartedPayment, no_answer, parse_expected};
 use crate::buyer_request::BuyerRequest;
 use region_api::wire::CardAnswer;
 use reqwest::StatusCode;
@@ -15,6 +16,24 @@ impl BuyerClient {
     fn sandbox(&self) -> Result<&str, CallError> {
         let missing = || CallError::Broken("this cluster has no sandbox provider".into());
         self.sandbox_url.as_deref().ok_or_else(missing)
+    }
+
+    /// Starts a guest session that has passed the check for humans. A token works once, so each
+    /// attempt gets its own.
+    pub(crate) async fn begin_checked_session(&self) -> Result<SessionResponse, CallError> {
+        let shop = url::Url::parse(&self.region_url).ok();
+        let host = shop.as_ref().and_then(url::Url::host_str).unwrap_or_default();
+        let request = BuyerRequest::post(format!("{}/human-check/token", self.sandbox()?));
+        let (status, token) =
+            self.send(&self.places.arrivals, &request.form(&[("hostname", host)])).await?;
+        if !status.is_success() {
+            return Err(CallError::Broken(format!("the sandbox's check answered {status}")));
+        }
+
+        let request = BuyerRequest::post(format!("{}/v1/session", self.region_url));
+        let request = request.json(json!({"human_check": String::from_utf8_lossy(&token)}));
+        let (status, body) = self.call(&self.places.arrivals, &request).await?;
+        parse_expected(status, &[StatusCode::CREATED], &body)
     }
 
     /// Saves a card for a draw on the sandbox's page. Each `seed` gives another card.

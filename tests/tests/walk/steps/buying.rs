@@ -1,5 +1,8 @@
 //! Steps from the join to the sale, also at the box office.
 
+use super::late_codes::read_code;
+use super::names::{guest_name, names_of};
+use super::review::SHARED_CARDS;
 use crate::breach::{Checked, Rule, eventually};
 use crate::clients::{Answer, REGIONS, text};
 use crate::model::{DoorRecord, Order, OrderState, RefusalVerdict, Ticket, TicketState, Wish};
@@ -115,8 +118,16 @@ pub(super) async fn pay(walk: &mut Walk) -> Checked {
 }
 
 pub(super) async fn pay_order(walk: &mut Walk, at: usize) -> Checked {
-    let (person, wants_mails) = (walk.orders[at].person, walk.dice.random_bool(0.4));
-    walk.note(format_args!("p{person} pays{}", if wants_mails { ", and wants mails" } else { "" }));
+    let card = SHARED_CARDS.get(walk.dice.random_range(0..2 * SHARED_CARDS.len()));
+    pay_by_card(walk, at, card.copied()).await
+}
+
+/// Without a card, the buyer uses one that nobody else has.
+pub(super) async fn pay_by_card(walk: &mut Walk, at: usize, card: Option<&'static str>) -> Checked {
+    let wants_mails = walk.dice.random_bool(0.4) || walk.setup.has_late_codes();
+    let (person, mails) =
+        (walk.orders[at].person, if wants_mails { ", and wants mails" } else { "" });
+    walk.note(format_args!("p{person} pays with {}{mails}", card.unwrap_or("an own card")));
     walk.orders[at].email = wants_mails.then(|| format!("order{at}@{}.example", walk.name));
     fill_in_forms(walk, at).await?;
 
@@ -126,7 +137,8 @@ pub(super) async fn pay_order(walk: &mut Walk, at: usize) -> Checked {
     if !(opened.is_repetition && opened.status == 409) {
         let payment = opened.success()?;
         if payment["intent"] != "free" {
-            tests::buyer::pay(&walk.clients.http, &walk.clients.sandbox().url, &payment).await;
+            let (http, sandbox) = (&walk.clients.http, walk.clients.sandbox().url);
+            tests::buyer::pay_by_number(http, &sandbox, &payment, card.unwrap_or_default()).await;
         }
     }
     let sold = buyer.wait_for(&order.path(""), |shown| shown["status"] == "sold").await?;
@@ -134,7 +146,10 @@ pub(super) async fn pay_order(walk: &mut Walk, at: usize) -> Checked {
     let mean_price = sold["amount"]["amount"].as_u64().unwrap() / order.places.len() as u64;
     for position in 0..order.places.len() {
         let id = text(&sold["tickets"][position]);
-        let code = text(&buyer.get(&format!("/v1/tickets/{id}")).await?["code"]);
+        let shown = buyer.get(&format!("/v1/tickets/{id}")).await?;
+        let code = read_code(walk.delivery, &shown)?;
+        let name = walk.setup.has_names().then(|| guest_name(at, position));
+        Rule::NAME.require(shown["name"] == json!(name), &shown)?;
         walk.tickets.push(Ticket {
             id,
             order: at,
@@ -142,23 +157,29 @@ pub(super) async fn pay_order(walk: &mut Walk, at: usize) -> Checked {
             price: sold["lines"][position]["amount"].as_u64().unwrap_or(mean_price),
             refunded_part: 0,
             given_to: None,
+            owner_email: None,
             former_codes: Vec::new(),
-            record: DoorRecord { code, state: TicketState::Unused, used_days: Vec::new() },
+            record: DoorRecord { code, name, state: TicketState::Unused, used_days: Vec::new() },
             copy: None,
+            has_copied_link: false,
             unreported_days: Vec::new(),
             wrong_admissions: 0,
         });
     }
     walk.nights[order.wish.night].set(order, Place::Sold);
     walk.orders[at].state = OrderState::Sold;
+    walk.orders[at].card = card.filter(|_| sold["amount"]["amount"] != 0);
     Ok(())
 }
 
-/// Gives the addresses of a hold, and chooses its price categories.
+/// Gives the addresses and names of a hold, and chooses its price categories.
 async fn fill_in_forms(walk: &mut Walk, at: usize) -> Checked {
     let order @ Order { buyer, .. } = &walk.orders[at];
     if let Some(email) = &order.email {
         buyer.ask("PUT", &order.path("/contact"), json!({"name": "Ann", "email": email})).await?;
+    }
+    if walk.setup.has_names() && !order.has_names {
+        buyer.ask("PUT", &order.path("/names"), names_of(at, order.places.len())).await?;
     }
     if walk.setup.has(Feature::Invoices) && walk.dice.random_bool(0.5) {
         let company = json!({"name": "Ebb & Flow", "address": "Quay 1\nPort"});
@@ -230,7 +251,7 @@ async fn ask_box_office(walk: &mut Walk, wish: &Wish) -> Checked<Option<Answer>>
     let verdict = night.judge_refusal(wish, &walk.count_waiting(wish));
     let answer = eventually(async || {
         let body = json!({"request_id": Uuid::new_v4(), "tier": tier,
-            "quantity": wish.quantity, "paid_by": paid_by, "reason": "walk",
+            "quantity": wish.quantity, "paid_by": paid_by, "reason": "walk", "name": "Cy",
             "anytime": paid_by != Some(&"terminal")});
         let answer = staff.send("POST", &path, body).await?;
         let code = &answer.body["code"];

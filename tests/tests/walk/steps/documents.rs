@@ -67,7 +67,7 @@ fn sum_amounts(documents: &[Value], kind: &str) -> u64 {
 /// the mail of the sale.
 fn owed_texts(walk: &Walk, tickets: &[Ticket]) -> Vec<&'static str> {
     let texts = [
-        ("tickets.pdf", tickets.iter().any(is_attached)),
+        ("tickets.pdf", tickets.iter().any(is_attached) && !walk.setup.has_late_codes()),
         ("Your invoice:", tickets.iter().any(|it| is_invoiced(walk, it) && !it.is_void())),
         (
             "Your credit note:",

@@ -5,7 +5,7 @@ use super::tickets::choose_ticket;
 use crate::breach::{Checked, Rule};
 use crate::clients::{Caller, region_index};
 use crate::days::now;
-use crate::model::{DoorRecord, Ticket, TicketState};
+use crate::model::{DoorRecord, Ticket, TicketState, is_seen};
 use crate::walk::Walk;
 use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
@@ -16,6 +16,16 @@ fn selling_region(walk: &Walk, ticket: usize) -> usize {
     walk.orders[walk.tickets[ticket].order].wish.region
 }
 
+pub(super) async fn backup_region(walk: &Walk, ticket: usize) -> Checked<usize> {
+    let path = format!("/v1/status?concert={}", walk.nights[0].name);
+    let status = walk.clients.operator(selling_region(walk, ticket)).get(&path).await?;
+    Ok(region_index(&status["backup"]["region"]))
+}
+
+fn has_seen_code(ticket: &Ticket) -> bool {
+    is_seen(&ticket.record.code)
+}
+
 fn open_day(walk: &Walk, ticket: usize) -> Option<usize> {
     let order = &walk.orders[walk.tickets[ticket].order];
     walk.nights[order.wish.night].open_day(order.tier)
@@ -24,7 +34,7 @@ fn open_day(walk: &Walk, ticket: usize) -> Option<usize> {
 /// The present code of a ticket, or one that a transfer has replaced.
 fn choose_code(walk: &mut Walk, ticket: usize) -> String {
     let former = walk.tickets[ticket].former_codes.choose(&mut walk.dice).cloned();
-    let former = former.filter(|_| walk.dice.random_bool(0.6));
+    let former = former.filter(|code| is_seen(code) && walk.dice.random_bool(0.6));
     let former = former.inspect(|_| walk.note("  with a former code"));
     former.unwrap_or_else(|| walk.tickets[ticket].record.code.clone())
 }
@@ -47,23 +57,27 @@ async fn check_code(
             if admits { "admit" } else { "be refused" }
         ),
     )?;
+    Rule::NAME.require(!admits || answer.body["name"] == json!(record.name), &answer)?;
     Ok(admits)
 }
 
 pub(super) async fn scan(walk: &mut Walk) -> Checked {
-    let Some(at) = choose_ticket(walk, "is scanned", |_| true) else { return Ok(()) };
-    let (code, door) = (choose_code(walk, at), walk.clients.door(selling_region(walk, at)));
-    let day = open_day(walk, at);
-    check_code(&door, &mut walk.tickets[at].record, &code, day).await.map(drop)
+    let Some(at) = choose_ticket(walk, "is scanned", has_seen_code) else { return Ok(()) };
+    let code = choose_code(walk, at);
+    scan_code(walk, at, &code).await
+}
+
+pub(super) async fn scan_code(walk: &mut Walk, at: usize, code: &str) -> Checked {
+    let (door, day) = (walk.clients.door(selling_region(walk, at)), open_day(walk, at));
+    check_code(&door, &mut walk.tickets[at].record, code, day).await.map(drop)
 }
 
 /// The backup region decides by its copy from before the partition, and gets the code of that time.
 pub(super) async fn scan_at_backup(walk: &mut Walk) -> Checked {
-    let chosen = choose_ticket(walk, "is scanned in the backup region", |it| it.copy.is_some());
+    let is_copied = |it: &Ticket| it.copy.as_ref().is_some_and(|copy| is_seen(&copy.code));
+    let chosen = choose_ticket(walk, "is scanned in the backup region", is_copied);
     let Some(at) = chosen else { return Ok(()) };
-    let path = format!("/v1/status?concert={}", walk.nights[0].name);
-    let status = walk.clients.operator(selling_region(walk, at)).get(&path).await?;
-    let door = walk.clients.door(region_index(&status["backup"]["region"]));
+    let door = walk.clients.door(backup_region(walk, at).await?);
 
     let (day, ticket) = (open_day(walk, at), &mut walk.tickets[at]);
     let copy = ticket.copy.as_mut().unwrap();
@@ -76,7 +90,9 @@ pub(super) async fn scan_at_backup(walk: &mut Walk) -> Checked {
 
 /// A door without a connection has admitted a code, and reports that, perhaps after the days moved.
 pub(super) async fn admit_offline(walk: &mut Walk) -> Checked {
-    let Some(at) = choose_ticket(walk, "was admitted offline", |_| true) else { return Ok(()) };
+    let Some(at) = choose_ticket(walk, "was admitted offline", has_seen_code) else {
+        return Ok(());
+    };
     let Some(day) = open_day(walk, at) else {
         walk.note("  no, its doors are closed");
         return Ok(());
@@ -123,8 +139,10 @@ pub(super) async fn undo_scan(walk: &mut Walk) -> Checked {
 
 /// The backup regions have copied all tickets, and a partition begins.
 pub(crate) fn freeze_copies(walk: &mut Walk) {
-    for ticket in &mut walk.tickets {
-        ticket.copy = Some(ticket.record.clone());
+    for at in 0..walk.tickets.len() {
+        let has_link = walk.owner_address(&walk.tickets[at]).is_some();
+        let ticket = &mut walk.tickets[at];
+        (ticket.copy, ticket.has_copied_link) = (Some(ticket.record.copied()), has_link);
     }
 }
 
@@ -144,7 +162,7 @@ pub(super) async fn scan_all(walk: &mut Walk) -> Checked {
         let (door, day) = (walk.clients.door(selling_region(walk, at)), open_day(walk, at));
         let record = &mut walk.tickets[at].record;
         let code = record.code.clone();
-        while check_code(&door, record, &code, day).await? {}
+        while is_seen(&code) && check_code(&door, record, &code, day).await? {}
     }
     Ok(())
 }

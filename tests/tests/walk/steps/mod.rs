@@ -7,7 +7,10 @@ pub(crate) mod days;
 pub(crate) mod documents;
 pub(crate) mod doors;
 pub(crate) mod draws;
+pub(crate) mod late_codes;
 mod list_changes;
+mod names;
+mod review;
 mod seats;
 pub(crate) mod seller;
 mod tickets;
@@ -65,6 +68,12 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(tickets::refund_amount, Sale: 1, Partition: 1, Evening: 1),
     step!(tickets::void, Sale: 1, Partition: 1, Evening: 1),
     step!(tickets::change_address, Sale: 2, Partition: 2, Evening: 1),
+    step!(names::name_early, Entry: 6, Sealed: 1, Sale: 3; ConcertSetup::has_names),
+    step!(names::rename, Sale: 4, Partition: 3, Evening: 1; ConcertSetup::has_names),
+    step!(late_codes::switch_codes, Sale: 3, Partition: 3, Evening: 1; ConcertSetup::has_late_codes),
+    step!(late_codes::open_link_at_backup, Partition: 5),
+    step!(review::buy_as_tout, Sale: 5),
+    step!(review::review, Sale: 3, Partition: 2, Evening: 5),
     step!(waiting_list::offer_to_list, Evening: 3),
     step!(list_changes::hide_listed_tier, Evening: 2),
     step!(list_changes::revoke_listed_code, Evening: 6; ConcertSetup::has_personal_codes),

@@ -4,7 +4,7 @@ use crate::breach::{Checked, Rule, eventually};
 use crate::days::now;
 use crate::model::{OrderState, TicketState};
 use crate::plan::Phase;
-use crate::setup::{Feature, TIERS};
+use crate::setup::{Feature, LATE_START_MS, TIERS};
 use crate::stock::Place;
 use crate::walk::Walk;
 use futures::future::try_join_all;
@@ -28,6 +28,9 @@ pub(crate) async fn create_concerts(walk: &Walk, entry_ms: u64) -> Checked {
             let mut concert = walk.setup.definition();
             (concert["concert"], concert["sale_opens_at"]) = (json!(night.name), json!(now));
             walk.setup.set_times(&mut concert, &night.days);
+            if walk.setup.has_late_codes() {
+                concert["starts_at"] = json!(now.plus_ms(LATE_START_MS));
+            }
             if walk.setup.has(Feature::Draw) {
                 concert["draw"] = json!({"name": walk.name, "entry_opens_at": now,
                     "entry_closes_at": now.plus_ms(entry_ms), "draw_at": now.plus_ms(entry_ms + 1),
@@ -179,9 +182,9 @@ pub(super) async fn cancel(walk: &mut Walk) -> Checked {
 
 /// The wave archives all such concerts at its end, with one command.
 pub(super) async fn archive(walk: &mut Walk) -> Checked {
-    // A train's last stop may be hours ahead, and its doors need the tickets until then.
-    let is_on_its_way = walk.setup.is_train() && walk.setup.has_times();
-    if !is_on_its_way && !std::mem::replace(&mut walk.wants_archive, true) {
+    // Doors need the tickets until a train's last stop, or the start of a concert with late codes.
+    let is_ahead = walk.setup.is_train() && walk.setup.has_times() || walk.setup.has_late_codes();
+    if !is_ahead && !std::mem::replace(&mut walk.wants_archive, true) {
         walk.note("the concerts will be archived");
     }
     Ok(())

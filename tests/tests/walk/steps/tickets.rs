@@ -1,14 +1,14 @@
 //! Steps that change a sold ticket: transfers, returns, refunds, voiding and new addresses.
 
+use super::late_codes::read_code;
 use crate::breach::{Checked, Rule, eventually};
-use crate::clients::text;
 use crate::days::Timing;
 use crate::model::{Order, Ticket, TicketState};
 use crate::setup::Feature;
 use crate::walk::Walk;
 use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
-use region_api::{OrderNumber, ReservationId};
+use region_api::ReservationId;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -44,10 +44,15 @@ pub(super) async fn transfer(walk: &mut Walk) -> Checked {
     let [from, to] = [&ticket.given_to, &friend].map(|it| it.as_ref().unwrap_or(&order.buyer));
     let path = format!("/v1/tickets/{}", ticket.id);
     let link = from.ask("POST", &format!("{path}/transfer"), Value::Null).await?;
-    let accepted = to.ask("POST", &format!("{path}/accept"), json!({"key": link["key"]})).await?;
-    ticket.former_codes.push(std::mem::replace(&mut ticket.record.code, text(&accepted["code"])));
-    ticket.given_to = friend;
-    Ok(())
+    let mark = walk.dice.random::<u64>();
+    let wants_mails = walk.dice.random_bool(0.4) || walk.setup.has_late_codes();
+    let email = wants_mails.then(|| format!("owner{mark}@{}.example", walk.name));
+    let name = walk.setup.has_names().then(|| format!("Owner {mark}"));
+    let body = json!({"key": link["key"], "email": email, "name": name});
+    let accepted = to.ask("POST", &format!("{path}/accept"), body).await?;
+    Rule::NAME.require(accepted["name"] == json!(name), &accepted)?;
+    (ticket.given_to, ticket.owner_email, ticket.record.name) = (friend, email, name);
+    ticket.replace_code(read_code(walk.delivery, &accepted)?)
 }
 
 /// The buyer returns a ticket. Where that needs demand, it is owed only for a sold-out tier: a
@@ -132,8 +137,12 @@ pub(super) async fn wait_for_refunded_part(order: &Order, ticket: &Ticket) -> Ch
 
 /// A route of an order at the operators' port.
 pub(super) fn staff_path(walk: &Walk, order: usize, action: &str) -> String {
-    let id = ReservationId::parse_unverified(&walk.orders[order].id).unwrap();
-    format!("/v1/concerts/{}/orders/{}/{action}", id.concert, OrderNumber::of(&id))
+    let order = &walk.orders[order];
+    format!(
+        "/v1/concerts/{}/orders/{}/{action}",
+        walk.nights[order.wish.night].name,
+        order.number()
+    )
 }
 
 /// An operator voids a ticket, whoever has it. Its place stays sold.
@@ -166,14 +175,13 @@ pub(super) async fn change_address(walk: &mut Walk) -> Checked {
         return Ok(());
     }
     for ticket in walk.tickets.iter_mut().filter(|it| it.order == of && is_kept(it)) {
-        let code = text(&order.buyer.get(&format!("/v1/tickets/{}", ticket.id)).await?["code"]);
-        Rule::ANSWER.require(code != ticket.record.code, "the former address has a valid code")?;
-        ticket.former_codes.push(std::mem::replace(&mut ticket.record.code, code));
+        let shown = order.buyer.get(&format!("/v1/tickets/{}", ticket.id)).await?;
+        ticket.replace_code(read_code(walk.delivery, &shown)?)?;
     }
     Ok(())
 }
 
-fn put_on_sale(walk: &mut Walk, ticket: usize) {
+pub(super) fn put_on_sale(walk: &mut Walk, ticket: usize) {
     let ticket = &mut walk.tickets[ticket];
     let order = &walk.orders[ticket.order];
     ticket.record.state = TicketState::Void;

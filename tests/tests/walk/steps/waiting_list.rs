@@ -1,6 +1,7 @@
 //! A waiting list for the length of one step: a refunded ticket goes down the list until somebody
 //! pays for it.
 
+use super::names::names_of;
 use super::seller::change_definition;
 use super::tickets::{choose_ticket, refund_ticket};
 use crate::breach::{Checked, Rule, eventually};
@@ -49,13 +50,19 @@ impl OpenList {
         walk: &mut Walk,
         allows: fn(&ConcertSetup, usize) -> bool,
     ) -> Checked<Option<Self>> {
+        let orders = walk.orders_where(|sold| allows(&walk.setup, sold.tier));
+        Self::open_for(walk, orders).await
+    }
+
+    /// Chooses a ticket of these orders.
+    pub(super) async fn open_for(walk: &mut Walk, mut orders: Vec<usize>) -> Checked<Option<Self>> {
         // Buyers in a queue come before the list.
-        let orders = walk.orders_where(|sold| {
+        orders.retain(|at| {
+            let sold = &walk.orders[*at];
             let (night, mut queued) =
                 (sold.wish.night, walk.orders.iter().filter(|it| it.is_queued()));
             !queued.any(|it| it.wish.night == night && it.wish.competes_for(sold.tier))
                 && walk.nights[night].is_on_sale(sold.tier)
-                && allows(&walk.setup, sold.tier)
         });
         let fits =
             |it: &Ticket| it.record.state == TicketState::Unused && orders.contains(&it.order);
@@ -153,6 +160,9 @@ impl OpenList {
         walk.note(format_args!("  {email} {} the offer", if pays { "pays" } else { "cancels" }));
         if !pays {
             return visitor.ask("DELETE", &format!("{hold}?{key}"), Value::Null).await.map(drop);
+        }
+        if walk.setup.has_names() {
+            visitor.ask("PUT", &format!("{hold}/names?{key}"), names_of(0, 1)).await?;
         }
         let payment = visitor.ask("POST", &format!("{hold}/payment?{key}"), Value::Null).await?;
         if payment["intent"] != "free" {
