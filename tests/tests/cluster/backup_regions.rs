@@ -2,6 +2,7 @@
 //! has no copies.
 
 use crate::archive_support::{OpsProgram, count};
+use crate::order_links::{count_codes, give_link};
 use crate::support::{ask_node, concert_definition, start_cluster, wait_until_stocked};
 use crate::write_off::check_ticket;
 use harness::{TestCluster, TestClusterSpec};
@@ -189,6 +190,7 @@ async fn every_cent_is_accounted_for_after_two_write_offs_refunds_a_dispute_and_
         sale.buy(WEST, "A"),
         sale.hold(EAST, "A"),
     );
+    let link = give_link(&sale.cluster, EAST, &failing.id).await;
     let without_ticket = buyer.payment(&unsold).await;
     sale.at_provider(&goodwill, "refund?amount=300").await;
     sale.at_provider(&disputed, "dispute?amount=600").await;
@@ -199,14 +201,19 @@ async fn every_cent_is_accounted_for_after_two_write_offs_refunds_a_dispute_and_
     let write_off = sale.lose(EAST).await;
     assert!(write_off.contains("days/fri=2") && write_off.contains("days/sat=2"), "{write_off}");
     pay(sale.cluster.http(), &sale.cluster.sandbox_url, &without_ticket).await;
+    let opens = async || count_codes(&sale.cluster, WEST, &link).await == 2;
+    wait_until("a third region opens the link through the backup region", opens).await;
     sale.write_off(&write_off, SOUTH, 1).await;
     sale.wait_for_rows(SOUTH, "ticket_copy WHERE region = 'west'", 2).await;
     assert_eq!(sale.scan(SOUTH, &goodwill.codes[0]).await, ADMITTED);
+    let opens = async || count_codes(&sale.cluster, WEST, &link).await == 2;
+    wait_until("and through the heir", opens).await;
     sale.wait_for_rows(WEST, "ticket_copy WHERE status = 'used'", 1).await;
 
     let write_off = sale.lose(SOUTH).await;
     sale.write_off(&write_off, WEST, 2).await;
     assert_eq!(sale.scan(WEST, &goodwill.codes[0]).await, USED);
+    assert_eq!(count_codes(&sale.cluster, WEST, &link).await, 2);
     assert_eq!(sale.scan(WEST, &goodwill.codes[1]).await, ADMITTED);
     sale.buy(WEST, "A").await;
     let status = sale.ops.text("status").await;
@@ -242,6 +249,7 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
     sale.cluster.cut_one_way(EAST, WEST);
     sale.wait_for_old_copies(EAST, WEST).await;
     let uncopied = sale.buy(WEST, "A").await;
+    let link = give_link(&sale.cluster, WEST, &uncopied.id).await;
     let (path, body) =
         (format!("/v1/reservations/{}/refund", returned.id), json!({"tickets": returned.tickets}));
     wait_until("the return is accepted", async || {
@@ -263,6 +271,7 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
     sale.ops.refused(&format!("{by_itself} --sold far/A=1"), "cannot be used with").await;
     sale.ops.refused(&by_itself.replace("--database ", "--database a:b@"), "--password-file").await;
     sale.write_off(&by_itself, EAST, 1).await;
+    assert_eq!(count_codes(&sale.cluster, EAST, &link).await, 2);
     assert_eq!(sale.scan(EAST, &uncopied.codes[0]).await, ADMITTED);
     assert_eq!(sale.scan(EAST, &returned.codes[0]).await, REFUSED);
     sale.assert_owner_kept(EAST, &owner, given, &codes).await;

@@ -1,6 +1,7 @@
 //! A step of other scenarios: a region loses its database, and continues on a backup.
 
 use crate::archive_support::{OpsProgram, count};
+use crate::order_links::{count_codes, give_link};
 use crate::support::{join, verify_books};
 use crate::write_off::check_ticket;
 use harness::TestCluster;
@@ -45,6 +46,7 @@ impl RestoredRegion<'_> {
         self.cluster.wait_until_ready().await.unwrap();
 
         let (paid_later, copied) = (self.pay(held).await, self.buy().await);
+        let link = give_link(self.cluster, self.at, &copied.id).await;
         let new_code = changed.buyer.give(&changed.tickets[0], &copied.buyer).await;
         let path = format!("/v1/reservations/{}/refund", returned.id);
         let first = json!({ "tickets": [returned.tickets[0]] });
@@ -82,6 +84,7 @@ impl RestoredRegion<'_> {
         ];
         if self.backup_region.is_some() {
             copied.buyer.until(&copied.id, &["sold"]).await;
+            assert_eq!(count_codes(self.cluster, self.at, &link).await, 2);
             expected.extend([(&changed.codes[0], REFUSED), (&changed.codes[1], USED)]);
             expected.extend(
                 [&new_code, &paid_later.codes[0], &copied.codes[1]].map(|it| (it, ADMITTED)),

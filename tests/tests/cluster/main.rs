@@ -33,6 +33,7 @@ mod long_holds;
 mod lost_region;
 mod many_pools;
 mod operations_guide;
+mod order_links;
 mod passes;
 mod payment_pace;
 mod seat_choice;

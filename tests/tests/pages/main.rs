@@ -27,6 +27,7 @@ mod firm_order;
 mod gates;
 mod identity_provider;
 mod invoices;
+mod late_codes;
 mod lost_region;
 mod opening;
 mod passes;

@@ -44,6 +44,7 @@ mod invoices;
 mod joins;
 mod key_ring;
 mod languages;
+mod late_codes;
 mod list_codes;
 mod list_crowd;
 mod list_ends;

@@ -186,6 +186,24 @@ fn a_waiting_list_needs_mails_and_a_series_needs_a_valid_code() {
 }
 
 #[test]
+fn late_codes_need_a_date_and_mails_that_take_at_most_half_of_their_time() {
+    let open = |starts_at: Option<Timestamp>, change_node: fn(&mut NodeVitals)| {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            change_node(&mut sale.regions[1].vitals.0[0]);
+            sale.total = 7_200;
+            order.definition.starts_at = starts_at;
+            order.definition.codes_before_ms = Some(4 * 3_600_000);
+        };
+        open_checks(change, |_| {})
+    };
+    let date = time("2027-06-12T18:00:00Z");
+    assert_eq!(open(date, |node| node.mails_per_s = Some(1.0)), [""; 0]);
+    assert_eq!(open(date, |node| node.mails_per_s = Some(0.9)), ["Late codes"]);
+    assert_eq!(open(date, |node| node.sends_mails = false), ["Mails", "Late codes"]);
+    assert_eq!(open(None, |_| {}), ["Late codes"]);
+}
+
+#[test]
 fn a_plan_passes_only_if_its_regions_report_enough_servers() {
     let open = |region: &str, processors: Option<u32>| {
         let capacity = processors.map(|processors| NodeCapacity {

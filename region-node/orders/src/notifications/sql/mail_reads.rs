@@ -16,7 +16,7 @@ use uuid::Uuid;
 
 const DATE_AND_PLACE: &str = "
 SELECT venue, coalesce(address, '') AS address, starts_at, ends_at, doors_open_at, time_zone,
-       revised_at
+       revised_at, (settings ->> 'codes_before_ms')::bigint AS codes_before_ms
 FROM concert WHERE concert_id = $1";
 
 /// Handles of the shared queries.
@@ -84,7 +84,8 @@ impl MailReads {
         StoredListEntry::read(self.list_entries.query_opt(id_key(notification)).await?)
     }
 
-    /// Date and place come from the database: the catalog may lack the change that a mail is about.
+    /// Date, place and the time of late codes come from the database: the catalog may lack the
+    /// change that a mail is about.
     pub(crate) async fn load_concert(
         &self,
         catalog: &ConcertCatalog,
@@ -100,7 +101,6 @@ impl MailReads {
             let stored = stored.ok_or(DbError::NoConcert)?.definition;
             let tiers = stored.listed_products();
             concert.tiers = tiers.map(|it| it.public(&stored, TierAvailability::Plenty)).collect();
-            concert.codes_before_ms = stored.codes_before_ms;
             (concert.stops, concert.stop_times) = (stored.stops, stored.stop_times);
         }
         Ok(Concert {
@@ -110,6 +110,7 @@ impl MailReads {
             ends_at: time("ends_at"),
             doors_open_at: time("doors_open_at"),
             time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
+            codes_before_ms: row.get::<_, Option<i64>>("codes_before_ms").map(i64::unsigned_abs),
             ..concert
         })
     }
