@@ -16,7 +16,7 @@ async fn buy(cluster: &TestCluster, at: usize, card: &str) -> (Buyer, String) {
     let buyer = Buyer::at(cluster.regions[at].node.public).await;
     let hold = reservation(&buyer.ask_for(CONCERT, "A", Uuid::new_v4(), 1).await);
     buyer.until(&hold, &["held"]).await;
-    let contact = json!({ "name": "", "email": "one@example.org" });
+    let contact = json!({ "name": "Ann", "email": "one@example.org" });
     let path = format!("/v1/reservations/{hold}/contact");
     assert_eq!(buyer.call("PUT", &path, &contact).await.status, 204);
     pay_by_number(cluster.http(), &cluster.sandbox_url, &buyer.payment(&hold).await, card).await;

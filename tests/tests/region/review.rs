@@ -95,10 +95,10 @@ async fn a_review_gives_a_script_s_surplus_to_the_waiting_list_and_spares_honest
         assert_eq!(run["refunded"], refunded);
     }
 
-    wait_for_status(&waiting, "offered").await;
+    pay_for_the_offer(region, &waiting).await;
     check_mail(server).await;
     let kept = "SELECT count(*) FROM ticket WHERE status = 'valid'";
-    assert_eq!(query_number(region, kept).await, 4 + 2 + 2 + 2);
+    assert_eq!(query_number(region, kept).await, 4 + 2 + 2 + 2 + 1);
     check_export(region, &first, &found["groups"][0]["orders"][0]["payer"]).await;
     region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     assert_eq!(query_number(region, "SELECT count(done_at) FROM refund").await, 4);
@@ -156,6 +156,14 @@ async fn refund_with_an_interruption(region: &TestRegion, orders: &[PaidOrder]) 
 
     review(region, &["--refund", "--yes"]).await;
     assert_eq!(query_number(region, REFUNDED).await, 3);
+}
+
+async fn pay_for_the_offer(region: &TestRegion, buyer: &Buyer) {
+    wait_for_status(buyer, "offered").await;
+    let entry = super::list_entries::entry(buyer).await;
+    let hold = entry["reservation"].as_str().unwrap();
+    buyer.confirm(region, &buyer.payment(hold).await).await;
+    buyer.until(hold, &["sold"]).await;
 }
 
 async fn check_mail(server: &MailServer) {

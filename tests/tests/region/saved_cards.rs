@@ -256,6 +256,10 @@ async fn only_winners_are_charged_and_only_once_and_those_with_a_refused_card_ca
     assert_eq!(charged_amounts(&test_region).await, vec![5_000; size + 1]);
     assert_eq!(calls_above_limit(&test_region).await, during_faults);
     verify_books(&test_region).await;
+    // A review finds the payers of saved cards too. Only the Link account has no fingerprint.
+    let review = run_ops(&test_region, &["concert", "review", "demo"]).await;
+    let counts = ["orders", "without_payer", "unsearched"].map(|it| review[it].clone());
+    assert_eq!(counts, [size + 1, 1, 0].map(Value::from));
     let cards = query_number(&test_region, SAVED).await;
     let (refused, sold) =
         (query_number(&test_region, refusals).await, query_number(&test_region, SOLD).await);

@@ -3,10 +3,12 @@
 use super::export::region_with_sales;
 use super::name;
 use orders::revenue::{catch_up, load_report};
+use orders::review::load_page;
 use orders::settlement::archive;
-use region_api::VenueZone;
 use region_api::revenue::RevenueGrouping::{self, Day, Payment, Tier, Today};
 use region_api::revenue::RevenueRow;
+use region_api::review::ReviewQuery;
+use region_api::{ConcertHasher, MasterKeys, VenueZone};
 use store::db::Db;
 use tests::wait_until;
 use tokio_util::sync::CancellationToken;
@@ -106,4 +108,22 @@ async fn an_unreadable_order_holds_up_no_other_and_counts_once_it_is_repaired() 
 
     let repair = "UPDATE reservation SET lines = NULL; UPDATE summary_due SET retry_at = now()";
     assert_eq!(rows_after(&db, repair, Tier).await, "A 5 12 7800 0");
+}
+
+#[tokio::test]
+async fn a_review_counts_inherited_orders_and_leaves_out_the_box_office_and_void_tickets() {
+    let (_database, db) = region_with_sales().await;
+    let change = "UPDATE reservation SET paid_by = 'cash' WHERE quantity = 4;
+                  UPDATE ticket SET status = 'void' WHERE number = 2;
+                  UPDATE ticket SET status = 'used', used_at = now() WHERE number = 1";
+    rows_after(&db, change, Tier).await;
+    let (east, mut master) = (tests::region::east(), MasterKeys::new(&rand::random()).unwrap());
+    master.add_region(&east);
+    let ring = master.rings().remove(&east).unwrap();
+    let concert = store::concerts::load(&db, &name()).await.unwrap().unwrap();
+    let hasher = ConcertHasher::new(&ring, concert.hash_key).unwrap();
+
+    let page = load_page(&db, &east, &concert, &hasher, ReviewQuery::default()).await.unwrap();
+    assert_eq!(Vec::from_iter(page.inherited), [("west".parse().unwrap(), 3)]);
+    assert_eq!(Vec::from_iter(page.orders.iter().map(|it| (it.tickets, it.used))), [(1, true)]);
 }
