@@ -1,4 +1,5 @@
-// Stores a price as soon as the buyer of a hold chooses it, and shows the new total.
+// Stores a price as soon as the buyer of a hold chooses it, and shows the new total. Leads
+// from the button to the address if that is missing, because a phone shows only the button.
 import { fetchPage } from './join.js';
 
 /** One request at a time, so that the last choice is the one that is stored. */
@@ -34,6 +35,14 @@ document.addEventListener('change', ({ target }) => {
   if (target instanceof HTMLSelectElement && target.name === 'price') {
     priceUpdate = priceUpdate.then(updateTotal).catch(offerTotalButton);
   }
+});
+document.addEventListener('submit', (event) => {
+  const field = document.querySelector('#payment #email');
+  const isMissing = field instanceof HTMLInputElement && field.validity.valueMissing;
+  if (!isMissing || !event.submitter?.closest('#pay')) return;
+  event.preventDefault();
+  field.scrollIntoView({ block: 'center' });
+  field.reportValidity();
 });
 document.addEventListener('live:shown', hideTotalButton);
 hideTotalButton();

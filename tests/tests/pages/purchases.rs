@@ -81,7 +81,7 @@ async fn a_phone_buys_tickets_after_a_refused_card() {
     phone.inspect("held").await;
     let reservation = phone.address().await;
     phone.tap("button", "Pay €240.00").await;
-    phone.find("[role=alert] + p #email[required]", "").await;
+    phone.find("#email:focus", "").await;
     phone.fill("#name", "Ann").await;
     phone.fill("#email", "ann@example,org").await;
     phone.tap("button", "Pay €240.00").await;
