@@ -62,6 +62,8 @@ if (form && place) {
   setTimeout(() => (form.hidden = false), SCRIPT_PATIENCE_MS);
   passCheck(place, form.dataset.concert ?? '', fail).then((token) => {
     showFault(false);
+    document.getElementById('check-problem')?.remove();
+    document.getElementById('check-passed')?.removeAttribute('hidden');
     /** @type {HTMLInputElement} */ (form.elements.namedItem('human_check')).value = token;
     if ('send' in form.dataset) form.submit();
   }, fail);

@@ -113,7 +113,7 @@ async function startCheck() {
   const show = (state) => {
     for (const it of ['open', 'passed', 'failed']) {
       box.toggleAttribute(`data-${it}`, it === state);
-      box.querySelector(`#check-${it}`)?.toggleAttribute('hidden', it !== state);
+      if (box.isConnected) document.getElementById(`check-${it}`)?.toggleAttribute('hidden', it !== state);
     }
     box.hidden = false;
     box.querySelector('#check-first')?.setAttribute('hidden', '');

@@ -12,7 +12,7 @@ use region_api::wire::{ConcertState, ServerFinding, ServerFindingKind as Kind};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use store::db::full_disk;
 use tokio::time::{sleep, timeout};
 
@@ -111,8 +111,12 @@ fn measure_holds(app: &AppState, histories: &mut BTreeMap<i32, HoldHistory>) {
         let stock = &view.parts().snapshot.stock;
         let unpaid = stock.iter().map(|tier| tier.released).sum();
         let paid = stock.iter().map(|tier| tier.sold + tier.sales_to_roll_up).sum();
-        let mut history = earlier.remove(&view.concert_id()).unwrap_or_default();
-        let figures = history.judge(Instant::now(), EndedHolds { unpaid, paid });
+        let total = EndedHolds { unpaid, paid };
+        let opened_ms = view.parts().concert.definition.sale_opens_at.ms();
+        let open_for = Duration::from_millis(app.catalog.now_ms().saturating_sub(opened_ms));
+        let known = earlier.remove(&view.concert_id());
+        let mut history = known.unwrap_or_else(|| HoldHistory::begin(open_for, total));
+        let figures = history.judge(Instant::now(), total);
         histories.insert(view.concert_id(), history);
 
         if let Some(figures) = figures.filter(|_| view.waiting() > 0) {

@@ -3,7 +3,7 @@
 //! Reads only the counters that the catalog has in memory.
 
 use std::collections::VecDeque;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::limits::{UNPAID_HOLDS_PERIOD, UNPAID_TICKETS_MIN};
 
@@ -15,14 +15,20 @@ pub(super) struct EndedHolds {
 }
 
 /// The changes of a concert's counters in the latest period.
-#[derive(Default)]
 pub(super) struct HoldHistory {
-    /// The counters before that period. Zero in a node's first one.
+    /// The counters before that period.
     before: EndedHolds,
     changes: VecDeque<(Instant, EndedHolds)>,
 }
 
 impl HoldHistory {
+    /// The history of a sale that has been open for so long. Its earlier holds count only if all
+    /// of them are in the period.
+    pub(super) fn begin(open_for: Duration, total: EndedHolds) -> Self {
+        let before = if open_for > UNPAID_HOLDS_PERIOD { total } else { EndedHolds::default() };
+        Self { before, changes: VecDeque::new() }
+    }
+
     /// Notes the counters. Returns the period's figures in words if most of its holds were unpaid.
     pub(super) fn judge(&mut self, now: Instant, total: EndedHolds) -> Option<String> {
         if total != self.changes.back().map_or(self.before, |(_, last)| *last) {
@@ -45,11 +51,15 @@ impl HoldHistory {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::time::Duration;
 
     #[test]
     fn only_many_unpaid_holds_of_the_last_half_hour_count() {
-        let (mut history, start) = (HoldHistory::default(), Instant::now());
+        let (total, start) = (EndedHolds { unpaid: 500, paid: 0 }, Instant::now());
+        let at_once =
+            |open_s| HoldHistory::begin(Duration::from_secs(open_s), total).judge(start, total);
+        assert_eq!([60, 86_400].map(|open_s| at_once(open_s).is_some()), [true, false]);
+
+        let mut history = HoldHistory::begin(Duration::ZERO, total);
         for (minute, unpaid, paid, is_found) in [
             (0, 39, 0, false),
             (1, 300, 5_000, false),

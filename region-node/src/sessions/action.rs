@@ -77,8 +77,7 @@ pub(super) async fn check_challenge(
 
 /// Spends the token of a check for humans, which came with this request.
 pub(super) async fn check_human(app: &AppState, parts: &Parts, token: &str) -> Result<(), Refusal> {
-    let unconfigured =
-        || Refusal::unavailable("this node cannot verify a check", "[human_check] is missing");
+    let unconfigured = || Refusal::invalid("human_check", "no provider of checks is configured");
     let client = app.human_check.as_ref().ok_or_else(unconfigured)?;
     client.verify(token, sender_address(parts)).await?;
 

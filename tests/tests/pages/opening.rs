@@ -92,6 +92,7 @@ pub(crate) async fn join_at_the_opening(shop: &TestShop, phone: &mut WebPhone) {
 async fn a_phone_passes_the_check_for_humans_before_the_opening_or_learns_why_it_cannot() {
     const OUTSIDE: &str = "performance.getEntriesByType('resource')
         .some(({ name }) => !name.startsWith(location.origin))";
+    const WRONG_TOKEN: &str = "document.querySelector('[name=human_check]').value = 'x'";
     const ALLOWS_FRAMES: &str = "fetch(location)
         .then(it => it.headers.get('content-security-policy').includes('frame-src'))";
     let seller = "[seller]\nname = 'Harbour Live'\ncontact = 'help@tickets.example'\n";
@@ -129,21 +130,22 @@ async fn a_phone_passes_the_check_for_humans_before_the_opening_or_learns_why_it
     phone.command("Network.setBlockedURLs", json!({ "urls": ["*/human-check/api.js*"] })).await;
     phone.evaluate("sessionStorage.clear()", vec![]).await;
     phone.open(&shop.address("/concerts/dawn")).await;
-    phone.find("#check-failed", "The check could not run").await;
+    phone.find("#check-failed", "The check for bots could not run").await;
     phone.inspect("failed").await;
     join(&phone, "").await;
     phone.find("#check-blocked", "Allow it in your content blocker").await;
     phone.find("main p", "help@tickets.example").await;
     phone.inspect("blocked").await;
 
-    // The token of the next try is refused, and the choices outlast both.
-    phone.command("Network.setBlockedURLs", json!({ "urls": [] })).await;
-    phone.evaluate("document.querySelector('[name=human_check]').value = 'x'", vec![]).await;
+    // A wrong token is refused, and the choices outlast all tries.
+    phone.evaluate(WRONG_TOKEN, vec![]).await;
     phone.tap("button", "Try again").await;
     phone.find("[role=alert]", "was not accepted").await;
-    let has_token = "!!document.querySelector('[name=human_check]').value";
-    wait_until("the widget passes", async || read(&phone, has_token).await == true).await;
-    phone.inspect("refused").await;
+    phone.command("Network.setBlockedURLs", json!({ "urls": [] })).await;
+    phone.evaluate(WRONG_TOKEN, vec![]).await;
+    phone.tap("button", "Try again").await;
+    phone.find("#check-passed", "You have passed the check").await;
+    phone.inspect("repeated").await;
     phone.tap("button", "Try again").await;
     phone.wait_for_heading("2 tickets are yours until").await;
 
@@ -151,6 +153,7 @@ async fn a_phone_passes_the_check_for_humans_before_the_opening_or_learns_why_it
     phone.command("Network.setBlockedURLs", json!({ "urls": ["*/human-check/token"] })).await;
     phone.open(&shop.address("/concerts/dawn")).await;
     phone.find("#check-widget iframe", "").await;
+    phone.find(".bar a", "A short check").await;
     join(&phone, "").await;
     phone.find("#check-first", "Please finish this check first").await;
     phone.photograph("open").await;

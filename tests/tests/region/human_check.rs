@@ -7,7 +7,7 @@ use harness::sandbox::faults::SandboxFaults;
 use harness::{TestRegion, TestRegionSpec};
 use region_api::session::Subject;
 use region_api::wire::ServerFindingKind;
-use region_api::{Session, UserId};
+use region_api::{Session, Timestamp, UserId};
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, reservation};
 use tests::human_check::{SANDBOX_SECTION, fetch_aged_token, fetch_token};
@@ -124,7 +124,9 @@ async fn advice_for(region: &TestRegion, kind: ServerFindingKind) -> String {
     String::from_utf8(doctor.stdout).unwrap()
 }
 
-async fn wait_for_setting(region: &TestRegion, is_on: bool) {
+/// A standalone region takes a change as a whole definition.
+async fn set_check(region: &TestRegion, is_on: bool) {
+    region.create_concert("demo", definition(40, json!({ "human_check": is_on }))).await.unwrap();
     let has_it = async || region.public_concert("demo").await.unwrap().human_check == is_on;
     wait_until("the node has the setting", has_it).await;
 }
@@ -136,7 +138,8 @@ async fn alarms_advise_the_check_against_unpaid_holds_and_its_end_while_the_prov
     write_once(&secret, "wrong").unwrap();
     let extra_config = format!("{SANDBOX_SECTION}secret_file = {secret:?}\n");
     let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
-    let region = region_with_spec(spec, 40, json!({})).await;
+    let opened = json!({ "sale_opens_at": Timestamp::from_ms(now_ms() - 1_000) });
+    let region = region_with_spec(spec, 40, opened).await;
 
     // Guests who never pay hold all tickets twice, and a buyer waits behind them.
     for _ in 0..20 {
@@ -157,8 +160,7 @@ async fn alarms_advise_the_check_against_unpaid_holds_and_its_end_while_the_prov
 
     // The right secret needs no restart.
     std::fs::write(&secret, read_secret(&region.own_secrets().payment_key).unwrap()).unwrap();
-    run_ops(&region, &["concert", "change", "demo", "--human-check"]).await;
-    wait_for_setting(&region, true).await;
+    set_check(&region, true).await;
     assert_gets_no_place(&Buyer::new(&region).await, "a program").await;
     wait_until("the node has the secret, and no alarm", async || {
         send_token(&region, &new_token(&region).await).await.status == 201
@@ -178,7 +180,6 @@ async fn alarms_advise_the_check_against_unpaid_holds_and_its_end_while_the_prov
 
     let said = advice_for(&region, ServerFindingKind::HumanCheck).await;
     assert!(said.contains("concert change demo --human-check=false"), "{said}");
-    run_ops(&region, &["concert", "change", "demo", "--human-check=false"]).await;
-    wait_for_setting(&region, false).await;
+    set_check(&region, false).await;
     Buyer::new(&region).await.hold(1).await;
 }

@@ -323,7 +323,7 @@ fn the_changes_of_two_editors_are_joined_and_a_clash_is_named() {
 fn the_page_escapes_texts_and_lists_its_mistakes() {
     let markup = "\"></textarea><b>";
     let mut base = stored();
-    for text in [&mut base.title, &mut base.description] {
+    for text in [&mut base.title, &mut base.description, &mut base.conditions] {
         markup.clone_into(text);
     }
     markup.clone_into(&mut base.tiers[1].title);
@@ -331,7 +331,7 @@ fn the_page_escapes_texts_and_lists_its_mistakes() {
     let mut mistakes = FormMistakes::default();
     mistakes.add("hold_ms", markup);
     let html = ConcertFormPage::new(&form, &mistakes, "").render().unwrap();
-    assert!(!html.contains("<b>") && html.matches("</textarea>").count() == 1, "{html}");
+    assert!(!html.contains("<b>") && html.matches("</textarea>").count() == 2, "{html}");
     assert!(html.contains("<a href=\"#hold_ms\">Time to pay: ") && !html.contains("<script"));
     assert!(html.contains("<option value=\"Europe/Berlin\">"));
 }
