@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks the XML files $1… with the UBL schema and the rules of EN 16931. Without arguments, it runs
+# Checks the given XML files with the UBL schema and the rules of EN 16931. Without any, it runs
 # the tests that write every kind of document, and checks their files. Needs Python.
 set -eu
 checks=$(cd "$(dirname "$0")" && pwd)

@@ -54,8 +54,11 @@ async fn a_phone_without_scripts_gives_a_billing_address_and_shows_the_documents
     for part in ["<Ebb> & Flow", "NL000099998B57", "VAT 9%", "€220.18", "€19.82", "€9.17"] {
         assert!(text.contains(part), "{part}: {text}");
     }
-    phone.find("article a[download$='.xml']", "Download for your accounting program").await;
     phone.inspect("receipt").await;
+    let first = "SELECT (document ->> 'number') || '.xml' FROM invoice WHERE position = 1";
+    let name: String = sql.query_one(first, &[]).await.unwrap().get(0);
+    let xml = phone.download("Download for your accounting program", &name).await;
+    assert!(xml.contains(">240.00</cbc:TaxInclusiveAmount>"), "{xml}");
 
     phone.tap("a", "Change the address on your invoice").await;
     phone.find("#billing-address", "Example Quay 1").await;

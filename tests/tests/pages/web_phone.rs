@@ -273,7 +273,7 @@ impl WebPhone {
         let folder = Self::shared_folder();
         let behavior = json!({ "behavior": "allow", "downloadPath": folder.path() });
         self.command("Browser.setDownloadBehavior", behavior).await;
-        self.tap("button", button).await;
+        self.tap(":is(button, a[download])", button).await;
         let file = folder.path().join(name);
         tests::wait_until(name, async || file.metadata().is_ok_and(|it| it.len() > 0)).await;
         std::fs::read_to_string(file).unwrap()

@@ -17,6 +17,8 @@ pub(super) async fn run(office: &mut Office) {
     a_command_changes_all_regions(office).await;
     the_form_keeps_a_colleague_s_change_and_the_seller_of_invoices(office).await;
     invoices_wait_for_an_address(office).await;
+    the_concert_s_form_warns_of_a_rate_without_a_vat_id(office).await;
+    the_console_turns_on_e_invoices_and_has_their_files(office).await;
 
     office.cluster.arbiters[0].kill();
     office.cluster.regions[1].node.kill();
@@ -30,7 +32,7 @@ pub(super) async fn run(office: &mut Office) {
     office.cluster.restart_arbiter(1).unwrap();
     office.cluster.wait_until_ready().await.unwrap();
 
-    change(office, &["--unset", "name,logo,colour,languages,vat_id"]).await;
+    change(office, &["--unset", "name,logo,colour,languages,vat_id,country,e_invoices"]).await;
     wait_for_pages(office, "Hall Ltd").await;
 }
 
@@ -133,4 +135,54 @@ async fn invoices_wait_for_an_address(office: &Office) {
     wait_for_invoices(office, &["Hall Ltd"]).await;
     change(office, &["--unset", "address"]).await;
     wait_for_invoices(office, &["Hall Ltd", "Tide & Co"]).await;
+}
+
+async fn the_concert_s_form_warns_of_a_rate_without_a_vat_id(office: &Office) {
+    let (admin, path) = (office.log_in("admin").await, "/console/new-concert");
+    let base = admin.get(path).await.field("base").replace("&#34;", "\"");
+    let fields = [
+        ("base", base.as_str()),
+        ("hold_ms", "10m"),
+        ("max_per_order", "4"),
+        ("max_per_person", "4"),
+        ("guests", "on"),
+        ("title", "Taxed"),
+        ("time_zone", "Europe/Berlin"),
+        ("sale_opens_at", "2047-01-12T10:00"),
+        ("currency", "EUR"),
+        ("tier-0-title", "Stalls"),
+        ("tier-0-price", "10.00"),
+        ("tier-0-total", "9"),
+        ("vat_rate", "19"),
+        ("do", "draft"),
+    ];
+    admin.post(path, &fields).await.assert_shows(200, "gives invoices without your VAT id");
+}
+
+async fn the_console_turns_on_e_invoices_and_has_their_files(office: &Office) {
+    let refused = run_ops(&office.cluster, &["shop", "change", "--e-invoices", "true"]).await;
+    let said = String::from_utf8_lossy(&refused.stderr);
+    assert!(said.contains("--country: is needed"), "{refused:?}");
+    let admin = office.log_in("admin").await;
+    let fields = |vat_id| [("e_invoices", "true"), ("country", "de"), ("vat_id", vat_id)];
+    admin.post(PAGE, &fields("123")).await.assert_shows(400, "the letters of its country");
+    admin.post(PAGE, &fields("DE123456789")).await;
+    wait_for_pages(office, "DE123456789").await;
+
+    let sql = office.cluster.sql(0).await.unwrap();
+    let any = "SELECT document ->> 'order' FROM invoice
+               WHERE document -> 'concert' ->> 'name' = 'brand' LIMIT 1";
+    let order: String = sql.query_one(any, &[]).await.unwrap().get(0);
+    let correct = format!("invoice correct brand {order} --name Ebb --address Port --country NL");
+    let words = Vec::from_iter(correct.split(' ').chain(["--reason", "asked"]));
+    let corrected = run_ops_json(&office.cluster, &words).await;
+    let number = corrected["invoice"].as_str().unwrap();
+
+    let (finance, link) = (office.log_in("finance").await, format!("/invoices/{number}/xml"));
+    let period = [("from", "2020-01-01"), ("to", "2999-12-31"), ("format", "zip")];
+    let archive = finance.post("/console/invoices", &period).await;
+    assert!(archive.text.contains(&format!("{number}.xml<?xml")), "{}", archive.status);
+    finance.get("/console/invoices?from=2020-01-01&to=2999-12-31").await.assert_shows(200, &link);
+    finance.get(&format!("/console/concerts/brand/orders/{order}")).await.assert_shows(200, &link);
+    finance.get(&format!("/console{link}")).await.assert_shows(200, ">DE123456789<");
 }
