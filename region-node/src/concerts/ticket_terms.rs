@@ -17,6 +17,8 @@ pub(crate) struct TicketTerms {
     after: Option<(Timestamp, Vec<HtmlText>)>,
     /// Says that the codes come later, until this time.
     late_codes: Option<(Timestamp, HtmlText)>,
+    /// Whether each ticket needs a name.
+    pub(crate) is_named: bool,
 }
 
 impl TicketTerms {
@@ -27,11 +29,12 @@ impl TicketTerms {
         ticket: Option<&TicketSchedule>,
     ) -> Self {
         let late_codes = announce_late_codes(request, concert, ticket);
+        let is_named = concert.named && concert.state != ConcertState::Cancelled;
         let has_terms = concert.transferable
             || concert.refundable_if_wanted
             || concert.refundable_until.is_some();
         if !has_terms || concert.state == ConcertState::Cancelled {
-            return Self { late_codes, ..Self::default() };
+            return Self { late_codes, is_named, ..Self::default() };
         }
 
         let terms = SaleTerms { clock: request.venue_clock(concert), concert, ticket };
@@ -40,6 +43,7 @@ impl TicketTerms {
         let ended = |at| [terms.ended_returns(at)].into_iter().chain(transfer.clone()).collect();
         Self {
             late_codes,
+            is_named,
             after: terms.returns_end().map(|at| (at, ended(at))),
             before: terms.open_returns().into_iter().chain(transfer.clone()).collect(),
         }

@@ -1,7 +1,8 @@
-//! The form that asks a buyer for an address.
+//! The form that asks a buyer for an address, and a waiting one for the names on the tickets.
 
 use super::action;
 use crate::app::AppState;
+use crate::names;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::requests::handler_helpers::PathParam;
@@ -14,6 +15,13 @@ use http::request::Parts;
 use region_api::Code;
 use std::sync::Arc;
 
+/// The buttons of the form. Each also stores what was typed for the other.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PressedButton {
+    Contact,
+    Names,
+}
+
 /// `POST /r/{reservation}/contact`. The address of the page then says that the answer was
 /// accepted, but never contains it.
 pub(crate) async fn give_contact(
@@ -22,21 +30,51 @@ pub(crate) async fn give_contact(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let draft = ContactDraft::read(&body);
-    answer_form(&app, &parts, &text, &body, IfLost::Refuse, async |visitor, owned| {
+    store_form(&app, &parts, &text, &body, PressedButton::Contact).await
+}
+
+/// `POST /r/{reservation}/names`
+pub(crate) async fn give_names(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    store_form(&app, &parts, &text, &body, PressedButton::Names).await
+}
+
+async fn store_form(
+    app: &Arc<AppState>,
+    parts: &Parts,
+    text: &str,
+    body: &Bytes,
+    button: PressedButton,
+) -> Result<Response, Refusal> {
+    answer_form(app, parts, text, body, IfLost::Refuse, async |visitor, owned| {
+        let (page, mut draft) = (PageRequest::of(app, parts), ContactDraft::read(body)?);
+        let language = &page.language().tag;
+        let has_contact = button == PressedButton::Contact || !draft.is_empty();
         // A mistyped address must not let its reader take the order's mails from the buyer.
-        if !visitor.is_buyer(&app, &owned.id) {
+        if has_contact && !visitor.is_buyer(app, &owned.id) {
             return Err(Refusal::new(Code::Forbidden, "only the buyer can change the address"));
         }
-        let page = PageRequest::of(&app, &parts);
-        let contact = match draft?.check() {
-            Ok(contact) => contact,
-            Err(draft) => {
-                return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
-            }
-        };
-        action::give_contact(&app, &owned, &text, &contact, &page.language().tag).await?;
-        Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), "contact=given"))?))
+
+        if (draft.names.has_text() || !has_contact)
+            && !names::page::store_typed(app, &owned, text, &mut draft, language).await?
+        {
+            return show_draft(app, parts, &visitor, &owned, text.to_owned(), draft).await;
+        }
+        if has_contact {
+            let contact = match draft.check() {
+                Ok(contact) => contact,
+                Err(draft) => {
+                    return show_draft(app, parts, &visitor, &owned, text.to_owned(), draft).await;
+                }
+            };
+            action::give_contact(app, &owned, text, &contact, language).await?;
+        }
+        let given = if has_contact { "contact=given" } else { "names=given" };
+        Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), given))?))
     })
     .await
 }

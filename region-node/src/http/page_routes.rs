@@ -48,7 +48,7 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
         )
         .route(
             "/r/{reservation}/names",
-            post(crate::names::page::save_names).merge(get(reservation::page::back)),
+            post(contact::page::give_names).merge(get(reservation::page::back)),
         )
         .route(
             "/r/{reservation}/prices",

@@ -3,34 +3,9 @@
 use super::action::give_names;
 use crate::app::AppState;
 use crate::pages::contact_form::ContactDraft;
-use crate::pages::frame::{PageRequest, redirect};
-use crate::requests::handler_helpers::PathParam;
 use crate::reservation::home::OwnedReservation;
-use crate::reservation::page::{IfLost, answer_form, show_draft};
-use axum::extract::State;
-use axum::response::Response;
-use bytes::Bytes;
 use common::http::Refusal;
-use http::request::Parts;
 use region_api::Code;
-use std::sync::Arc;
-
-/// `POST /r/{reservation}/names`
-pub(crate) async fn save_names(
-    State(app): State<Arc<AppState>>,
-    PathParam(text): PathParam,
-    parts: Parts,
-    body: Bytes,
-) -> Result<Response, Refusal> {
-    answer_form(&app, &parts, &text, &body, IfLost::ShowPage, async |visitor, owned| {
-        let (page, mut draft) = (PageRequest::of(&app, &parts), ContactDraft::read(&body)?);
-        if !store_typed(&app, &owned, &text, &mut draft, &page.language().tag).await? {
-            return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
-        }
-        Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), "names=given"))?))
-    })
-    .await
-}
 
 /// Stores the names of a form, if it has any. Returns `false` if the page must show the draft
 /// again, with its problems.

@@ -40,6 +40,8 @@ pub(crate) struct NameFields {
     pub(crate) is_complete: bool,
     /// Whether the fields show these names.
     pub(crate) shows_stored: bool,
+    /// Whether they belong to the form for the address, so that neither button loses any text.
+    pub(crate) shares_form: bool,
 }
 
 pub(crate) struct NameField {
@@ -72,7 +74,8 @@ impl NameFields {
             first.has_focus = true;
         }
         let is_complete = stored.len() >= fields.len();
-        Self { fields, is_complete, shows_stored: is_complete && typed.is_empty() }
+        let shows_stored = is_complete && typed.is_empty();
+        Self { fields, is_complete, shows_stored, shares_form: false }
     }
 
     /// The field of a person who accepts a ticket.

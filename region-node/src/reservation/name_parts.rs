@@ -6,7 +6,7 @@
 use common::http::Refusal;
 use http::request::Parts;
 use orders::ticket_names::{self, GivenNames};
-use region_api::wire::ReservationStatus;
+use region_api::wire::{Reservation, ReservationStatus};
 
 use super::card_view::find_card_entry;
 use super::home::OwnedReservation;
@@ -45,13 +45,18 @@ fn may_have_names(parts: &Parts, owned: &OwnedReservation) -> bool {
     !is_refresh && (is_after_form || owned.view.parts().concert.draw.is_some())
 }
 
-/// The fields for `quantity` tickets.
+/// The fields for the reservation's tickets. Only its buyer has the form for the address.
 pub(super) fn fields(
     parts: &Parts,
     page: &PageRequest<'_>,
     given: &GivenNames,
-    quantity: u16,
+    reservation: &Reservation,
+    is_buyer: bool,
 ) -> NameFields {
     let (draft, nothing) = (parts.extensions.get::<ContactDraft>(), TypedNames::default());
-    NameFields::new(page.language(), quantity, &given.names, draft.map_or(&nothing, |it| &it.names))
+    let typed = draft.map_or(&nothing, |it| &it.names);
+    NameFields {
+        shares_form: is_buyer && page.sends_mail && reservation.status == ReservationStatus::Queued,
+        ..NameFields::new(page.language(), reservation.quantity, &given.names, typed)
+    }
 }

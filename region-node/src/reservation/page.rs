@@ -228,7 +228,7 @@ async fn show(
             progress: lookup.progress_link(view, id, &reservation),
             card_charge: lookup.card_charge(),
             takes_code: lookup.hold_prices(view).is_some_and(|hold| hold.takes_code()),
-            names: names.map(|it| name_parts::fields(parts, &page, &it, reservation.quantity)),
+            names: names.map(|it| name_parts::fields(parts, &page, &it, &reservation, is_buyer)),
             may_change_seats: lookup.may_change_seats(view, now_ms),
             price_notice: parts.extensions.get().or(of_offer.as_ref()),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),

@@ -67,7 +67,7 @@ impl Entrant {
     }
 }
 
-fn in_ms(later_ms: u64) -> Timestamp {
+pub(super) fn in_ms(later_ms: u64) -> Timestamp {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
     Timestamp::from_ms(now.as_millis() as u64 + later_ms)
 }

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use tests::raw_http::call;
 
 use super::door::{film, reload_with_code, wait_until_page_is_kept};
+use super::draws::in_ms;
 use super::purchases::{come_back, join, pay_with};
 use super::shop::TestShop;
 use super::web_phone::WebPhone;
@@ -30,6 +31,7 @@ async fn names_that_are_typed_in_the_queue_reach_the_tickets_and_the_door() {
     film("nothing", &camera);
     let mut phone = WebPhone::with_camera("names", &camera).await;
     buy_two_tickets(&shop, &mut phone).await;
+    enter_a_draw(&shop, &mut phone).await;
 
     let tickets = phone.evaluate(READ_TICKETS, vec![]).await;
     let ticket = |name: &str| tickets.as_array().unwrap().iter().find(|it| it["name"] == name);
@@ -60,8 +62,27 @@ async fn names_that_are_typed_in_the_queue_reach_the_tickets_and_the_door() {
     phone.inspect("door-offline").await;
 }
 
+/// The button for the address also stores the names beside it.
+async fn enter_a_draw(shop: &TestShop, phone: &mut WebPhone) {
+    let draw = json!({ "entry_opens_at": in_ms(0), "save_card": true });
+    let terms = json!({ "named": true, "sale_opens_at": in_ms(3_600_000), "draw": draw });
+    shop.announce("ballot", "Ninety Lanterns", terms).await;
+    phone.open(&shop.address("/concerts/ballot")).await;
+    join(phone, "").await;
+    phone.find("#card", "Save the names first").await;
+    phone.inspect("draw").await;
+    phone.fill("#ticket-name-1", "Ida Lamp").await;
+    phone.fill("#ticket-name-2", "Ole Wick").await;
+    phone.fill("#email", "ida@example.org").await;
+    phone.tap("#contact-form button", "").await;
+    phone.find("[role=status]", "The names are saved").await;
+    phone.find("summary", "Use another address").await;
+    phone.find("#card button", "").await;
+}
+
 async fn buy_two_tickets(shop: &TestShop, phone: &mut WebPhone) {
     phone.open(&shop.address("/concerts/ferries")).await;
+    phone.find(".notice", "Tickets are personal").await;
     operate(shop, "pause").await;
     join(phone, "").await;
     phone.find("button", "Save the names").await;

@@ -101,6 +101,7 @@ async fn names_reach_tickets_and_door_and_change_only_with_the_code() {
     assert_eq!(read_ticket(buyer, &sold["tickets"][3]).await["name"], "Li Na");
 
     the_box_office_needs_a_name(region).await;
+    an_order_with_only_names_gets_the_address_of_its_payer(region, server).await;
     free_tickets_need_names_until_the_setting_is_removed(region).await;
     verify_books(region).await;
 }
@@ -110,7 +111,8 @@ async fn a_hold_with_fewer_tickets_keeps_the_first_names(
     buyer: &Buyer,
 ) -> Value {
     operate(region, "/v1/concerts/demo/pause").await;
-    let join = json!({ "request_id": Uuid::new_v4(), "quantity": 5, "tiers": ["A"], "any_quantity": true });
+    let join = json!({ "request_id": Uuid::new_v4(), "quantity": 5, "tiers": ["A"],
+        "any_quantity": true });
     let id = &reservation(&buyer.call("POST", "/v1/concerts/demo/reservations", &join).await);
     let with_fifth = |name| [NAMES.as_slice(), &[name]].concat();
     for wrong in [NAMES.to_vec(), with_fifth(" "), vec!["Ann"; 6]] {
@@ -185,6 +187,22 @@ async fn the_box_office_needs_a_name(region: &TestRegion) {
     let issued = call(node, &token, "POST", path, &request).await.json();
     let admit = json!({ "concert": "demo", "ticket": issued["tickets"][1] });
     assert_eq!(ask(region, "admit", admit).await["name"], "Nora Press");
+}
+
+async fn an_order_with_only_names_gets_the_address_of_its_payer(
+    region: &TestRegion,
+    server: &MailServer,
+) {
+    let buyer = &Buyer::new(region).await;
+    let id = &reservation(&buyer.ask_for("demo", "B", Uuid::new_v4(), 1).await);
+    buyer.until(id, &["held"]).await;
+    assert_eq!(give_names(buyer, id, &["Pia Payer"]).await.status, 204);
+    let back = json!({ "return_url": format!("{}/healthz", region.sandbox_url) });
+    let payment = buyer.call("POST", &format!("/v1/reservations/{id}/payment"), &back).await.json();
+    let page = region.http().post(payment["checkout_url"].as_str().unwrap());
+    let form = [("payment_method", "pm_card_visa"), ("email", "pia@example.org")];
+    page.form(&form).send().await.unwrap();
+    wait_for_mail(server, "pia@example.org", "Pia Payer").await;
 }
 
 async fn free_tickets_need_names_until_the_setting_is_removed(region: &TestRegion) {

@@ -2,6 +2,7 @@
 
 ## Names on tickets
 names = Namen auf den Tickets
+names-ahead = Die Tickets sind personalisiert. Vor dem Bezahlen geben Sie für jedes an, wer es nutzt.
 names-why = Jedes Ticket trägt den Namen der Person, die es nutzt. Geben Sie ihn wie im Ausweis an, denn das Personal kann beides vergleichen. Nach dem Kauf kann nur der Verkäufer einen Namen berichtigen.
 names-label = Name auf Ticket { $number }
 names-wrong = Geben Sie einen Namen mit höchstens 100 Zeichen ein.

@@ -1,5 +1,6 @@
 ## Names on tickets
 names = Names on the tickets
+names-ahead = Tickets are personal. Before you pay, you name the person who uses each one.
 names-why = Each ticket has the name of the person who uses it. Type it as in their identity document, because staff may compare the two. After the purchase, only the seller can correct a name.
 names-label = Name on ticket { $number }
 names-wrong = Type a name of at most 100 characters.

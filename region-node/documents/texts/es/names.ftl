@@ -2,6 +2,7 @@
 
 ## Names on tickets
 names = Nombres en las entradas
+names-ahead = Las entradas son nominativas. Antes de pagar, indicará quién usa cada una.
 names-why = Cada entrada lleva el nombre de quien la usa. Escríbalo como en su documento de identidad, porque el personal puede compararlos. Tras la compra, solo el vendedor puede corregir un nombre.
 names-label = Nombre en la entrada { $number }
 names-wrong = Escriba un nombre de 100 caracteres como máximo.

@@ -2,6 +2,7 @@
 
 ## Names on tickets
 names = Noms sur les billets
+names-ahead = Les billets sont nominatifs. Avant de payer, vous indiquez qui utilisera chacun d’eux.
 names-why = Chaque billet porte le nom de la personne qui l’utilise. Saisissez-le comme sur sa pièce d’identité, car le personnel peut comparer les deux. Après l’achat, seul le vendeur peut corriger un nom.
 names-label = Nom sur le billet { $number }
 names-wrong = Saisissez un nom de 100 caractères au plus.

@@ -2,6 +2,7 @@
 
 ## Names on tickets
 names = Nomes nos ingressos
+names-ahead = Os ingressos são nominais. Antes de pagar, você informa quem vai usar cada um.
 names-why = Cada ingresso leva o nome de quem vai usá-lo. Digite-o como no documento de identidade, pois a equipe pode comparar os dois. Depois da compra, só o vendedor pode corrigir um nome.
 names-label = Nome no ingresso { $number }
 names-wrong = Digite um nome de até 100 caracteres.

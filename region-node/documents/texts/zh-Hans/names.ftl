@@ -2,6 +2,7 @@
 
 ## Names on tickets
 names = 票面姓名
+names-ahead = 本场为实名票。付款前需填写每张票使用人的姓名。
 names-why = 每张票都印有使用人的姓名。工作人员可能会核对，请按身份证件填写。购票后只有售票方可以更正姓名。
 names-label = 第{ $number }张票的姓名
 names-wrong = 请输入姓名，最多100个字符。

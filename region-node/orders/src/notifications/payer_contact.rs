@@ -23,7 +23,7 @@ statements! {
     } = "
 SELECT user_hash, signed_id, intent FROM reservation r
 WHERE concert_id = $1 AND entry = $2 AND (
-    SELECT true FROM contact k
+    SELECT nullif(email <> '', false) FROM contact k
     WHERE k.concert_id = $1 AND k.entry = $2 AND k.user_hash = r.user_hash) IS NULL";
 }
 

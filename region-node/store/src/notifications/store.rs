@@ -20,7 +20,7 @@ SELECT n.notification_id, n.channel,
 FROM unnest($1::uuid[], $2::text[], $3::integer[], $4::bigint[], $5::uuid[])
     n (notification_id, channel, concert_id, entry, refund_id)
 LEFT JOIN LATERAL (
-    SELECT email <> '' AS is_given FROM contact c
+    SELECT nullif(email <> '', false) AS is_given FROM contact c
     WHERE c.concert_id = n.concert_id AND c.entry = n.entry LIMIT 1
 ) c ON true
 WHERE n.channel <> 'mail' OR coalesce(c.is_given, $6 = 'order.paid' AND (

@@ -52,5 +52,5 @@ pub async fn load_address(
 ) -> Result<Option<String>, DbError> {
     let (entry, user) = (id.entry.to_i64(), id.user.to_uuid());
     let row = db.query_opt(ADDRESS.sql, &[&concert_id, &entry, &user]).await?;
-    Ok(row.map(|row| row.get("email")))
+    Ok(row.map(|row| row.get::<_, String>("email")).filter(|email| !email.is_empty()))
 }
