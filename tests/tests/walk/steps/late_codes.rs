@@ -52,7 +52,7 @@ pub(super) async fn switch_codes(walk: &mut Walk) -> Checked {
         if delivery == CodeDelivery::Shown {
             ticket.learn_code(code)?;
         } else {
-            let file = owner.send("GET", &format!("{path}.pdf"), Value::Null).await?;
+            let file = owner.send("GET", &format!("{path}.svg"), Value::Null).await?;
             Rule::NO_EARLY_CODE.require(file.status == 409, &file)?;
         }
     }

@@ -1,11 +1,10 @@
 //! A tout pays several orders with one card, and the seller reviews the orders.
 
-use super::buying::{join_alone, pay_by_card};
+use super::buying::{pay_by_card, random_wish};
 use super::tickets::put_on_sale;
 use super::waiting_list::OpenList;
 use crate::breach::{Checked, Rule, eventually};
-use crate::model::{Order, OrderState, Ticket, TicketState};
-use crate::plan::Phase;
+use crate::model::{Order, OrderState, Ticket, TicketState, Wish};
 use crate::setup::{CODE, pools};
 use crate::walk::Walk;
 use rand::seq::IndexedRandom as _;
@@ -15,43 +14,46 @@ use serde_json::Value;
 pub(super) const SHARED_CARDS: [&str; 2] = ["4000000000000011", "4000000000000029"];
 
 pub(super) async fn buy_as_tout(walk: &mut Walk) -> Checked {
-    for _ in 0..3 {
-        if let Some(order) = join_alone(walk).await? {
-            pay_by_card(walk, order, Some(SHARED_CARDS[0])).await?;
+    for _ in 0..4 {
+        let wish = random_wish(walk).map(|wish| Wish { any_quantity: true, ..wish });
+        let Some(wish) = wish.filter(|it| walk.nights[it.night].can_serve(it)) else { continue };
+        let at = walk.join(vec![vec![wish]]).await?[0];
+        walk.wait_for_owed().await?;
+        if walk.orders[at].state == OrderState::Held {
+            pay_by_card(walk, at, Some(SHARED_CARDS[0])).await?;
         }
     }
     Ok(())
 }
 
-/// Cancels what the review selects. In the evening, a waiting list may get the tickets.
+/// The seller cancels the surplus orders.
 pub(super) async fn review(walk: &mut Walk) -> Checked {
-    let Some(&night) = walk.live_nights().choose(&mut walk.dice) else { return Ok(()) };
-    if SHARED_CARDS.iter().all(|card| paid_orders(walk, night, card).len() < 2) {
-        return Ok(());
-    }
-    let selected = selected_orders(walk, &run_review(walk, night, "--json").await?)?;
-    let persons = Vec::from_iter(selected.iter().map(|at| walk.orders[*at].person));
-    walk.note(format_args!("the review of night {night} selects the persons {persons:?}"));
-    judge_selection(walk, night, &selected)?;
-    if selected.is_empty() {
-        return Ok(());
-    }
+    let Some((night, selected)) = find_surplus(walk).await? else { return Ok(()) };
+    refund(walk, night, &selected).await
+}
 
-    let mut list = None;
-    if walk.phase == Phase::Evening {
-        // The model knows which seat an offer has only if no other is free.
-        let is_standing = |it: &Order| !walk.nights[night].tiers[pools(it.tier).start].has_seats;
-        let freed = selected.iter().copied().filter(|at| is_standing(&walk.orders[*at])).collect();
-        list = OpenList::open_for(walk, freed).await?;
-    }
-    if let Some(list) = &mut list {
-        list.enter_for_one(walk, CODE, None).await?;
-    }
+/// The same while somebody is on the waiting list.
+pub(super) async fn review_for_list(walk: &mut Walk) -> Checked {
+    let Some((night, selected)) = find_surplus(walk).await? else { return Ok(()) };
+    // The model knows which seat an offer has only if no other is free.
+    let is_standing = |it: &Order| !walk.nights[night].tiers[pools(it.tier).start].has_seats;
+    let freed = selected.iter().copied().filter(|at| is_standing(&walk.orders[*at])).collect();
+    let Some(mut list) = OpenList::open_for(walk, freed).await? else { return Ok(()) };
+    list.enter_for_one(walk, CODE, None).await?;
 
     refund(walk, night, &selected).await?;
-    let Some(mut list) = list else { return Ok(()) };
     list.serve(walk).await?;
     list.close(walk).await
+}
+
+/// Reviews a night on which a card has paid twice. Returns it with the selected orders, if any.
+async fn find_surplus(walk: &mut Walk) -> Checked<Option<(usize, Vec<usize>)>> {
+    let mut nights = walk.live_nights();
+    nights.retain(|at| SHARED_CARDS.iter().any(|card| paid_orders(walk, *at, card).len() > 1));
+    let Some(&night) = nights.choose(&mut walk.dice) else { return Ok(None) };
+    let selected = selected_orders(walk, &run_review(walk, night, "--json").await?)?;
+    judge_selection(walk, night, &selected)?;
+    Ok((!selected.is_empty()).then_some((night, selected)))
 }
 
 /// Repeats the command while a crashed region is missing, or it asks for another review.
@@ -115,6 +117,8 @@ fn judge_selection(walk: &Walk, night: usize, selected: &[usize]) -> Checked {
 }
 
 async fn refund(walk: &mut Walk, night: usize, selected: &[usize]) -> Checked {
+    let persons = Vec::from_iter(selected.iter().map(|at| walk.orders[*at].person));
+    walk.note(format_args!("a review cancels the orders of the persons {persons:?}"));
     run_review(walk, night, "--json --refund --yes").await?;
     for order in selected.iter().map(|at| &walk.orders[*at]) {
         order.buyer.wait_for(&order.path(""), |shown| shown["status"] == "refunded").await?;
