@@ -4,10 +4,9 @@
 //! working when the address is changed or deleted. Only the order's region can compute it, so the
 //! copies of its tickets carry its digest.
 
-use crate::keys::{ConcertHasher, KeyPurpose, KeyRing};
+use crate::keys::{KeyPurpose, KeyRing};
 use crate::reservation_id::ReservationId;
 use crate::seal::{self, SealKind, TAG_BYTES};
-use crate::wire::SoldTicket;
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 use uuid::Uuid;
@@ -21,14 +20,6 @@ impl OrderKey {
     /// equally long. `None` if that was retired.
     pub fn new(ring: &KeyRing, signed_id: &str, email: &str) -> Option<Self> {
         Self::for_link("order", ring, signed_id, email)
-    }
-
-    /// The key in `/tickets/{ticket}?key={key}`, the link for a ticket's new owner. Every region
-    /// can compute it, and the next transfer ends it. `None` if the ticket was never transferred.
-    pub fn of_owner(hasher: &ConcertHasher<'_>, ticket: &SoldTicket) -> Option<Self> {
-        // An identity has no spaces, so no buyer can have this text hashed.
-        let message = format!("owner link 1 {} {}", ticket.ticket_id, ticket.holder_hash?);
-        Some(Self(hasher.identity(&ticket.concert, &message).0))
     }
 
     /// The first half of the key's SHA-256. It recognises the key, but opens nothing.

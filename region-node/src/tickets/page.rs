@@ -97,7 +97,7 @@ async fn show_to_new_owner(
     let sold = app.tickets.find(number, |_| true).await?;
     let view = lookup::find_concert(app, sold.concert.as_str()).await?;
     let expected = ConcertHasher::new(&app.keys.load(), view.parts().concert.hash_key)
-        .map(|hasher| OrderKey::of_owner(&hasher, &sold))
+        .map(|hasher| sold.owner_key(&hasher))
         .map_err(Refusal::internal)?;
     if !expected.is_some_and(|expected| expected.matches(key)) {
         return Err(TicketError::NotOwner.into());

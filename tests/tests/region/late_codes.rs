@@ -150,6 +150,9 @@ async fn no_buyer_has_a_code_before_its_time_and_the_first_link_shows_it_without
     let linked = "SELECT count(link_digest) FROM ticket_copy";
     wait_until("the copy is completed", async || query_number(&west, linked).await == 3).await;
     assert_staff_have_codes(&east, server, &sold).await;
+    run_ops(&east, &["people", "forget", "--yes", "--email", "gil@example.org"]).await;
+    let ended = format!("{linked} WHERE link_digest = '{}'", Uuid::nil());
+    wait_until("the guest's link ends", async || query_number(&west, &ended).await == 1).await;
 
     east.nodes[0].kill();
     wait_for_codes(&west, &link(&first), 0).await;

@@ -37,14 +37,14 @@ const SAVED: &str = "SELECT count(saved_at) FROM draw_card";
 
 /// Starts a region whose draw `ballot` takes cards, and opens its entry.
 async fn open_ballot(extra_config: String, per: &str, concerts: &[(&str, [u32; 2])]) -> TestRegion {
-    open_ballot_with(extra_config, per, concerts, false).await
+    open_ballot_with(extra_config, per, concerts, ("named", false.into())).await
 }
 
 async fn open_ballot_with(
     extra_config: String,
     per: &str,
     concerts: &[(&str, [u32; 2])],
-    is_named: bool,
+    (setting, value): (&str, Value),
 ) -> TestRegion {
     let listener = TcpListener::bind((own_address(), 0)).await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
@@ -69,7 +69,7 @@ async fn open_ballot_with(
         let mut concert = ballot(created_ms, *totals);
         (concert["draw"]["save_card"], concert["draw"]["per"]) = (true.into(), per.into());
         (concert["waitlist_factor"], concert["hold_ms"]) = (1.0.into(), 3_600_000.into());
-        concert["named"] = is_named.into();
+        concert[setting] = value.clone();
         test_region.create_concert(name, concert).await.unwrap();
     }
     open_entry(&test_region, &Vec::from_iter(concerts.iter().map(|(name, _)| *name))).await;
@@ -379,10 +379,28 @@ async fn a_winner_pays_once_after_a_restore_from_before_the_charge_or_before_the
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_card_for_tickets_with_late_codes_needs_an_address() {
+    let server = MailServer::start().await.unwrap();
+    let (mail, setting) = (mail_config(&server.url()), ("codes_before_ms", 60_000.into()));
+    let region = &open_ballot_with(mail, "user", &[("demo", [9, 0])], setting).await;
+    let entrant = Entrant::new(region, 1).await;
+    assert_refused(&post(&entrant, "card").await, 409, "conflict", "no address");
+    let (path, token) = (format!("/r/{}/card", entrant.id), &entrant.buyer.token);
+    let token = format!("Bearer {token}");
+    let headers = [("authorization", token.as_str()), ("sec-fetch-site", "same-origin")];
+    let page = tests::raw_http::ask(region.public(), "POST", &path, &headers, b"").await.text();
+    assert!(page.contains("Please give your e-mail address"), "{page}");
+
+    assert_eq!(give_address(&entrant.buyer, &entrant.id, "ann@example.org").await, 204);
+    assert!(consent(&entrant).await.checkout_url.is_some());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_saved_card_is_charged_only_for_an_entry_with_names() {
     let server = MailServer::start().await.unwrap();
     let concerts = [("demo", [9, 0]), ("second", [9, 0])];
-    let region = &open_ballot_with(mail_config(&server.url()), "user", &concerts, true).await;
+    let (mail, setting) = (mail_config(&server.url()), ("named", true.into()));
+    let region = &open_ballot_with(mail, "user", &concerts, setting).await;
     let names = ["Ann Lee", "Bo Quill", "Zoë Weiß", "王小明"];
     let (named, first) = (Entrant::new(region, 4).await, Entrant::new(region, 1).await);
     assert_refused(&post(&named, "card").await, 409, "conflict", "a card before the names");

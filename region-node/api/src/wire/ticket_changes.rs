@@ -2,8 +2,10 @@
 //! that region is lost. The same message reports which of them it admitted meanwhile.
 
 use crate::body::{Checked, InvalidField};
+use crate::keys::ConcertHasher;
 use crate::limits;
 use crate::names::{ConcertName, IdentityHash, RegionName, TierName};
+use crate::order_link::OrderKey;
 use crate::units::{Currency, Timestamp};
 use crate::wire::ticket::{Ticket, TicketStatus};
 use crate::wire::transfer::TicketTransfer;
@@ -177,6 +179,14 @@ impl SoldTicket {
     /// Whether somebody else than its buyer has the ticket.
     pub fn is_given_away(&self) -> bool {
         self.owner_hash.is_some_and(|owner| owner != self.user_hash)
+    }
+
+    /// The key in `/tickets/{ticket}?key={key}`, the link for its new owner. Every region can
+    /// compute it, and the next transfer ends it. `None` if the ticket was never transferred.
+    pub fn owner_key(&self, hasher: &ConcertHasher<'_>) -> Option<OrderKey> {
+        // An identity has no spaces, so no buyer can have this text hashed.
+        let message = format!("owner link 1 {} {}", self.ticket_id, self.holder_hash?);
+        Some(OrderKey(hasher.identity(&self.concert, &message).0))
     }
 
     /// Whether a transfer has replaced the code with this holder.

@@ -59,6 +59,6 @@ impl BuyerMailer {
         let view = self.catalog.find(sold.concert.as_str()).await?;
         let (Some(view), Some(keys)) = (view, &self.keys) else { return Ok(None) };
         let ring = keys.load();
-        Ok(OrderKey::of_owner(&ConcertHasher::new(&ring, view.parts().concert.hash_key)?, sold))
+        Ok(sold.owner_key(&ConcertHasher::new(&ring, view.parts().concert.hash_key)?))
     }
 }
