@@ -37,8 +37,19 @@ pub(super) async fn door_list(at: &TestRegion) -> DoorTicketList {
     let path = "/v1/tickets/void?concert=demo";
     let answer = call(at.public(), &door, "GET", path, &Value::Null).await;
     assert_eq!(answer.status, 200, "{}", answer.text());
+    assert_eq!(answer.header("content-type"), Some("application/jose"));
     let keys = read_ticket_keys(&at.secrets().ticket_public_keys).unwrap();
     verify_json(&answer.text(), &keys[at.ring().unwrap().region().unwrap()]).unwrap()
+}
+
+/// A generated client asks for the list as plain text.
+async fn assert_list_as_text(at: &TestRegion) {
+    let door = raw_http::bearer(&read_secret(&at.own_secrets().door_token).unwrap());
+    let headers = [("authorization", door.as_str()), ("accept", "text/plain")];
+    let path = "/v1/tickets/void?concert=demo";
+    let answer = raw_http::ask(at.public(), "GET", path, &headers, b"").await;
+    assert_eq!(answer.header("content-type"), Some("text/plain"));
+    assert_eq!(answer.text().split('.').count(), 3, "no signed list: {}", answer.text());
 }
 
 /// Joins with the form of the concert's page. Returns the reservation id.
@@ -87,6 +98,7 @@ async fn every_region_answers_for_every_ticket() {
     assert_eq!((&again["valid"], &again["first_use"]), (&json!(true), &json!(false)), "{again}");
     let list = door_list(&west).await;
     assert_eq!((json!(list.used), list.unreachable), (json!([ticket["ticket"]]), vec![]));
+    assert_list_as_text(&west).await;
     let stranger = Buyer::new(&west).await.call("GET", &path, &Value::Null).await;
     assert_refused(&stranger, 403, "forbidden", "a ticket of somebody else");
     let missing = format!("/v1/tickets/{}", Uuid::new_v4());

@@ -7,17 +7,19 @@ use harness::TestRegion;
 use harness::local::python_program::PYTHON_WITH_OIDC_PROVIDER;
 use harness::mail_server::MailServer;
 use parking_lot::Mutex;
+use region_api::{OrderNumber, ReservationId};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::process::Command;
 use std::sync::Arc;
 use tests::buyer::Buyer;
 use tests::raw_http::RawAnswer;
+use tests::seats::{create_in_region, hall, seated_definition};
 use tests::wait_until;
 use tests::wallet_files::WalletFiles;
 use tokio::net::TcpListener;
 
-use super::fixtures::{definition, operate};
+use super::fixtures::{definition, operate, query_number, run_ops};
 use super::forwarding::east_and_west_with;
 use super::mails::{ADDRESS, give_address, mail_config};
 use super::refunds::refund;
@@ -305,19 +307,42 @@ async fn check_failures(wallets: &TestWallets, home: &TestRegion, holder: &Buyer
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn passes_have_the_names_of_their_tickets() {
-    let wallets = TestWallets::start().await;
-    let spec = harness::TestRegionSpec { extra_config: wallets.config(), ..Default::default() };
-    let terms = json!({ "named": true, "starts_at": "2047-06-13T03:00:00Z" });
-    let region = super::fixtures::region_with_spec(spec, 2, terms).await;
-    let buyer = Buyer::new(&region).await;
+async fn passes_have_the_present_names_and_seats_of_their_tickets() {
+    let (wallets, mails) = (TestWallets::start().await, MailServer::start().await.unwrap());
+    let extra_config = mail_config(&mails.url()) + &wallets.config();
+    let spec = harness::TestRegionSpec { extra_config, ..Default::default() };
+    let (region, mut play) = (TestRegion::start(spec).await.unwrap(), seated_definition());
+    (play["named"], play["transferable"]) = (json!(true), json!(true));
+    play["starts_at"] = json!("2047-06-13T03:00:00Z");
+    create_in_region(&region, "demo", &hall(), play).await;
+    let (buyer, friend) = (Buyer::new(&region).await, Buyer::new(&region).await);
     let id = buyer.hold(2).await;
     assert_eq!(give_names(&buyer, &id, &["Ann Lee", "王小明"]).await.status, 204);
     buyer.confirm(&region, &buyer.payment(&id).await).await;
     let sold = buyer.until(&id, &["sold"]).await;
+    let [given, kept] = [0, 1].map(|index| text(&sold["tickets"][index]));
 
-    let pass = wallets.add_to_apple(&buyer, text(&sold["tickets"][1])).await;
+    let pass = wallets.add_to_apple(&buyer, kept).await;
     assert_eq!(pass["eventTicket"]["auxiliaryFields"][0]["value"], "王小明");
-    let [_, object] = wallets.add_to_google(&buyer, text(&sold["tickets"][1])).await;
+    let [_, object] = wallets.add_to_google(&buyer, kept).await;
     assert_eq!(object["ticketHolderName"], "王小明");
+    assert_eq!(object["seatInfo"]["row"]["defaultValue"]["value"], "A");
+
+    let link = buyer.call("POST", &format!("/v1/tickets/{given}/transfer"), &Value::Null).await;
+    let body = json!({ "key": link.json()["key"], "email": ADDRESS, "name": "Kim Friend" });
+    friend.call("POST", &format!("/v1/tickets/{given}/accept"), &body).await;
+    let [_, received] = wallets.add_to_google(&friend, given).await;
+    assert_eq!(received["ticketHolderName"], "Kim Friend");
+    let due = "SELECT count(due_at) FROM google_pass";
+    wait_until("no pass is due", async || query_number(&region, due).await == 0).await;
+
+    let number = OrderNumber::of(&ReservationId::parse_unverified(&id).unwrap());
+    let reseat = format!("order reseat demo {number} --numbers 21 --ticket 2");
+    run_ops(&region, &Vec::from_iter(reseat.split(' '))).await;
+    let moved = wallets.wait_for_google(&object, "/seatInfo/row/defaultValue/value", "B").await;
+    assert_eq!([&moved["barcode"], &moved["state"]], [&object["barcode"], &object["state"]]);
+
+    run_ops(&region, &["people", "forget", "--yes", "--email", ADDRESS]).await;
+    let stored = || wallets.google.lock().resources[text(&received["id"])].to_string();
+    wait_until("Google has lost the name", async || !stored().contains("Kim Friend")).await;
 }
