@@ -137,7 +137,7 @@ fn refuse(key: ShopKey, problem: impl std::fmt::Display) -> anyhow::Error {
 }
 
 /// The report of any region. The settings can be changed without one.
-pub(crate) async fn fetch_node(cluster: &ClusterFile) -> Option<NodeShop> {
+async fn fetch_node(cluster: &ClusterFile) -> Option<NodeShop> {
     let regions = all_regions::get::<NodeShop>(cluster, "/v1/shop").await.ok()?;
     regions.answers.into_iter().next().map(|(_, shop)| shop)
 }

@@ -4,8 +4,10 @@ use super::catalogue_flags::CatalogueFlags;
 use super::dates::with_flags;
 use super::differences::differences;
 use super::typed_tiers::TypedTier;
+use crate::all_regions;
 use cluster::ClusterFile;
 use region_api::ConcertName;
+use region_api::shop::NodeShop;
 use region_api::wire::ConcertDefinition;
 use region_api::wire::setting::CONCERT_SETTINGS;
 
@@ -29,7 +31,8 @@ pub(super) async fn of_invoices(
 ) -> Option<String> {
     let changed = Vec::from_iter(concerts.iter().filter(|(new, old)| new.changes_invoices(*old)));
     changed.first()?;
-    let shop = crate::shop::fetch_node(cluster).await?;
+    let regions = all_regions::get::<NodeShop>(cluster, "/v1/shop").await.ok()?;
+    let (_, shop) = regions.answers.into_iter().next()?;
     let has_key = |key| !shop.value(key).is_empty();
     let warning = changed.iter().find_map(|(new, _)| new.invoice_warning(has_key))?;
     Some(format!("--{}: {}", warning.field.replace('_', "-"), warning.message))
