@@ -4,7 +4,11 @@
 //! Each page carries the ticked orders in its form, so the arbiter keeps nothing in between.
 //! Sending it again cancels only what is left.
 
-use std::{collections::BTreeMap, sync::Arc, time::Instant};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Instant,
+};
 
 use arbiter_common::body::PathSegments;
 use axum::{extract::State, response::Response};
@@ -12,7 +16,7 @@ use common::http::Refusal;
 use futures::future::join_all;
 use http::{StatusCode, Uri};
 use region_api::{
-    OrderNumber, RegionName,
+    Code, OrderNumber, RegionName,
     limits::PER_PERSON_MAX,
     review::{GroupBy, OrderGroup, PayerSearch, Review, ReviewPage, ReviewedOrder},
     wire::RefundOrderAnswer,
@@ -108,7 +112,7 @@ pub(crate) async fn submit_review(
     let boxes = form.names().filter_map(|name| Some((name.strip_prefix(BOX_PREFIX)?, name)));
     shown.ticked = boxes.map(|(order, name)| (order.into(), form.text(name).into())).collect();
     let total = form.text("total").parse().unwrap_or(0).max(shown.ticked.len());
-    shown.drop_cancelled();
+    shown.drop_cancelled(&relay);
 
     if form.text("do") == "refund" {
         shown.step = ReviewStep::Cancelling(total);
@@ -164,7 +168,14 @@ impl OrderReviewPage {
     }
 
     /// Unticks the orders that have no tickets any more. Those of a missing region may have some.
-    fn drop_cancelled(&mut self) {
+    fn drop_cancelled(&mut self, relay: &Relay) {
+        let numbers = self.ticked.keys().filter_map(|it| it.parse::<OrderNumber>().ok());
+        let regions = BTreeSet::from_iter(numbers.map(|number| number.region));
+        for region in regions.into_iter().filter(|it| !relay.regions().contains(it)) {
+            let refusal = Refusal::new(Code::Conflict, format!("{region} was written off"));
+            self.missing.push(MissingRegion { region, refusal });
+        }
+
         let mut ticked = std::mem::take(&mut self.ticked);
         ticked.retain(|number, _| {
             self.review.orders.contains_key(number)
