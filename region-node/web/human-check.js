@@ -32,7 +32,8 @@ const loadScript = (address, name) => new Promise((resolve, reject) => {
  */
 export async function passCheck(place, concert, onError) {
   const { human_check_widget: widget } = await (await fetch(`/v1/concerts/${concert}`)).json();
-  loading ??= loadScript(widget.script_url, widget.provider === 'hcaptcha' ? 'hcaptcha' : 'turnstile');
+  const name = widget.provider === 'hcaptcha' ? 'hcaptcha' : 'turnstile';
+  loading = loading ?? loadScript(widget.script_url, name);
   const api = await loading;
   const language = document.documentElement.lang.replace('zh-Hans', 'zh-CN');
   return new Promise((resolve) => {

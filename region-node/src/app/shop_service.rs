@@ -108,6 +108,7 @@ impl AppState {
             file: self.shop.file.to_settings().described(),
             document: self.shop.applied.borrow().settings.described(),
             languages: PageLanguage::all().iter().map(language).collect(),
+            checks_humans: self.human_check.is_some(),
         }
     }
 

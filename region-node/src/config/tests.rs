@@ -53,6 +53,20 @@ fn missing_keys_have_defaults() {
 }
 
 #[test]
+fn a_real_check_for_humans_needs_both_keys_and_plain_host_names() {
+    for (keys, wrong) in [
+        ("provider = 'sandbox'", None),
+        ("provider = 'hcaptcha'\nsite_key = 'k'\nsecret_file = 's'", None),
+        ("provider = 'turnstile'\nsecret_file = 's'", Some("human_check.site_key")),
+        ("provider = 'turnstile'\nsite_key = 'k'", Some("human_check.secret_file")),
+        ("provider = 'sandbox'\nhostnames = ['https://a.example']", Some("human_check.hostnames")),
+    ] {
+        let error = Config::from_toml(&format!("{GOOD}[human_check]\n{keys}"), "node.toml").err();
+        assert_eq!(error.as_ref().map(|error| error.key.as_str()), wrong, "{keys}");
+    }
+}
+
+#[test]
 fn the_example_of_the_package_is_valid() {
     let example = include_str!("../../../packages/region-node.example.toml");
     let config = Config::from_toml(example, "config.toml").unwrap();

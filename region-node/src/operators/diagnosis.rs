@@ -37,7 +37,7 @@ use crate::server_certificates::TlsServer;
 /// `GET /v1/diagnosis`
 pub(crate) async fn get_diagnosis(State(app): State<Arc<AppState>>) -> Response {
     let (received_at, begun) = (Timestamp::from_ms(clock::now_ms()), Instant::now());
-    let (postgres, arbiters, peers, certificates, mail, provider, sign_in, sender, human_check) = tokio::join!(
+    let probed = tokio::join!(
         probe(try_postgres(&app)),
         try_arbiters(&app),
         try_peers(&app),
@@ -48,6 +48,8 @@ pub(crate) async fn get_diagnosis(State(app): State<Arc<AppState>>) -> Response 
         try_sender(&app),
         try_human_check(&app),
     );
+    let (postgres, arbiters, peers, certificates, mail, provider, sign_in, sender, human_check) =
+        probed;
     let diagnosis = NodeDiagnosis {
         region: app.config.region.clone(),
         base_url: app.public_url.clone(),

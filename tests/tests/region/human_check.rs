@@ -183,3 +183,15 @@ async fn alarms_advise_the_check_against_unpaid_holds_and_its_end_while_the_prov
     set_check(&region, false).await;
     Buyer::new(&region).await.hold(1).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_shop_without_keys_warns_of_the_check_and_lets_nobody_pass() {
+    let region = TestRegion::start(TestRegionSpec::default()).await.unwrap();
+    let create = ["concert", "create", "demo", "--tier", "A=10@50.00EUR", "--human-check"];
+    let said = String::from_utf8(try_ops(&region, &create).await.stderr).unwrap();
+    assert!(said.contains("until the nodes have [human_check]"), "{said}");
+
+    assert_gets_no_place(&Buyer::new(&region).await, "no keys").await;
+    let refused = send_token(&region, &new_token(&region).await).await;
+    assert_refused(&refused, 400, "invalid_request", "no keys");
+}

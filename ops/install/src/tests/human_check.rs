@@ -18,6 +18,4 @@ fn every_node_gets_the_keys_and_all_names_of_the_shop() {
         assert_eq!(seller.files("sites")[&file].trim(), "the-secret-of-the-check");
     }
     assert!(seller.refusal(text.replace("'bots'", "'none'")).contains("cannot read"));
-    let refusal = seller.refusal(text.replace("site_key = 'k'", ""));
-    assert!(refusal.contains("`human_check.site_key`: is needed"), "{refusal}");
 }

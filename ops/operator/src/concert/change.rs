@@ -274,6 +274,7 @@ pub async fn run(
     let to = args.apply(before.clone(), is_sale_over, map.as_ref())?;
     doubts.extend(warnings::of_values(&to, Some(&before)));
     doubts.extend(warnings::of_invoices(cluster, &[(&to, Some(&before))]).await);
+    doubts.extend(warnings::of_human_check(cluster, &[(&to, Some(&before))]).await);
     confirmation.ask_or_warn(&doubts)?;
 
     let change = ChangeConcertRequest { from: order.definition, to };

@@ -323,6 +323,7 @@ async fn create_concert(
     let definition = definition_of(create, stored.as_ref(), map.as_ref())?;
     let mut doubts = create.warnings(&definition, stored.as_ref());
     doubts.extend(warnings::of_invoices(cluster, &[(&definition, stored.as_ref())]).await);
+    doubts.extend(warnings::of_human_check(cluster, &[(&definition, stored.as_ref())]).await);
     create.confirmation.ask_or_warn(&doubts)?;
     let concert = save_concert(cluster, region.as_ref(), name, &definition).await?;
     if let Some(map) = &map {

@@ -98,6 +98,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
     if summary.created > 0 || !summary.changed.is_empty() {
         let pairs = Vec::from_iter(concerts.iter().map(|it| (it, before(it))));
         doubts.extend(super::warnings::of_invoices(cluster, &pairs).await);
+        doubts.extend(super::warnings::of_human_check(cluster, &pairs).await);
     }
     let warning = (!doubts.is_empty()).then(|| format!("likely mistakes:{}", list(&doubts)));
     args.confirmation.unless(args.dry_run).ask_or_warn(warning.as_slice())?;

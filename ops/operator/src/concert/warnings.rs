@@ -38,6 +38,17 @@ pub(super) async fn of_invoices(
     Some(format!("--{}: {}", warning.field.replace('_', "-"), warning.message))
 }
 
+/// Set if a concert gets the check for humans, and a region says that it could not verify it.
+pub(super) async fn of_human_check(
+    cluster: &ClusterFile,
+    concerts: &[(&ConcertDefinition, Option<&ConcertDefinition>)],
+) -> Option<String> {
+    concerts.iter().find(|(new, old)| new.human_check && old.is_none_or(|it| !it.human_check))?;
+    let warning = "--human-check: keeps all new buyers out until the nodes have [human_check]";
+    let regions = all_regions::get::<NodeShop>(cluster, "/v1/shop").await.ok()?;
+    regions.answers.into_iter().any(|(_, shop)| !shop.checks_humans).then(|| warning.to_owned())
+}
+
 /// The settings that a repeated `create` takes back to their defaults.
 pub(super) fn of_resets(
     name: &ConcertName,

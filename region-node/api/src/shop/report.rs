@@ -17,6 +17,9 @@ pub struct NodeShop {
     pub document: ShopSettings,
     /// The languages in which the node has texts.
     pub languages: Vec<ShopLanguage>,
+    /// Whether the node has `[human_check]`.
+    #[serde(default)]
+    pub checks_humans: bool,
 }
 
 /// A language that the shop can offer.

@@ -62,6 +62,19 @@ pub(super) fn invoice_warning(
     new.invoice_warning(|key| context.shop_has(key) == Some(true)).map(after_label)
 }
 
+/// Set if the check for bots is being turned on, and a node could not verify it.
+pub(super) fn check_warning(
+    context: &ConsoleContext,
+    form: &ConcertForm,
+    new: &ConcertDefinition,
+) -> Option<String> {
+    let is_added = new.human_check && !(form.is_edit() && form.base.human_check);
+    let vitals = context.arbiter.vitals();
+    let lacks_keys = vitals.values().flat_map(|region| &region.0).any(|node| !node.checks_humans);
+    let message = "keeps all new buyers out until your engineer has entered the provider's keys";
+    (is_added && lacks_keys).then(|| after_label(InvalidField::new("human_check", message)))
+}
+
 fn after_label(InvalidField { field, message }: InvalidField) -> String {
     let label = form_settings().find(|it| it.name == field).map(|it| it.label);
     let label = label.or(match field.as_str() {

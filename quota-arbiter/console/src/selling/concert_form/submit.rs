@@ -21,7 +21,9 @@ use quota_protocol::ConcertId;
 use region_api::{Code, Timestamp, wire::ConcertDefinition};
 
 use super::{
-    confirmation::{SaveQuestion, digest_of, invoice_warning, mailed_change, warnings},
+    confirmation::{
+        SaveQuestion, check_warning, digest_of, invoice_warning, mailed_change, warnings,
+    },
     form::{ConcertForm, FormFacts, FormPurpose, with_whole_hall},
     hall::SeatChoice,
     layout::ConcertFormPage,
@@ -235,6 +237,7 @@ async fn ask_first(
     }
     let mut warnings = warnings(form, typed, saver.now);
     warnings.extend(invoice_warning(saver.context, form, typed));
+    warnings.extend(check_warning(saver.context, form, typed));
     if mails.is_none() && warnings.is_empty() {
         return None;
     }
