@@ -4,6 +4,7 @@
 pub mod provider_event;
 pub mod provider_watch;
 pub mod stripe;
+pub(crate) mod turns;
 
 use documents::texts::PageLanguage;
 use provider_event::{PaymentMetadata, ProviderEventKind};

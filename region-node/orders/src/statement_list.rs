@@ -65,7 +65,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("payments::box_office", crate::payments::sql::box_office::STATEMENTS),
     ("payments::day_cancellation", crate::payments::refunds::sql::day_cancellation::STATEMENTS),
     ("payments::cancellation", crate::payments::refunds::sql::cancellation::STATEMENTS),
-    ("payments::card_turns", crate::payments::cards::turns::STATEMENTS),
+    ("payments::card_turns", crate::provider::turns::STATEMENTS),
     ("payments::charges", crate::payments::cards::sql::charges::STATEMENTS),
     ("payments::checkout", crate::payments::sql::checkout::STATEMENTS),
     ("payments::copy_refund", crate::payments::refunds::sql::copy_refund::STATEMENTS),

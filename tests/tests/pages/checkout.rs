@@ -129,4 +129,12 @@ async fn an_order_gets_an_address_and_keeps_the_terms_that_its_buyer_saw() {
     let hash = String::from_iter(Sha256::digest(conditions).iter().map(|it| format!("{it:02x}")));
     let expected = json!(format!("SHA-256 {hash}, language en"));
     assert_eq!(Vec::from_iter(accepted.map(|step| &step["text"])), [&expected]);
+
+    // With two bought and two held, the limit of four is reached, but the hold can be replaced.
+    let second = buyer.post(JOIN, &[("n.front.full", "2")]).await.location;
+    wait_for(&mut buyer, &second, "2 tickets are yours").await;
+    let over = async || buyer.post(JOIN, &[("n.front.full", "3")]).await.status == 422;
+    wait_until("the node knows of the purchase", over).await;
+    assert_eq!(buyer.post(JOIN, &[("n.front.full", "2")]).await.location, second);
+    buyer.post(JOIN, &[("n.front.full", "1")]).await.assert_shows(200, TAKE);
 }

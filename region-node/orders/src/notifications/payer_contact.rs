@@ -11,8 +11,8 @@ use uuid::Uuid;
 use super::sql::contact::{self, GivenContact};
 use super::sql::delivery::{ClaimedNotification, DeliveryResult};
 use crate::limits::CARD_TURN_WAIT_MAX;
-use crate::payments::cards::turns::{PlannedCalls, wait_for_turn};
 use crate::provider::stripe::StripeClient;
+use crate::provider::turns::{PlannedCalls, wait_for_turn};
 use crate::provider::{PayerContact, ProviderError};
 
 statements! {

@@ -8,13 +8,13 @@
 //! The amount comes from the hold, never from the client. Free tickets are sold at once, without
 //! the provider.
 
-use super::cards::turns::{PlannedCalls, wait_for_turn};
 use super::context::PaymentContext;
 use super::service::{OPENING_MAX, PaymentService, PaymentsConfig};
 use super::sql::{
     self, AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, settle,
 };
 use crate::limits::{CARD_TURN_WAIT_MAX, OPENING_RETRY_MAX, OPENING_STALLED_AFTER};
+use crate::provider::turns::{PlannedCalls, wait_for_turn};
 use crate::provider::{NewPayment, NewPaymentPage, ProviderError, ProviderPayment, ReturnUrls};
 use common::http::Refusal;
 use deadpool_postgres::{PoolError, TimeoutType};

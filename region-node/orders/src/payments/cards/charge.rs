@@ -5,13 +5,13 @@
 
 use super::saving::CardError;
 use super::sql::charges::{self, ChargeFailure, ChargePayment, DueCharge};
-use super::turns::{PlannedCalls, wait_for_turn};
 use crate::limits::CHARGE_CANCEL_WAIT_MAX;
 use crate::payments::apply_report::SettleError;
 use crate::payments::expiry::cancel_at_provider;
 use crate::payments::service::PaymentService;
 use crate::payments::sql::PayableReservation;
 use crate::payments::start::PaymentStartError;
+use crate::provider::turns::{PlannedCalls, wait_for_turn};
 use crate::provider::{ProviderError, ProviderPayment, ProviderStatus};
 use store::db::DbError;
 

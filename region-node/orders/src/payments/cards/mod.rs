@@ -3,7 +3,6 @@
 //! - `saving`: the consent, the provider's page, and the card that was entered there.
 //! - `charge`: pays a winner's hold with the card.
 //! - `jobs`: claims the charges, the pages to read and the customers to delete.
-//! - `turns`: keeps these calls within the provider's limit.
 //!
 //! Invariants: a card does not change after the entry has closed. Only a winner is charged, at most
 //! once and at most with the amount of the consent. The winner cannot pay until the charge has
@@ -13,7 +12,6 @@ mod charge;
 pub(super) mod jobs;
 mod saving;
 pub(crate) mod sql;
-pub(crate) mod turns;
 
 pub use saving::{CardError, CardPageRequest};
 #[doc(hidden)]

@@ -4,10 +4,10 @@
 //! pages are also read without a webhook, more often towards the close.
 
 use super::sql::saved_cards::{self, CardKey, ConsentedCard, OpenCardPage};
-use super::turns::{PlannedCalls, wait_for_turn};
 use crate::limits::{CARD_PAGE_OPEN_S, CARD_TURN_WAIT_MAX};
 use crate::payments::service::PaymentService;
 use crate::payments::webhook::WebhookError;
+use crate::provider::turns::{PlannedCalls, wait_for_turn};
 use crate::provider::{CardPageStatus, CompletedCardPage, NewCardPage, ProviderError, ReturnUrls};
 use common::http::Refusal;
 use region_api::payment_provider::{INSTALLATION_KEY, is_other_installation};

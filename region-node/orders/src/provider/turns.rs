@@ -1,4 +1,4 @@
-//! Gives each call about a saved card its own time within the region's limit of follow-ups.
+//! Gives each call about a saved card or a payer its own time within the limit of follow-ups.
 //!
 //! All nodes reserve these times in one database row, and wait before the call. So the calls of
 //! buyers and of several nodes never add up to a burst.
