@@ -113,6 +113,16 @@ pub(crate) async fn set(
     execute(tx, SET_NAME.sql, &values).await.map(drop)
 }
 
+/// Removes the name from a ticket. Returns whether it had one.
+pub(crate) async fn clear(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    entry: i64,
+    number: i32,
+) -> Result<bool, DbError> {
+    Ok(execute(tx, CLEAR_NAME.sql, &[&concert_id, &entry, &number]).await? > 0)
+}
+
 /// Removes the names from the tickets that were transferred to a person, and counts them.
 pub(crate) async fn forget_received(
     tx: &Transaction<'_>,
@@ -122,7 +132,7 @@ pub(crate) async fn forget_received(
     let mut cleared = 0;
     for row in query(tx, RECEIVED_TICKETS.sql, &[&users, &email]).await? {
         let ReceivedTicket { concert_id, entry, number } = ReceivedTicket::read(&row);
-        cleared += execute(tx, CLEAR_NAME.sql, &[&concert_id, &entry, &number]).await?;
+        cleared += u64::from(clear(tx, concert_id, entry, number).await?);
     }
     Ok(cleared)
 }

@@ -65,7 +65,8 @@ async fn names_that_are_typed_in_the_queue_reach_the_tickets_and_the_door() {
 /// The button for the address also stores the names beside it.
 async fn enter_a_draw(shop: &TestShop, phone: &mut WebPhone) {
     let draw = json!({ "entry_opens_at": in_ms(0), "save_card": true });
-    let terms = json!({ "named": true, "sale_opens_at": in_ms(3_600_000), "draw": draw });
+    let terms = json!({ "named": true, "sale_opens_at": in_ms(3_600_000), "draw": draw,
+        "starts_at": "2048-06-12T18:00:00Z" });
     shop.announce("ballot", "Ninety Lanterns", terms).await;
     phone.open(&shop.address("/concerts/ballot")).await;
     join(phone, "").await;

@@ -197,7 +197,7 @@ async fn an_order_with_only_names_gets_the_address_of_its_payer(
     let id = &reservation(&buyer.ask_for("demo", "B", Uuid::new_v4(), 1).await);
     buyer.until(id, &["held"]).await;
     assert_eq!(give_names(buyer, id, &["Pia Payer"]).await.status, 204);
-    let back = json!({ "return_url": format!("{}/healthz", region.sandbox_url) });
+    let back = json!({ "checkout": true, "return_url": format!("{}/healthz", region.sandbox_url) });
     let payment = buyer.call("POST", &format!("/v1/reservations/{id}/payment"), &back).await.json();
     let page = region.http().post(payment["checkout_url"].as_str().unwrap());
     let form = [("payment_method", "pm_card_visa"), ("email", "pia@example.org")];

@@ -12,6 +12,7 @@ use crate::payments::refunds::sql::ticket_refunds::{OrdersToRefund, RefundCause,
 use crate::payments::sql::checkout::REPLACE_SESSION_IDS;
 use crate::payments::sql::sell::{HoldToSell, SUCCEEDED, sell};
 use crate::payments::sql::settle::{LOCK_RESERVATION, STORE_PAYMENT};
+use crate::ticket_names;
 use crate::tickets::order_links;
 use arbiter_api::continuation::RestoredTickets;
 use region_api::wire::{ConcertDefinition, PartRefund, SoldTicket};
@@ -258,8 +259,12 @@ async fn apply_changes(
     let mut refunds: BTreeMap<Uuid, Vec<Uuid>> = BTreeMap::new();
     for copy @ SoldTicket { ticket_id, owner_hash, .. } in order {
         let count = copy.transfers.unwrap_or(0).cast_signed();
-        if let Some(holder) = copy.holder_hash {
-            execute(tx, RESTORE_TRANSFER.sql, &[ticket_id, owner_hash, &holder, &count]).await?;
+        if let Some(holder) = copy.holder_hash
+            && execute(tx, RESTORE_TRANSFER.sql, &[ticket_id, owner_hash, &holder, &count]).await?
+                > 0
+        {
+            // The new code may have come with another name. The former one would refuse its owner.
+            ticket_names::clear(tx, concert_id, entry, copy.number.into()).await?;
         }
         if let Some(used_at) = copy.used_at {
             execute(tx, RESTORE_USE.sql, &[ticket_id, &used_at.to_datetime(), &count]).await?;

@@ -118,6 +118,33 @@ async fn a_copied_order_replaces_a_hold_but_no_sale_and_is_booked_once() {
 }
 
 #[tokio::test]
+async fn a_ticket_loses_its_name_if_a_copy_has_a_newer_code() {
+    let (_database, db, concert) = halted_sale(ADD_SEATS).await;
+    let sold = copy(31, 1);
+    let transferred = |transfers| SoldTicket {
+        owner_hash: Some(Uuid::nil()),
+        holder_hash: Some(Uuid::now_v7()),
+        transfers: Some(transfers),
+        ..sold.clone()
+    };
+    let is_signed = |_: &SoldTicket| true;
+    let restore = async |copy: SoldTicket| {
+        restore_tickets(&db, concert, &[copy], "sandbox", &is_signed).await.unwrap();
+    };
+    restore(transferred(1)).await;
+    let name = "INSERT INTO contact VALUES (1, $1, $2, '', '', '', '') ON CONFLICT DO NOTHING";
+    db.execute(name, &[&sold.entry, &sold.user_hash]).await.unwrap();
+    db.execute("UPDATE contact SET names = '{Ann}'", &[]).await.unwrap();
+
+    for (transfers, expected) in [(1, Some("Ann")), (2, None)] {
+        restore(transferred(transfers)).await;
+        let row =
+            db.query_one("SELECT names[1] FROM contact WHERE entry = $1", &[&sold.entry]).await;
+        assert_eq!(row.unwrap().get::<_, Option<&str>>(0), expected);
+    }
+}
+
+#[tokio::test]
 async fn another_seat_in_a_copy_replaces_a_hold_but_no_sale_and_no_older_copy_takes_it_back() {
     let (_database, db, concert) = halted_sale(ADD_SEATS).await;
     let moved = |ticket: &SoldTicket, seat| {
