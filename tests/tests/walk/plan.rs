@@ -24,9 +24,9 @@ pub(crate) enum Phase {
 const STEPS_PER_PHASE: [(Phase, RangeInclusive<usize>); 5] = [
     (Phase::Entry, 1..=5),
     (Phase::Sealed, 1..=2),
-    (Phase::Sale, 8..=16),
-    (Phase::Partition, 2..=7),
-    (Phase::Evening, 2..=4),
+    (Phase::Sale, 10..=18),
+    (Phase::Partition, 3..=8),
+    (Phase::Evening, 3..=5),
 ];
 
 /// A step has its own random numbers, so it stays the same when others are removed.

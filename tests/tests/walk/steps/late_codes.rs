@@ -99,7 +99,9 @@ async fn open_link(walk: &Walk, ticket: &Ticket, region: usize) -> Checked {
     let part = if ticket.given_to.is_some() { "/tickets/" } else { "/r/" };
     let page = eventually(async || {
         let mut links = walk.clients.mail.linked_paths(address, part).into_iter();
-        let link = links.rfind(|link| link.contains("key=") && !link.contains("key=hold"));
+        // Only the selling region has the receipt.
+        let is_other = |link: &str| link.contains("key=hold") || link.contains("/receipt");
+        let link = links.rfind(|link| link.contains("key=") && !is_other(link));
         let link = link.ok_or_else(|| Rule::MAIL.broken(format_args!("{address} has no link")))?;
         let page = walk.clients.visitor(region).send("GET", &link, Value::Null).await?;
         Rule::LINK.require(page.status == 200, &page)?;

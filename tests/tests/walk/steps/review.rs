@@ -1,6 +1,6 @@
 //! A tout pays several orders with one card, and the seller reviews the orders.
 
-use super::buying::{pay_by_card, random_wish};
+use super::buying::{leave_order, pay_by_card, random_wish};
 use super::tickets::put_on_sale;
 use super::waiting_list::OpenList;
 use crate::breach::{Checked, Rule, eventually};
@@ -13,13 +13,15 @@ use serde_json::Value;
 /// The cards that persons share. The first is the tout's.
 pub(super) const SHARED_CARDS: [&str; 2] = ["4000000000000011", "4000000000000029"];
 
+/// Asks for free tickets, and pays any hold.
 pub(super) async fn buy_as_tout(walk: &mut Walk) -> Checked {
     for _ in 0..4 {
         let wish = random_wish(walk).map(|wish| Wish { any_quantity: true, ..wish });
-        let Some(wish) = wish.filter(|it| walk.nights[it.night].can_serve(it)) else { continue };
-        let at = walk.join(vec![vec![wish]]).await?[0];
-        walk.wait_for_owed().await?;
-        if walk.orders[at].state == OrderState::Held {
+        if let Some(wish) = wish.filter(|it| walk.nights[it.night].can_serve(it)) {
+            walk.join(vec![vec![wish]]).await?;
+            walk.wait_for_owed().await?;
+        }
+        if let Some(at) = walk.orders_where(|it| it.state == OrderState::Held).pop() {
             pay_by_card(walk, at, Some(SHARED_CARDS[0])).await?;
         }
     }
@@ -38,6 +40,10 @@ pub(super) async fn review_for_list(walk: &mut Walk) -> Checked {
     // The model knows which seat an offer has only if no other is free.
     let is_standing = |it: &Order| !walk.nights[night].tiers[pools(it.tier).start].has_seats;
     let freed = selected.iter().copied().filter(|at| is_standing(&walk.orders[*at])).collect();
+    // Buyers in a queue would come before the list.
+    for at in walk.orders_where(|it| it.is_queued() && it.wish.night == night) {
+        leave_order(walk, at).await?;
+    }
     let Some(mut list) = OpenList::open_for(walk, freed).await? else { return Ok(()) };
     list.enter_for_one(walk, CODE, None).await?;
 
