@@ -1,4 +1,7 @@
 //! Finds the blocks of a hall without coordinates, from the numbers of its seats.
+//!
+//! A row's numbers rise by 2 if they are all odd or all even, and that is usual in its section.
+//! `12a` is between 12 and 13.
 
 use super::doubts::{RowDoubt, RowDoubts};
 use super::hall::{FoundBlock, ListedRow, ListedSeat};

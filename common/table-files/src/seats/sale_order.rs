@@ -1,6 +1,11 @@
 //! Turns the rows of a file into the plan of a map, with the best block first, and each block
 //! beginning at its better end.
 //!
+//! A block has the rank of its best seat. Its better end has the lower rank, and else is nearer to
+//! the stage or has the lowest number. A block of eight or more seats is filled from its middle,
+//! unless an end is better. The last tenth of these blocks in each category is filled from the
+//! better end, so that large parties find seats late in a sale.
+//!
 //! The same hall must always give the same plan, because its hash is the map's id.
 
 use super::doubts::{RowDoubt, RowDoubts, short_list};

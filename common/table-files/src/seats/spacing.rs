@@ -1,4 +1,7 @@
 //! Finds the blocks of a hall with coordinates, whatever the names and the order of its seats are.
+//!
+//! The usual distance of neighbours is the median of the section, or of the hall if the section is
+//! small. Where seats are not in one line, as in a box, their numbers decide.
 
 use super::doubts::{RowDoubt, RowDoubts};
 use super::hall::{FoundBlock, ListedRow, ListedSeat, is_within, lower_median};
