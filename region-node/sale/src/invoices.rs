@@ -3,6 +3,10 @@
 //! The result depends only on the order's present state and its issued documents, so it can be
 //! computed again at any time. Invariant: with the result, the documents add up to the money that
 //! the seller keeps.
+//!
+//! Rare cases: free tickets of a paid order get no credit note, and their lines of 0 stay on the
+//! invoice. A lost dispute is credited at most up to the rest of the invoice. Credited money that
+//! stays with the seller, as when a lost partial dispute is won later, gets a further invoice.
 
 use crate::tax::spread_tax;
 

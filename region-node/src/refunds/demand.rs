@@ -1,6 +1,12 @@
 //! Whether there is demand for the tickets that a buyer wants to return: their tier is sold out in
 //! all regions, or somebody in this region waits for them. With a waiting list, only a waiting
 //! buyer of any region counts whom the return would serve.
+//!
+//! One entry of the queue or the waitlist that accepts the tier allows a return of any size. A tier
+//! is sold out if no region has a ticket that is free or on hold; tickets of channels do not count.
+//! If only single seats are left, it is sold out for a return that frees a pair. A region without
+//! contact to the arbiters counts only waiting buyers. A returned ticket ends the sold-out state,
+//! but simultaneous returns may all be accepted.
 
 use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;

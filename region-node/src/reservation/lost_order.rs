@@ -2,6 +2,10 @@
 //!
 //! The link's key depends on the buyer's address, which was lost too. So any key opens this page,
 //! and it shows nothing about the order: no name, no tickets and no amount.
+//!
+//! It answers `410`: the tickets are not valid, and the refund is on its way, has been sent or has
+//! failed. Without a known payment, it says what happens to money paid online or at the box office.
+//! While a restored database is halted, the link asks the buyer to come back later.
 
 use axum::response::Response;
 use bytes::Bytes;

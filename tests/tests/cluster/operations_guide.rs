@@ -17,7 +17,6 @@ pub(crate) const GUIDE: &str = concat!(
     include_str!("../../../docs/operations/backups.md"),
     include_str!("../../../docs/operations/keys.md"),
     include_str!("../../../docs/operations/certificates.md"),
-    include_str!("../../../docs/operations/settlement.md"),
     include_str!("../../../docs/operations/drills.md"),
 );
 /// The section that `wal_archive` runs.

@@ -125,8 +125,9 @@ struct AmountQuery {
 
 /// Changes a payment from outside: `succeed` (an intent or a checkout session, in any state),
 /// `fail` (in processing), `refund` (as from the provider's dashboard), and the steps of a dispute:
-/// `inquiry`, `inquiry-closed`, `dispute`, `dispute-won`, `dispute-lost`. `refund-succeeded` and
-/// `refund-failed` end a refund. `?amount=` makes a new refund or dispute partial.
+/// `inquiry`, `inquiry-closed`, `dispute`, `dispute-won`, `dispute-lost`. `refund-succeeded` ends
+/// the oldest pending refund, and `refund-failed` the newest refund. `?amount=` makes a new refund
+/// or dispute partial. A new dispute fails pending refunds; a decision ends the oldest open one.
 async fn change_payment(
     State(sandbox): State<Arc<SandboxState>>,
     Path((payment, what)): Path<(String, String)>,

@@ -120,7 +120,8 @@ impl ConcertDefinition {
         times.collect::<Option<Vec<_>>>()?.into_iter().max()
     }
 
-    /// The pools without the hidden tiers that only limit the number of passes.
+    /// The pools without the hidden tiers that only limit the number of passes: those without
+    /// a window. If none of the pools has a window, a hidden tier with a price is a day.
     fn days_of(&self, pools: &[TierNo]) -> Vec<&TierDefinition> {
         let all = || self.pool_tiers(pools).filter(|tier| !tier.is_code_limit());
         let has_windows = all().any(|tier| tier.window().is_some());

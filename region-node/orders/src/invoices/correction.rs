@@ -2,7 +2,10 @@
 //!
 //! Invariants: both documents have the same amounts, so no money moves. A correction that would
 //! change nothing issues nothing, so it can be repeated. It needs only the order's documents, so it
-//! also works after the archiving.
+//! also works after the archiving, but then sends no mail.
+//!
+//! An invoice that is still due, just after the sale, gets the changes without a credit note. An
+//! order that was sold without a rate gets its first invoice, with the given rate or the concert's.
 
 use super::due_order;
 use super::numbering::{NUMBERING_LOCK, issue_missing, store_mails, take_numbers};

@@ -2,6 +2,10 @@
 //!
 //! An order has one key: its folded codes, sorted and joined by `+`. So the rows of the revenue
 //! still add up to its total.
+//!
+//! A node stores the codes of 2,000 joins a second and keeps 100,000 waiting. It drops those of
+//! further joins, and loses the waiting ones when it stops. These orders count as without a code,
+//! like those of earlier releases or of a lost database. No price depends on this.
 
 use crate::limits::{
     CODE_PAUSE, CODES_PER_ORDER_MAX, DISCOUNT_BATCH_MAX, DISCOUNT_WAIT, DISCOUNTS_WAITING_MAX,

@@ -4,6 +4,9 @@
 //!
 //! Invariant: until a concert is archived, its rows in `revenue` are the sum of its summaries,
 //! because one transaction changes both. No row that a sale or a refund needs is locked.
+//!
+//! A concert that an earlier release has archived has no figures, or counts all orders as `online`.
+//! A write-off after the archiving removes that region's part.
 
 pub(crate) mod codes;
 pub(crate) mod report;
