@@ -6,11 +6,12 @@
 
 use super::limits::{HUMAN_CHECK_TOKEN_MS, HUMAN_CHECK_TOKENS_MAX};
 use super::state::SandboxState;
+use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::{get, post};
-use axum::{Json, Router};
+use axum::{Extension, Json, Router};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use serde::Deserialize;
@@ -55,26 +56,24 @@ struct HumanCheckForm {
 }
 
 /// The hosts of the unused tokens, by their time and number.
-type UnusedTokens = Mutex<BTreeMap<(u64, u64), String>>;
+type UnusedTokens = Arc<Mutex<BTreeMap<(u64, u64), String>>>;
 
 /// Routes of the check.
-pub(super) fn router(sandbox: Arc<SandboxState>) -> Router<Arc<SandboxState>> {
-    let tokens = Arc::new(UnusedTokens::default());
-    let issued = tokens.clone();
-    let script = || async { ([(CONTENT_TYPE, "text/javascript")], SCRIPT) };
-    let siteverify = move |body: Bytes| async move {
-        if sandbox.faults().human_check_silent {
-            // Longer than nodes wait.
-            tokio::time::sleep(Duration::from_secs(4)).await;
-            return StatusCode::GATEWAY_TIMEOUT.into_response();
-        }
-        verify(&sandbox, &tokens, &read_form(&body))
-    };
+pub(super) fn router() -> Router<Arc<SandboxState>> {
     Router::new()
         .route("/human-check/api.js", get(script))
-        .route("/human-check/widget", get(|| async { Html(WIDGET) }))
-        .route("/human-check/token", post(move |body: Bytes| async move { issue(&issued, &body) }))
-        .route("/human-check/siteverify", post(siteverify))
+        .route("/human-check/widget", get(widget))
+        .route("/human-check/token", post(issue))
+        .route("/human-check/siteverify", post(verify))
+        .layer(Extension(UnusedTokens::default()))
+}
+
+async fn script() -> Response {
+    ([(CONTENT_TYPE, "text/javascript")], SCRIPT).into_response()
+}
+
+async fn widget() -> Html<&'static str> {
+    Html(WIDGET)
 }
 
 fn read_form(body: &[u8]) -> HumanCheckForm {
@@ -85,8 +84,8 @@ fn clock_ms() -> u64 {
     SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64
 }
 
-fn issue(tokens: &UnusedTokens, body: &[u8]) -> Response {
-    let HumanCheckForm { hostname, age_s, .. } = read_form(body);
+async fn issue(Extension(tokens): Extension<UnusedTokens>, body: Bytes) -> Response {
+    let HumanCheckForm { hostname, age_s, .. } = read_form(&body);
     if !(1..=253).contains(&hostname.len()) {
         return (StatusCode::BAD_REQUEST, "send the form field hostname\n").into_response();
     }
@@ -99,7 +98,18 @@ fn issue(tokens: &UnusedTokens, body: &[u8]) -> Response {
     format!("{at_ms}.{number}").into_response()
 }
 
-fn verify(sandbox: &SandboxState, tokens: &UnusedTokens, form: &HumanCheckForm) -> Response {
+async fn verify(
+    State(sandbox): State<Arc<SandboxState>>,
+    Extension(tokens): Extension<UnusedTokens>,
+    body: Bytes,
+) -> Response {
+    if sandbox.faults().human_check_silent {
+        // Longer than nodes wait.
+        tokio::time::sleep(Duration::from_secs(4)).await;
+        return StatusCode::GATEWAY_TIMEOUT.into_response();
+    }
+
+    let form = read_form(&body);
     let refuse = |status: StatusCode, code: &str| {
         (status, Json(json!({ "success": false, "error-codes": [code] }))).into_response()
     };

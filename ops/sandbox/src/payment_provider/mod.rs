@@ -161,7 +161,7 @@ pub async fn run(
         .merge(control::router())
         .merge(checkout_page::router())
         .merge(bank_page::router())
-        .merge(human_check::router(sandbox.clone()))
+        .merge(human_check::router())
         .merge(legacy::router())
         .layer(axum::middleware::from_fn_with_state(sandbox.clone(), seller_calls::handle))
         .with_state(sandbox);
