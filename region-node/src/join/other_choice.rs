@@ -11,9 +11,9 @@ use inventory::catalog::concert_view::ConcertView;
 use inventory::catalog::status::CardChargeState;
 use queue::limits::LAPSE_COOL_DOWN;
 use region_api::wire::{Concert, JoinRequest, LastPayment, Reservation, ReservationStatus};
-use region_api::{ReservationId, TierName, Timestamp};
+use region_api::{ReservationId, Session, TierName, Timestamp};
 
-use super::action::queue_item;
+use super::action::{count_tickets_left, queue_item};
 use super::open_stock;
 use super::sale_window::check_sale_open;
 use crate::app::AppState;
@@ -50,6 +50,7 @@ impl RepeatedJoin<'_> {
         &self,
         app: &AppState,
         page: &PageRequest<'_>,
+        session: &Session,
     ) -> Result<Option<String>, Refusal> {
         let Self { view, concert, form, request, reservation: text } = *self;
         let id = ReservationId::parse_unverified(text).map_err(Refusal::internal)?;
@@ -70,7 +71,7 @@ impl RepeatedJoin<'_> {
             (false, false) => ("waiting", "other-choice-queued", "other-tickets-how"),
         };
         let heading = language.fill(heading, [("quantity", former.quantity.into())]);
-        let obstacle = self.find_obstacle(app, language, &id, &lookup, &former).await?;
+        let obstacle = self.find_obstacle(app, language, session, &id, &lookup, &former).await?;
         let change = JoinForm { instead_of: text.to_owned(), give_back: is_held, ..form.clone() };
         let describe = |quantity: u16, tiers: &[TierName]| {
             let titles = list_titles(concert, tiers);
@@ -126,6 +127,7 @@ impl RepeatedJoin<'_> {
         &self,
         app: &AppState,
         language: &PageLanguage,
+        session: &Session,
         id: &ReservationId,
         lookup: &ReservationLookup,
         former: &Reservation,
@@ -138,8 +140,17 @@ impl RepeatedJoin<'_> {
         if check_replacement(app, self.view, id, self.request).is_err() {
             return Ok(Some(language.say("other-choice-unavailable")));
         }
-        let has_to_wait = former.status == ReservationStatus::Held
-            && app.queue.is_lapse_penalised(self.view.queue(), id.user).await?;
+        if former.status != ReservationStatus::Held {
+            return Ok(None);
+        }
+
+        // A join with a hold counts as a retry, so the limit per person was not checked.
+        let left = count_tickets_left(app, self.view, session, self.concert.max_per_person).await?
+            + u64::from(former.quantity);
+        if !self.request.any_quantity && u64::from(self.request.quantity) > left {
+            return Ok(Some(language.fill("limit-left", [("left", left.into())])));
+        }
+        let has_to_wait = app.queue.is_lapse_penalised(self.view.queue(), id.user).await?;
         let minutes = LAPSE_COOL_DOWN.as_secs() / 60;
         Ok(has_to_wait.then(|| language.fill("other-choice-wait", [("minutes", minutes.into())])))
     }

@@ -15,7 +15,7 @@ use http::header::LOCATION;
 use http::request::Parts;
 use http::{Method, StatusCode};
 use inventory::catalog::concert_view::ConcertView;
-use region_api::wire::{Concert, ReservationStatus};
+use region_api::wire::{Concert, JoinAnswer, ReservationStatus};
 use region_api::{Code, ReservationId, Session, Timestamp};
 use std::sync::Arc;
 
@@ -39,7 +39,6 @@ use crate::requests::handler_helpers::PathParam;
 use crate::requests::peer_regions::PREFER;
 use crate::reservation;
 use crate::reservation::home::{self, FoundReservation};
-use crate::reservation::reservation_lookup;
 use crate::sessions::visitor::{PageVisitor, check_same_site};
 
 /// `POST /concerts/{concert}/join`
@@ -264,32 +263,20 @@ async fn join_with_form(
             return respond_with_problems(app, parts, page, &concert, form, problems);
         }
     };
-    let mut joined = action::join_as(app, parts, session, name, request.clone())
-        .await
-        .map(|(status, joined)| (status == StatusCode::OK, joined.reservation, joined.status));
-    // The limit counts the hold that this choice would replace.
-    let mut left = 0;
-    if joined.as_ref().is_err_and(|refusal| refusal.code() == Code::LimitExceeded) {
-        left = Box::pin(action::count_tickets_left(app, &view, session, concert.max_per_person))
-            .await?;
-        if let Some((hold, quantity)) = Box::pin(find_hold(app, &view, session)).await? {
-            left += u64::from(quantity);
-            if u64::from(request.quantity) <= left {
-                joined = Ok((true, hold, ReservationStatus::Held));
-            }
-        }
-    }
-    let refusal = match joined {
-        Ok((is_repeated, reservation, status)) => {
-            let (request, reservation) = (&request, reservation.as_str());
+    let refusal = match action::join_as(app, parts, session, name, request.clone()).await {
+        Ok((status, joined)) => {
+            let (request, reservation) = (&request, joined.reservation.as_str());
             let join = RepeatedJoin { view: &view, concert: &concert, form, request, reservation };
-            if is_repeated && let Some(html) = Box::pin(join.ask(app, page)).await? {
+            if status == StatusCode::OK
+                && let Some(html) = Box::pin(join.ask(app, page, session)).await?
+            {
                 return Ok(private_page(app, StatusCode::OK, html));
             }
-            keep_prices(app, &view, &concert, form, reservation, status).await;
-            let path = format!("/r/{reservation}");
+            keep_prices(app, &view, &concert, form, &joined).await;
+            let path = format!("/r/{}", joined.reservation);
             let has_contact =
-                contact::action::keep_contact(app, &view, &form.instead_of, reservation).await;
+                contact::action::keep_contact(app, &view, &form.instead_of, &joined.reservation)
+                    .await;
             return redirect(&match has_contact {
                 true => page.link_with(&path, "contact=given"),
                 false => page.link(&path),
@@ -318,6 +305,9 @@ async fn join_with_form(
             ..JoinFormProblems::default()
         },
         Code::LimitExceeded => {
+            let left =
+                Box::pin(action::count_tickets_left(app, &view, session, concert.max_per_person))
+                    .await?;
             let text = language.fill("limit-left", [("left", left.into())]);
             concert.max_per_person = u16::try_from(left.max(1)).unwrap_or(concert.max_per_person);
             JoinFormProblems { quantity: Some(text), ..JoinFormProblems::default() }
@@ -334,16 +324,15 @@ async fn keep_prices(
     view: &ConcertView,
     concert: &Concert,
     form: &JoinForm,
-    reservation: &str,
-    status: ReservationStatus,
+    joined: &JoinAnswer,
 ) {
     let has_categories = concert.tiers.iter().any(|tier| !tier.prices.is_empty());
     if has_categories
         && (form.instead_of.is_empty() || !form.counts.is_empty())
         && let Some(tier) = concert.product(&form.first)
-        && let Ok(id) = ReservationId::parse_unverified(reservation)
+        && let Ok(id) = ReservationId::parse_unverified(&joined.reservation)
     {
-        let names: Vec<_> = match status {
+        let names: Vec<_> = match joined.status {
             ReservationStatus::Queued => form.counts.choice_in(&tier),
             // The hold of a repeated join may have other prices already.
             _ => form.counts.tickets_in(&tier).into_iter().map(|ticket| ticket.name).collect(),
@@ -358,19 +347,6 @@ async fn find_place(app: &AppState, view: &ConcertView, session: &Session) -> Op
     let user = action::buyer_hash(app, view, &session.user).ok()?;
     let place = app.queue.find_place(view.queue(), user).await.ok()??;
     Some(place.into_id(&app.config.region, &view.parts().concert.concert).sign(&app.keys.load()))
-}
-
-/// The buyer's hold in this region, and its number of tickets.
-async fn find_hold(
-    app: &AppState,
-    view: &ConcertView,
-    session: &Session,
-) -> Result<Option<(String, u16)>, Refusal> {
-    let Some(text) = find_place(app, view, session).await else { return Ok(None) };
-    let id = ReservationId::parse_unverified(&text).map_err(Refusal::internal)?;
-    let lookup = reservation_lookup::look_up(app, view, &id).await?;
-    let place = reservation_lookup::show(app, view, &id, text, &lookup);
-    Ok((place.status == ReservationStatus::Held).then_some((place.reservation, place.quantity)))
 }
 
 fn respond_with_problems(

@@ -130,11 +130,12 @@ async fn an_order_gets_an_address_and_keeps_the_terms_that_its_buyer_saw() {
     let expected = json!(format!("SHA-256 {hash}, language en"));
     assert_eq!(Vec::from_iter(accepted.map(|step| &step["text"])), [&expected]);
 
-    // With two bought and two held, the limit of four is reached, but the hold can be replaced.
+    // With two bought and two held, the limit of four allows only a choice of up to two.
     let second = buyer.post(JOIN, &[("n.front.full", "2")]).await.location;
     wait_for(&mut buyer, &second, "2 tickets are yours").await;
-    let over = async || buyer.post(JOIN, &[("n.front.full", "3")]).await.status == 422;
-    wait_until("the node knows of the purchase", over).await;
+    let over = buyer.post(JOIN, &[("n.front.full", "3")]).await;
+    over.assert_shows(200, "You already hold 2 tickets");
+    assert!(!over.text.contains(TAKE));
     assert_eq!(buyer.post(JOIN, &[("n.front.full", "2")]).await.location, second);
     buyer.post(JOIN, &[("n.front.full", "1")]).await.assert_shows(200, TAKE);
 }
