@@ -16,7 +16,7 @@ use super::payments::{PaymentProviderConfig, ProviderKind};
 pub struct HumanCheckConfig {
     /// `turnstile`, `hcaptcha`, or `sandbox`, which lets everybody pass.
     pub provider: HumanCheckProvider,
-    /// The public key of the widget. The sandbox needs none.
+    /// The public key of the widget. Default: none, which only the sandbox accepts.
     #[serde(default)]
     pub site_key: String,
     /// File with the secret key. A changed file is used without a restart. The sandbox takes
