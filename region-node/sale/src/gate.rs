@@ -5,6 +5,11 @@
 //!
 //! Invariant: in any period a region admits at most its share of the rate for that period and for
 //! [`ADMISSION_BURST_US`], and one visitor more.
+//!
+//! `quota.admitted_until` is the time up to which a region has used its share. A region that may
+//! admit 60 visitors a minute moves it on by a second for each, and admits three at once after a
+//! quiet time. If a grant doubles its places, the time that it may catch up is halved: the region
+//! that had these places before has already admitted visitors for that time.
 
 use crate::limits::{ADMISSION_BURST_US, ESTIMATED_WAIT_MAX_MS};
 

@@ -1,4 +1,9 @@
 //! How overloaded a node is, and how much longer buyers then pause between polls.
+//!
+//! Overload never extends a pause beyond 60 s or a third of the hold time. For a buyer with a hold
+//! it at most doubles, and only from the start of a payment to the bank's first answer: while
+//! webhooks are late, these buyers send most polls. The page that confirms a payment then asks
+//! every 5 s instead of 1.5 s. Pages at the head of the queue keep their pace.
 
 use crate::{limits, waiting};
 

@@ -19,6 +19,12 @@ use std::sync::Arc;
 ///
 /// One card serves all entries of the buyer in that draw and region. Call it again after a further
 /// entry, so that the consent covers it.
+///
+/// `highest_charge` is the price of the buyer's dearest wish in this currency. A win that costs
+/// more than the consent is not charged, and the buyer pays it as usual. After the close, for a
+/// withdrawn entry, and in concerts that save no cards, the answer is `409`. With `per: card`, a
+/// card without a fingerprint does not count: `has_card` stays false, and the request opens a new
+/// page.
 #[utoipa::path(
     post, path = "/v1/reservations/{id}/card",
     request_body = Option<CardRequest>,

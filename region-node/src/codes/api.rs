@@ -15,6 +15,9 @@ use crate::concerts::lookup::find_public_concert;
 use crate::requests::handler_helpers::{PathParam, json_response};
 
 /// Shows a concert with the hidden tiers and the price categories that a code opens.
+///
+/// The answer must not be cached. After too many wrong codes from the client's network, right ones
+/// get `429` too, unless they are personal.
 #[utoipa::path(
     post, path = "/v1/concerts/{concert}/code",
     request_body = CodeRequest,

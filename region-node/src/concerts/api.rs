@@ -22,6 +22,8 @@ use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::{PathParam, json_response};
 
 /// Searches concerts, in the order in which their sales open.
+///
+/// Each word of `search` must occur, and `limit` is at most 1,000. A current `ETag` gets `304`.
 #[utoipa::path(
     get, path = "/v1/concerts",
     params(ConcertSearch),

@@ -16,6 +16,13 @@ use crate::requests::handler_helpers::PathParam;
 use crate::reservation::home::change_owned;
 
 /// Sets where the buyer gets mails.
+///
+/// It works in every state. If the tickets are sold already, they are sent at once. The language is
+/// that of the header `Accept-Language`. After ten changes the answer is `409`.
+///
+/// Spaces and invisible marks around an address are ignored, as are `mailto:` and the name in
+/// `Ann <ann@example.org>`. Full-width characters are narrowed, and a domain in any script is
+/// stored in its ASCII form. Searches by address follow the same rules and ignore capitals.
 #[utoipa::path(
     put, path = "/v1/reservations/{id}/contact",
     request_body = Contact,

@@ -86,6 +86,8 @@ pub(crate) struct ScanQuery {
 }
 
 /// Checks a ticket at the entrance.
+///
+/// Spaces, line ends, quotes and a scanner's prefix such as `]Q1` do not change a code.
 #[utoipa::path(
     post, path = "/v1/tickets/check",
     params(ScanQuery),

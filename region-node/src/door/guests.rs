@@ -27,6 +27,9 @@ use crate::requests::{caller, peer_regions};
 use crate::tickets::action::regions_away;
 
 /// Finds tickets by the buyer's name or by order number, in a concert with `door_search`.
+///
+/// A name needs three letters or one Chinese character at least. After 3 s, silent regions are
+/// named in `missing_regions`. The copied tickets of a lost region are found by order number only.
 #[utoipa::path(
     post, path = "/v1/tickets/search",
     request_body = DoorSearchRequest,
@@ -131,6 +134,10 @@ async fn admit_here(
 }
 
 /// Counts the tickets of a concert that are checked in.
+///
+/// With windows, it counts the tickets that admit now. While no window is open, it counts those of
+/// the last one, or else of the first. After 3 s, silent regions are named in `missing_regions`.
+/// The tickets of a lost region are counted after its write-off.
 #[utoipa::path(
     get, path = "/v1/tickets/count",
     params(DoorListQuery),

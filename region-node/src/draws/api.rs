@@ -20,6 +20,8 @@ use crate::reservation::home::{self, FoundReservation, ReservationHome};
 use crate::sessions::authentication;
 
 /// Shows the terms, state, seals and beacon of a draw.
+///
+/// The answer may be a second old.
 #[utoipa::path(
     get, path = "/v1/draws/{draw}",
     responses((status = 200, description = "The draw", body = DrawStatus)),
@@ -39,6 +41,10 @@ pub(crate) async fn get_draw(
 }
 
 /// Ranks the tiers of the buyer's entries, until the entry closes.
+///
+/// The wishes get the ranks 1, 2, … in their order. Other entries keep their ranks, by default 1,
+/// 2, … in the order of their `tiers`. After the close, and for a withdrawn entry, the answer is
+/// `409`. Each region stores the ranks of its own entries, so repeat a request that failed.
 #[utoipa::path(
     put, path = "/v1/draws/{draw}/wishes",
     request_body = WishesRequest,

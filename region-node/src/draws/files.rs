@@ -28,6 +28,8 @@ use crate::reservation::draw_result::seal_line;
 const PUBLIC_CACHING: &str = "public, max-age=86400, immutable";
 
 /// Sends the sealed list of one region: the terms, then its entries.
+///
+/// The answer is `404` until the asked region has the list. It may be cached for a day.
 #[utoipa::path(
     get, path = "/v1/draws/{draw}/lists/{region}",
     responses(
@@ -51,6 +53,9 @@ pub(crate) async fn get_list(
 }
 
 /// Sends the public file, from which anybody can compute the winners again.
+///
+/// The answer is `409` until `drawn`, and may be cached for a day. A node keeps about 256 MiB of
+/// files and lists in memory, and answers `503 overloaded` while downloads of others use that up.
 #[utoipa::path(
     get, path = "/v1/draws/{draw}/file",
     responses(

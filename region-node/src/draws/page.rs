@@ -1,4 +1,8 @@
 //! `/draws/{draw}` for everybody, and `/r/{reservation}/draw` with the proof of one entry.
+//!
+//! With scripts, the page of an entry saves the seals that it sees before the round, by the
+//! device's clock. `/r/{reservation}/draw` compares them with the final ones, checks the line, its
+//! path and the number, and offers the saved seals as a file for `draw verify --seals`.
 
 use axum::extract::State;
 use axum::response::{IntoResponse as _, Response};

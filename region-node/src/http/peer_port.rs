@@ -4,6 +4,9 @@
 //! Each request is checked against the revoked keys, also on a connection that was open before.
 //! HAProxy cannot read this traffic and chooses a node once for each connection. So the node closes
 //! connections after a while, and sooner if it is not ready.
+//!
+//! A certificate that was revoked or names no region gets `503`. Regions fetch the status and lists
+//! of draws here; these requests need no request slot and do not wait during overload.
 
 use axum::response::{IntoResponse, Response};
 use common::certificates::CertificateHolder;

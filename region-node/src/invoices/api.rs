@@ -18,6 +18,9 @@ use crate::reservation::kept_invoices;
 use crate::sessions::authentication::authenticate_for_reservation;
 
 /// Lists the invoice and the credit notes of an order.
+///
+/// A document usually follows its sale or refund within a second. The route also answers after the
+/// concert is archived. Show dates in `seller.time_zone`, or without it in `concert.time_zone`.
 #[utoipa::path(
     get, path = "/v1/reservations/{id}/invoices",
     security(("session" = []), ("cookie" = [])),
@@ -48,6 +51,9 @@ pub(crate) async fn list_invoices(
 }
 
 /// Sets whom the invoice names as the buyer. After the sale, that corrects the invoice.
+///
+/// The address may have six lines. The answer is `409` if the order gets no invoice, is refunded in
+/// full, or has three corrections.
 #[utoipa::path(
     put, path = "/v1/reservations/{id}/billing-address",
     request_body = BillingAddress,

@@ -17,6 +17,25 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// Joins the queue.
+///
+/// The buyer gets the first tier that fits from the tickets that the region has at that moment. So
+/// a later tier may win while the first is in the pool or in another region, as small tiers with
+/// seats often are. A tier whose own sale has closed is skipped; without another one, the answer is
+/// `sale_closed`.
+///
+/// Once a join is rejected as `sold_out` or `sale_closed`, the region may forget its `request_id`
+/// to free memory. A repetition then counts as a new join, and can get another reservation.
+///
+/// `code_required` means that the code is missing, wrong, revoked or for something else, or cannot
+/// be combined with the other code. A shared code with too few tickets left gets `sold_out`, and a
+/// `quantity` above `max_per_code` gets `limit_exceeded`. A join that needs no code is accepted
+/// without a discount if `code` is wrong, or if its network has guessed too often. A wrong
+/// `price_code` always refuses the join. A buyer who has a reservation gets it again without a
+/// code.
+///
+/// While its database is down, a node accepts joins only for the concerts in its memory: active
+/// ones, the 20 newest, those that open within 30 s, and those used in the minute before. Other
+/// joins get `503`, even if the concert is on sale.
 // Only for unusual spellings of the path: `PublicService` calls `handle_join` for all others.
 #[utoipa::path(
     post, path = "/v1/concerts/{concert}/reservations",

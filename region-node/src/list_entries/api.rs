@@ -22,6 +22,21 @@ fn no_entry() -> Refusal {
 }
 
 /// Enters the waiting list, or changes the entry and keeps its place.
+///
+/// The request has the checks of a join except those of the stock. After 5 minutes, a repetition
+/// also repeats an unanswered mail. It changes nothing while an offer is open, and enters at the
+/// end after an offer has ended. An address waits once in a region: a second confirmed entry
+/// replaces the first, and gets the time at which that was made.
+///
+/// With `reservation`, the entry gets that join's arrival as `since`, unless the buyer has had a
+/// hold since. After a draw, `since` lies in the day before the close, in the order of the numbers;
+/// a loser or a reserve needs no `reservation` for it. The codes and the `identity` of that join,
+/// or of the present entry, may be left out.
+///
+/// `conflict` means that there is no list or no mail server, or that 100,000 entries wait in the
+/// region. `sale_not_open` also applies until a draw is done. `429` limits the first mails of a
+/// region. Until one is confirmed, a mailbox gets 3 a day for a concert, and 8 a day together with
+/// those about unpaid holds. One user causes 5, then one an hour.
 #[utoipa::path(
     put, path = "/v1/concerts/{concert}/waiting-list",
     request_body = WaitingListRequest,

@@ -1,4 +1,7 @@
 //! The position of an entry among those of all regions and tiers, for the buyer's own page.
+//!
+//! The positions in a long list are about 20 s old. A position needs a question to each other
+//! region, so in a crowd the answer to a confirmation has none; the same link shows it later.
 
 use axum::extract::State;
 use axum::response::Response;

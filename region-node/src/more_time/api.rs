@@ -14,6 +14,8 @@ use region_api::wire::Reservation;
 use std::sync::Arc;
 
 /// Extends a hold, once.
+///
+/// The hold lasts 3 minutes longer, but not beyond the day or departure of its tickets.
 #[utoipa::path(
     post, path = "/v1/reservations/{id}/more-time",
     security(("session" = []), ("cookie" = [])),

@@ -1,4 +1,7 @@
 //! Messages to the buyers of a concert, their tests, and the preview of a change's mails.
+//!
+//! Another region's question for the recipients of a message gets `503` until this one has listed
+//! its own.
 
 use axum::Extension;
 use axum::extract::State;

@@ -14,6 +14,9 @@ use region_api::wire::BuyerOverview;
 use std::sync::Arc;
 
 /// Lists the buyer's reservations and tickets in all regions.
+///
+/// Of the `unreachable` regions, the answer has only what was bought there. A region whose Redis is
+/// down is also listed, and the answer lacks only its undecided reservations.
 #[utoipa::path(
     get, path = "/v1/me",
     security(("session" = []), ("cookie" = [])),

@@ -17,6 +17,14 @@ use region_api::wire::{PricesRequest, Reservation};
 use std::sync::Arc;
 
 /// Chooses a price category for each held ticket, until a payment is begun.
+///
+/// A refused request changes nothing. It gets `400` for a wrong number of names, a category that is
+/// unknown or lacks its code, only categories with `needs_full_price`, a total that cannot be
+/// charged, or a code without a discount for this tier.
+///
+/// A wrong code, or a limited one that did not come with the join, gets `403`, and too many wrong
+/// ones `429`. A limited code with too few tickets left gets `409 sold_out`. `409 conflict` means
+/// that the reservation is not held, or that its payment is begun with another choice.
 #[utoipa::path(
     put, path = "/v1/reservations/{id}/prices",
     request_body = PricesRequest,

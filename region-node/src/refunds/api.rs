@@ -27,6 +27,16 @@ use store::concerts::{self, ConcertRow};
 
 /// Returns tickets, if the concert is `refundable` and its terms for returns are met. They are void
 /// at once, and the money follows.
+///
+/// Returns end at `refundable_until`, or else at `doors_open_at`, or else at `starts_at`. With
+/// `refundable_if_wanted`, the tier must be sold out, or somebody in the order's region must wait
+/// for it. With a waiting list, the return must serve a waiting buyer of any region.
+///
+/// If one of the tickets was used or given away, or its payment is disputed, none is returned:
+/// `409`. The last full-price ticket can be returned only together with the tickets that need it.
+///
+/// While the concert is too busy, a return waits at most 9 s and gets `503`; repeat it.
+/// Simultaneous returns of one order may share one refund.
 #[utoipa::path(
     post, path = "/v1/reservations/{id}/refund",
     request_body = RefundRequest,

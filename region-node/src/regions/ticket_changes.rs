@@ -1,5 +1,8 @@
 //! `POST /v1/tickets/changes`: gives the changed tickets of this region to its backup region, and
 //! records which of them that one admitted while this region was lost.
+//!
+//! An idle region answers `304` to `If-None-Match` if it has stored nothing since that `ETag`.
+//! Invoices are copied without their billing addresses.
 
 use axum::extract::State;
 use axum::response::{IntoResponse as _, Response};

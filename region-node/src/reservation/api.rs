@@ -31,6 +31,12 @@ struct FarBackAnswer<'a> {
 }
 
 /// Shows the status of a reservation.
+///
+/// `poll_after_ms` is 5 s near the head of the queue and up to 30 s far back. It doubles for a
+/// `slight` chance behind 2,000 others, unless the turn is two minutes away or less. An overloaded
+/// node asks queued buyers for up to four times that pause, 60 s at most, and paying buyers for up
+/// to 10 s. For an entry of a draw it is a third of the time until the draw: at most 15 minutes,
+/// and at least 5 to 30 s, by the size of the crowd.
 // Only for `HEAD` and unusual spellings of the path: `PublicService` calls `handle_poll` itself.
 #[utoipa::path(
     get, path = "/v1/reservations/{id}",
@@ -85,6 +91,8 @@ async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Ref
 }
 
 /// Cancels a reservation.
+///
+/// Tickets on hold are available again at once.
 #[utoipa::path(
     delete, path = "/v1/reservations/{id}",
     security(("session" = []), ("cookie" = [])),

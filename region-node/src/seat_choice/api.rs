@@ -34,6 +34,13 @@ struct FreeSeatsQuery {
 /// Shows the free seats of all regions, if the concert has seat choice.
 ///
 /// With `?format=bits`, `free` is base 64, and seat n is bit `n % 8` of byte `n / 8`.
+///
+/// Use that for a stadium: with gzip, 100,000 seats then take under 30 kB however scattered the
+/// free ones are. Caches may keep the answer for a second. Hidden tiers are left out, and concerts
+/// without seat choice get `404`.
+///
+/// `open` is false outside the sale, until a draw is done, and with `quiet` while a buyer whom its
+/// unsold seats could serve has waited over 3 s for the tier.
 #[utoipa::path(
     get, path = "/v1/concerts/{concert}/seats",
     params(("format" = Option<String>, Query, pattern = "^(runs|bits)$")),
@@ -92,6 +99,16 @@ pub(crate) async fn get_seats_of_hold(
 }
 
 /// Exchanges the seats of a hold, until a payment is begun. A refusal leaves the hold as it was.
+///
+/// The request waits up to 8 s for seats of other regions, and repeating it changes nothing. Seats
+/// that are not a run of the tier get `400`, and held or sold ones `seat_taken`. `conflict` means
+/// that the tier is not open, the reservation is not held, its payment is begun, or an earlier
+/// choice still waits. While the arbiters or the seats' region do not answer, the result is `503`.
+///
+/// `single_seat` means that one free seat would be left before a taken one or an aisle. That is
+/// allowed if the free run, with the buyer's own seats, is one longer than the order, and in a
+/// wheelchair tier. A hold gets `429` after 10 exchanges, or after asking 30 times for seats
+/// outside its region.
 #[utoipa::path(
     put, path = "/v1/reservations/{id}/seats",
     request_body = SeatsRequest,

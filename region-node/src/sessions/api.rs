@@ -33,6 +33,16 @@ use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::json_response;
 
 /// Begins or renews a session.
+///
+/// A guest who signs in keeps reservations and tickets in this browser; other devices do not show
+/// them. They return when the same user signs in again after a sign-out: the cookie
+/// `boxoffice_guest_links` names the browser's last eight guests who signed in. Clients other than
+/// browsers have to store it and send it with each sign-in.
+///
+/// An `id_token` in which the shop's `required_claim` is not true gets `403`. So does a
+/// `human_check` that is wrong, used or from another host; a silent provider gives `503`. While a
+/// buyer's home region is lost, a check that is older than an hour counts too, unless it had ended
+/// before the sale opened.
 #[utoipa::path(
     post, path = "/v1/session",
     request_body = Option<SessionRequest>,

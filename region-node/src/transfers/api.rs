@@ -118,6 +118,8 @@ pub(crate) async fn withdraw_offer(
 
 /// Accepts a ticket with the key of its link. The ticket gets a new code. For its present owner,
 /// the request changes nothing.
+///
+/// A key that is wrong, withdrawn or used gets `409`, and so does a ticket that cannot move.
 #[utoipa::path(
     post, path = "/v1/tickets/{ticket}/accept",
     request_body = AcceptTransferRequest,

@@ -1,6 +1,12 @@
 //! Near the end, when less than one batch per region is left: the order is that of a single queue
 //! for all regions. Free tickets go to the requests that have waited longest, wherever they are.
 //! Tickets that no waiting request can use go where the next buyers are expected.
+//!
+//! A report contains the quantities of the first requests in the queue, and the time that the first
+//! one has waited. The smallest quantity in the queue is always included, since the last single
+//! ticket has to find the one buyer who wants a single ticket. A request counts for its first tier
+//! that has unsold tickets. These may all be on hold, so after 3 s each further tier also reports
+//! the smallest request that accepts it.
 
 use std::cmp::Reverse;
 

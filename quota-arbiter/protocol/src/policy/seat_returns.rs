@@ -1,4 +1,8 @@
 //! The region's half of the policy for numbered seats: which free seats it gives back.
+//!
+//! A request for spare seats is a number from the region's last report, and seats may have become
+//! free there since. So a region returns whole runs of its spare seats, the worst first, until it
+//! has reached or passed that number. Only a recall names its seats.
 
 use crate::{SeatSet, message::QueueDemand, tickets::Tickets};
 

@@ -4,6 +4,9 @@
 //! Each concert has a balance of holds. A hold takes one, and the first answer that shows it gives
 //! one back. Time adds a few, for buyers who have left or ask other nodes. After the overload each
 //! answer gives two, because the whole queue at once would overload the node again.
+//!
+//! Time adds a concert's share of 25 holds a second. It starts with that share for a third of its
+//! hold time: up to 5,000 holds of ten minutes. Draws and gates are exempt.
 
 use crate::limits::{
     HOLD_PACE_LIFE, OVERLOAD_NOTED_FOR, PACED_HOLDS_PER_S_MIN, PACED_HOLDS_SAVED_MAX,

@@ -5,6 +5,8 @@
 //! attempt: if one concert fails, is locked for long or has nothing to write, each batch gets its
 //! own transaction afterwards. That is also safe after an unconfirmed commit, for the same reason
 //! for which two allocators may decide the same batch.
+//!
+//! The times for opening payments that a failed transaction had reserved stay unused.
 
 use super::AllocatorState;
 use super::connections::SpareConnections;

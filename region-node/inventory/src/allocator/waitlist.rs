@@ -1,5 +1,10 @@
 //! The waitlist: its demand, for the report to the arbiters, and the removal of entries that can no
 //! longer be served.
+//!
+//! With seats, most losers of a rush end up in the table. So in a region with others, a batch reads
+//! only as many of its requests as there are free tickets. From 1,000 requests on, a report to the
+//! arbiters reads only the new ones. All are summed again after 3 s, or when a twentieth may have
+//! changed.
 
 use foldhash::HashMap;
 use region_api::{TierNo, TierPreferences, unpack_products};

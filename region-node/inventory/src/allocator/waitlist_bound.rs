@@ -2,6 +2,11 @@
 //!
 //! The queue does not move while all tickets are on hold, so this reads ahead of the cursors. It
 //! does so only with a `waitlist_factor`, and only while the queue could fill a tier.
+//!
+//! The places are counted about once a second, so that of a buyer who leaves is free after that
+//! time. Sales lower the bound, which rejects the last requests in the queue, but none in the
+//! table. While only some tiers are full, the displayed length of the queue includes their rejected
+//! requests.
 
 use super::merged_queue::MergedQueue;
 use super::rejected_ranges::ShardRange;

@@ -2,6 +2,8 @@
 //! reads them back as lists and as the public file.
 //!
 //! Invariants: a stored list never changes, and none is added after `drawn`.
+//!
+//! A block has 1,024 lines, so a buyer's Merkle path needs one block and the roots of the others.
 
 use super::stored_draw::{StoredDraw, compute, corrupt};
 use super::{entries, transition};

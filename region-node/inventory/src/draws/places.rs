@@ -3,6 +3,9 @@
 //! On the waitlist, a place is a time just before the close: one millisecond for each place, the
 //! same in all regions. So winners and reserves stand before all later buyers, and the waiting
 //! times that the arbiters compare follow the order of the draw.
+//!
+//! An entry keeps its true arrival in `joined_ms`. The waitlist needs no second index for the
+//! places.
 
 use super::entries::is_in_rejected_range;
 use super::lists;

@@ -3,6 +3,9 @@
 //! Each concert has its own batches, so that its lock or its halt delays no other concert. Leaving
 //! the queue and releasing holds are separate, because only a release waits for the concert lock.
 //! If one row makes a batch fail, each of its requests runs again alone.
+//!
+//! Batches have pauses of 50 to 250 ms. One that waits 100 ms for a row is rolled back. This ends a
+//! deadlock with the allocator or another node before PostgreSQL would cancel one of them.
 
 use super::cancel::{self, CancelReason, CancelRequest, CancelResult, LeaveResult};
 use crate::allocator::allocate::QueuedRequest;

@@ -2,6 +2,13 @@
 //!
 //! The transaction writes the same rows as the allocator's, under the same concert lock, so it
 //! cannot oversell. Its entry is in no queue: see [`Entry::of_staff`].
+//!
+//! The sale stays closed or paused for buyers. `verify` exempts the entry's shard, 2047, from
+//! cursors, limits and draws, and requires that staff have sold it.
+//!
+//! While it lacks tickets, the request has a row in `staff_demand`. The region reports that like a
+//! waiting buyer, so the arbiters move tickets as usual, and their first grant creates missing
+//! pools.
 
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits::STAFF_HOLD;

@@ -2,6 +2,14 @@
 //!
 //! Invariant: one transaction releases the old seats and holds the new ones, so a refusal or a
 //! failure leaves the hold as it was. The hold's end, its price and all counters stay.
+//!
+//! It locks concert and reservation, and writes a `release` and a `hold` row. `verify` allows one
+//! more `hold` row for each exchange. No counter includes these two rows, so reports, metrics and
+//! the measured demand show no second hold.
+//!
+//! The box office holds, exchanges and sells, and cancels the hold if the exchange fails. After a
+//! restore, the copy of a sale decides its seats. A restored hold without a copy has those of the
+//! backup.
 
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits::{EXCHANGES_PER_HOLD_MAX, WISHES_PER_HOLD_MAX};

@@ -1,5 +1,9 @@
 //! Reads the free seats of a concert: the region's own from its database, and all others from the
 //! leader of the arbiters.
+//!
+//! Those of other regions are read at most once a second for each node. They can only refuse a
+//! choice, and only if they were read after the request began. The rule on single seats uses them
+//! too, so two simultaneous choices may break it.
 
 use crate::catalog::concert_view::ConcertView;
 use crate::limits::LEADER_SEATS_WAIT;

@@ -2,6 +2,15 @@
 //!
 //! A call's request id is stored before its join, and every later change names that id. So a crash
 //! or a second coordinator only repeats a step, and an entry may be deleted at any time.
+//!
+//! A call over a ticket limit ends its entry, with a mail. One that meets another hold or join of
+//! its buyer, or a cool-down, is passed for that time and keeps its place. One that is rejected, or
+//! has no hold after 30 s, keeps its place and its tickets, and is made again. If it was for
+//! adjacent seats, it keeps its place, and parties of its size or more are passed until tickets are
+//! returned, added or released.
+//!
+//! One statement makes the offer: it sets the end of the hold, copies the contact, and stores the
+//! discounts and the mail.
 
 use super::call_sql::{
     BEGIN_CALL, END_ENTRY, KEEP_PLACE, MAKE_OFFER, OPEN_CALLS, PASS_ENTRY, SHORTEN_OFFER,

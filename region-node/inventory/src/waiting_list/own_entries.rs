@@ -2,6 +2,11 @@
 //!
 //! An entry waits for what its buyer may have now. For its other products it has a second, skipped
 //! wish, with which the plan finds the moment at which it is passed.
+//!
+//! Each round puts an entry's products and codes to the check of a join again, in the entry's own
+//! region, so no code reaches another one. With a limited discount, the wish has the pass of the
+//! limit and then the plain product, so the plan falls back by itself. If the skipped wish fits the
+//! free tickets, one statement drops its products or ends the entry, and stores the mail.
 
 use super::entry_review::{EntryObstacle, EntryReview};
 use crate::permits::{KeptCodes, PermitCheck};

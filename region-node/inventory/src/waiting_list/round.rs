@@ -2,6 +2,13 @@
 //! lists of all regions, and carries out this region's part of the plan.
 //!
 //! Every round begins with the state in SQL, so a crash or another coordinator only repeats work.
+//!
+//! The other regions answer with their stock, their calls, the heads of their queues and their
+//! first 200 entries. These include the first of each quantity and choice of tiers. A sold-out
+//! concert without calls asks nobody.
+//!
+//! The arbiters may still report a ticket as unsold that was sold a moment ago. So a round
+//! subtracts the sales of the last 4 s from their figure before it calls anybody.
 
 use super::calls::ConcertCalls;
 use super::due_tiers::{self, DueTiers};

@@ -1,5 +1,8 @@
 //! Writes a node's entries, and bounds what they take from other sales. All losers of a stadium
 //! come at the same moment.
+//!
+//! The first entries of guests share a statement, and the confirmations of a list a transaction. An
+//! account, a change or a second entry of an address takes its own transaction.
 
 use common::http::Refusal;
 use deadpool_postgres::{PoolError, TimeoutType};

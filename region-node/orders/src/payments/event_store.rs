@@ -2,6 +2,9 @@
 //! sales. So the row of such an event is written once, and its buyer waits for no other task.
 //!
 //! Invariant: no webhook fails because its sale does. It is then stored without it.
+//!
+//! Only a node with the role `recycler` sells here. Events that are left follow in rounds with
+//! pauses of 50 to 150 ms, each one transaction for all concerts.
 
 use super::batch_sale;
 use super::context::PaymentContext;

@@ -5,6 +5,10 @@
 //!
 //! Invariant: a wake-up only saves time. The work is in the database, and a task that nobody wakes
 //! runs every [`UNWOKEN_ROUND_INTERVAL`]. While the watch is missing or late, tasks poll.
+//!
+//! A full batch is followed by the next at once. A failed round runs again after 0.1 s, then with
+//! doubling pauses of up to a second, or up to the interval of a periodic task. Tasks poll every
+//! second once the watch has had no answer for 2 s.
 
 use super::Db;
 use super::clock_watch::ClockNeed;

@@ -6,6 +6,11 @@
 //! idle, the same task wakes those whose [work is due](super::due_work).
 //!
 //! Invariant: a check that fails or is late ends the idle time.
+//!
+//! Idle means no active concert, no commit for 3 s, and no work within 90 s. The stored time of a
+//! heartbeat is no such commit. Heartbeats, leases, the search for joins and the checks of other
+//! regions and of settings keep their pace. Most of them run at the same moment, so that the
+//! processor wakes less often.
 
 pub(crate) mod sql;
 

@@ -6,6 +6,11 @@
 //!
 //! Invariants: buyers keep their order, and no opening moves back. The end of a hold stays, because
 //! its buyer may return only at the time that was shown first.
+//!
+//! The coordinator closes the gaps of the next 5 s once a second, and all others every 15 s. It
+//! samples the openings of one to three minutes ago, and gives the next 5 s as many more as stayed
+//! unused, less those that buyers have used late and a margin of a tenth, and at most twice as
+//! many.
 
 use crate::db::connection::Values;
 use crate::db::statements::statements;

@@ -2,6 +2,15 @@
 //!
 //! `play` has seats, invoices, a transfer and a channel. `lobby` is a gate. `jubilee` has all
 //! other settings, none at its default. The draws are in [`super::draws`].
+//!
+//! The checks: tickets of `play` keep their seats, and a new order gets others and an invoice. Old
+//! invoices and the credit note are unchanged. Only the new code of the transferred ticket admits,
+//! and the open link works. So does the channel's token, and log and backup have its counters. The
+//! old pass of `lobby` works, and a new visitor gets one. Arbiter, backup and region have the same
+//! definition of `jubilee` as before.
+//!
+//! Both regions serve the same bytes for the finished draw `gala` (kept in `draw/`), its file
+//! verifies, and its winner is admitted. The entry of the open draw `ballot` still counts.
 
 use super::draws::SavedDraws;
 use super::sale::{EAST, SavedOrder, WEST, text};

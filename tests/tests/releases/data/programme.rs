@@ -2,6 +2,17 @@
 //!
 //! `reunion` has a waiting list, `club` personal codes and a limited one, `opera` chosen seats and
 //! a message. `meadow` has a pass, `express` is a train, and `premiere` a draft with a poster.
+//!
+//! Their definitions must stay the same in the arbiter's log and backup. The mailed key of
+//! `reunion` works, its offer can be paid, and a return goes to the entry in the other region.
+//! `club` exports the same codes, refuses a used and a revoked one, sells to an unused one, and
+//! sells only the rest of its limit. The seats of `opera` stay taken, and a new buyer can choose
+//! the next ones; its message is listed and not sent again, and a new one reaches the buyer.
+//!
+//! The pass of `meadow` admits again only on its second day, and counts in that day's total. The
+//! ticket of `express` admits, an overlapping trip is sold out, and the onward trip has its own
+//! price. Only the old preview link shows `premiere`, both regions serve its poster, and it sells
+//! once published.
 
 use super::features::{assert_contains, get, invoices, ticket};
 use super::sale::{EAST, SavedOrder, WEST, text};

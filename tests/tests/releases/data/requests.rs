@@ -1,4 +1,17 @@
 //! Sends the requests of `requests.txt` to a cluster on a release's data set.
+//!
+//! The recorded answers leave out `docker`, `package`, `sandbox` and `mail-viewer`, and all that
+//! needs a standby, a second arbiter, an installation or a restored database: `region promote`,
+//! `region standby`, `arbiter remove`, `backup daily`, `backup confirm-key`, `backup install`, and
+//! `region continue` with its writing routes.
+//!
+//! They leave out what gives no JSON: `concert demo`, `concert export`, `codes export`,
+//! `invoice export`, `completions`, and the routes that take or give a picture or a PDF file.
+//!
+//! Also missing are the routes that only servers or `doctor` call,
+//! `POST /v1/concerts/{concert}/archive`, a standalone node's `POST /v1/settlement` and
+//! `POST /v1/concerts/{concert}/messages`, later pages of `/v1/ledger`, the quota commands in
+//! `/v1/log`, and fields that appear only during a fault, except in `reports.txt`.
 
 use super::features::SavedFeatures;
 use super::programme::SavedProgramme;

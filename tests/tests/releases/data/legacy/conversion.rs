@@ -1,4 +1,14 @@
 //! The operator's steps, from the refusal of the old data to its removal.
+//!
+//! The test kills an upgrade, repeats it, compares the rows, runs `ops up`, sells out and ends with
+//! `--finish`. It uses `unshare` to get the addresses of a local cluster. The loaded dumps are new
+//! databases to the arbiters, so the regions register again.
+//!
+//! The release's `data/` is the home of `ops up --regions 2`, with three arbiters, configurations,
+//! public test keys and dumps, written with the shifted clock. `data/orders.json` has the sessions,
+//! cookies, ids and codes of orders in every state, and codes and ids forged with the old keys.
+//! `answers.txt` has the JSON fields of reading requests, and `metrics.txt` the metrics after the
+//! sale.
 
 use super::buyers::ConvertedSale;
 use super::old_home::{OldHome, PROGRAMS_WITHIN};
