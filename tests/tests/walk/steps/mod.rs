@@ -70,7 +70,8 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(tickets::change_address, Sale: 2, Partition: 2, Evening: 1),
     step!(names::name_early, Entry: 6, Sealed: 1, Sale: 3; ConcertSetup::has_names),
     step!(names::rename, Sale: 4, Partition: 3, Evening: 1; ConcertSetup::has_names),
-    step!(late_codes::switch_codes, Sale: 3, Partition: 3, Evening: 1; ConcertSetup::has_late_codes),
+    step!(late_codes::switch_codes, Sale: 3, Partition: 3, Evening: 1;
+        ConcertSetup::has_late_codes),
     step!(late_codes::open_link_at_backup, Partition: 10),
     step!(review::buy_as_tout, Sale: 7),
     step!(review::review, Sale: 3, Partition: 3),
