@@ -1,5 +1,10 @@
 //! Checks the backups of an installation: that they are possible, recent and elsewhere, and what a
 //! lost machine would cost.
+//!
+//! The programs and logins of the daily backup must work, and the newest complete one must be at
+//! most 30 hours old. The check warns until the first one is due, while that backup or its key is
+//! only on this machine, and about regions with only a daily backup. The continuous backup must be
+//! current, and the recovery file must open its store. A home that is not from `init` is skipped.
 
 use crate::check::{CheckLine, NamedCheck};
 use anyhow::Result;

@@ -1,5 +1,8 @@
 //! Finds what a cache in front of the shop changes or shares. A node gives each answer its own
 //! request id, so two answers with one id come from a cache.
+//!
+//! A shared personal page fails. A cache that lets browsers keep a page longer than the nodes do,
+//! mixes languages, or passes on the requests of the pages' scripts gets a warning.
 
 use crate::check::{CheckLine, NamedCheck};
 use crate::limits::{BROWSER_CACHE_MAX_S, CACHE_REQUESTS};

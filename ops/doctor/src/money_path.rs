@@ -1,6 +1,17 @@
 //! `--money-path`: takes one order through each way that money can go, side by side, and then
 //! compares the books with the provider. It ends its dispute and its failed refund, so that they
 //! raise no lasting alarm.
+//!
+//! The steps pass if:
+//!
+//! - `payer`: a person pays on the printed page, the webhook sells, and a wanted mail is accepted.
+//! - `returns`: two tickets go back one by one, and webhooks confirm both refunds.
+//! - `declined`, `authentication`: the card gets no ticket, and the hold stays.
+//! - `race`: paying while the hold is cancelled ends with a ticket, a refund or no charge.
+//! - `dispute`: the books show the dispute, and its end after it was accepted.
+//! - `failed refund`: the books list the refund, which is then marked as paid.
+//! - `saved card`: a customer and its page are created, a test card is attached and charged without
+//!   the buyer, and the customer is deleted.
 
 use crate::check::{CheckLine, NamedCheck};
 use crate::limits::{BANK_TIMEOUT, MONEY_PATH_SALE_MS, PAYER_TIMEOUT, STEP_TIMEOUT};

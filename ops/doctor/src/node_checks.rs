@@ -1,4 +1,8 @@
 //! Judges a node's diagnosis and status, apart from clocks and payments.
+//!
+//! A node must accept the operator's token, reach its databases, every arbiter and every other
+//! region, and not be halted. Its region must report to the arbiters. The provider of the check for
+//! bots must refuse a made-up token without objecting to the secret.
 
 use crate::certificates::INTERNAL;
 use crate::check::{CheckLine, NamedCheck};

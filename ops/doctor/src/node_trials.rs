@@ -1,5 +1,10 @@
 //! The checks for which each node writes at an outside service. They move no money, also with a
 //! live key.
+//!
+//! For `checkout`, a node opens a payment page at an origin that browsers may go to, and expires
+//! it. A page that lacks a configured method is a warning, and so is a refusal with a live key
+//! while no paid concert is on sale. For `wallet`, it gets a token and stores the draft class
+//! `boxoffice-doctor` at Google.
 
 use crate::check::{CheckLine, NamedCheck};
 use crate::node_visit::VisitedNode;

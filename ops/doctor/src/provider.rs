@@ -1,4 +1,7 @@
 //! Judges the provider's keys and webhook endpoints.
+//!
+//! A key must be able to read all objects that a node uses. An enabled endpoint must be at an
+//! address of the shop, and have all events. Another API version is a warning.
 
 use crate::check::{CheckLine, NamedCheck};
 use region_api::payment_provider::{STRIPE_API_VERSION, WEBHOOK_EVENTS};

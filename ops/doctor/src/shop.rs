@@ -1,4 +1,7 @@
 //! The buyers' way in, from this machine: name, certificate and proxy of the shop, and the edges.
+//!
+//! `public` of each region and `public.base_url` of each node must list the concerts without a
+//! redirect, and each edge must answer for its zone.
 
 use crate::certificates::{PUBLIC, judge_key};
 use crate::check::{CheckLine, NamedCheck};

@@ -1,4 +1,8 @@
 //! Judges `[jwt]` of the nodes by the answers of the identity provider.
+//!
+//! The issuer must be that of the discovery document, the node must get a key for signatures, and
+//! `token_url` must answer a made-up code with `invalid_grant`. Other differences from the document
+//! or between nodes are warnings.
 
 use crate::check::{CheckLine, NamedCheck};
 use region_api::wire::diagnosis::{

@@ -3,6 +3,9 @@
 //! Replays a region's ledger up to the commit sequence of each rejection. Sales have none, so the
 //! tickets of an order that was sold count as gone from its hold on. The result is never more than
 //! the region had. Clocks decide nothing, so the tickets of other regions are left out.
+//!
+//! The books do not show whether a hold that was sold was still unpaid at a rejection. The choice
+//! of seats is not judged.
 
 use crate::concert_books::ConcertBooks;
 use crate::problems::ProblemList;

@@ -2,6 +2,10 @@
 //! goes without tickets that the draw has left over.
 //!
 //! It is checked once a draw is done. Where the books cannot show it, the verdict says why.
+//!
+//! That is so if a region or the arbiters were missing, or an earlier release ran the draw. The
+//! part about entrants also needs all concerts of the draw, and a draw that gives its numbers per
+//! user and saves no cards.
 
 use crate::concert_books::ConcertBooks;
 use crate::draws::{DrawFindings, RegionDraw, award_of, by_draw};

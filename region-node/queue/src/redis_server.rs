@@ -7,6 +7,9 @@
 //!
 //! A call that times out fails alone, with an unknown result. It keeps its place on the connection:
 //! Redis may still run it, and its answers are discarded, also that to its `WAIT`.
+//!
+//! `redis.response_timeout_ms` lengthens neither the wait for replicas nor that for a connection. A
+//! closed connection gives the server up at once.
 
 use crate::join_group::ShardIntake;
 use crate::limits::*;

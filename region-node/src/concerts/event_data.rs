@@ -1,6 +1,9 @@
 //! A concert as a schema.org `Event`, for search engines. Pure.
 //!
 //! Source: <https://developers.google.com/search/docs/appearance/structured-data/event>
+//!
+//! Unlisted concerts, gates, trains and concerts without a start have none, and hidden tiers are
+//! left out.
 
 use documents::sparse_json::without_blanks;
 use region_api::Timestamp;

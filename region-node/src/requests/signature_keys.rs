@@ -1,4 +1,7 @@
 //! Chooses the keys of a provider's key set (RFC 7517) that may have signed a token.
+//!
+//! A node tries every key for signatures that fits a token's `kid` and algorithm. If none verifies
+//! it, the node fetches the keys again, at most every 15 seconds. It follows no redirects.
 
 use jsonwebtoken::jwk::{Jwk, KeyAlgorithm, KeyOperations, PublicKeyUse};
 use jsonwebtoken::{Algorithm, DecodingKey, Header};

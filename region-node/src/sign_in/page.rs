@@ -2,6 +2,9 @@
 //!
 //! Pages lead to `/sign-in` by a link, never by a form: browsers apply the policy's `form-action`
 //! to every redirect after a form, and a provider may redirect to any number of other hosts.
+//!
+//! A `return` that is not a page of the shop leads to `/me`. A guest who signs in keeps the places
+//! and tickets of this browser.
 
 use askama::Template;
 use axum::extract::State;

@@ -1,5 +1,8 @@
 //! Control interface for tests and drills: sets faults, changes payments and lists them. Has its
 //! own bearer token.
+//!
+//! `POST /control/sessions/{id}/save-card?card=good` saves a card as the page does, and `GET
+//! /control/rate-limits` counts the calls that got `429`.
 
 use super::account::{AccountUpdate, NewRefundRequest};
 use super::api::{parse_query, require_token};

@@ -5,6 +5,10 @@
 //! disputes, idempotency keys, signed webhooks with retries, and a control interface that simulates
 //! faults. Records every payment and refund, so that `ops verify` can compare a region with it.
 //! Moves no money; never enter real card data.
+//!
+//! Like Stripe, it sends every event to all regions, refuses the amounts that Stripe refuses,
+//! counts in its units, and answers `500` again if a call that got `500` is repeated with the same
+//! idempotency key.
 
 mod account;
 mod api;

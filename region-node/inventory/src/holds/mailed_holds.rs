@@ -4,6 +4,9 @@
 //! Invariant: such a hold does not expire during the first three days of a late mail, unless the
 //! recipient's mailbox is the cause, its tickets can no longer be sold, or the region sends no
 //! mails. A buyer who has begun to pay needs no mail.
+//!
+//! Such a hold also waits for the mail with its one-time code. The 15 minutes of that code, and the
+//! 7 days to confirm an entry, begin with their mails too.
 
 use store::db::statements::statements;
 use store::db::{Db, DbError};

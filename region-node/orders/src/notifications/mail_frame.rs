@@ -1,4 +1,7 @@
 //! Builds the message for the mail server: headers, plain text, HTML with its pictures, and files.
+//!
+//! Pictures are parts of the mail, so it loads nothing and works offline. The mails of a waiting
+//! list have `List-Unsubscribe`, with one click (RFC 8058) if the shop uses HTTPS.
 
 use documents::invoice_xml::MEDIA_TYPE;
 use documents::mail::{BuyerMail, HtmlMail, MailBrand, MailPicture, MailPoster};

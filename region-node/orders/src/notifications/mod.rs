@@ -7,6 +7,9 @@
 //!
 //! Drawing a mail costs more than the purchase. So during a rush the task rests after each full
 //! claim, and meanwhile sends only mails with a deadline.
+//!
+//! One-time codes go first, then mails about holds, then tickets, then the rest. While many tickets
+//! wait, every fifth mail is one of the rest, such as the confirmation of a waiting list.
 
 pub(crate) mod access_mail;
 mod buyer_mail;

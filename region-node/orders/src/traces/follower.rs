@@ -2,6 +2,11 @@
 //! histories of the region's traced reservations, and exports each new step as a span.
 //!
 //! One task per node owns the [`TraceFollower`]. Nodes share the work by claiming rows.
+//!
+//! Each step is a child of the join's span. `hold.made` is the wait in the queue, and
+//! `webhook.received` the time that the buyer took to pay. `quota.granted` lasts until the last
+//! grant of the tier before the hold, and has the arbiter, its term and its index in
+//! `boxoffice.arbiter.*`.
 
 use futures::FutureExt as _;
 use region_api::ReservationId;

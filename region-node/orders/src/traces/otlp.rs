@@ -1,5 +1,9 @@
 //! Finished spans, and their delivery: one log line each, and
 //! [OTLP](https://opentelemetry.io/docs/specs/otlp/) over HTTP with JSON bodies.
+//!
+//! After `429`, `502`, `503`, `504` or no answer, a node tries four more times and follows
+//! `Retry-After`. It keeps at most 2,000 spans. Those rejected by `partialSuccess` count as
+//! dropped.
 
 use axum::body::{Body, to_bytes};
 use common::errors::root_cause;

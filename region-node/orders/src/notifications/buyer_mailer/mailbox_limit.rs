@@ -1,4 +1,8 @@
 //! Applies the limit of a mailbox to the mails that anybody can cause for a stranger's address.
+//!
+//! Spellings with dots or `+` are one mailbox. The confirmation of an entry resets the count.
+//! Offers to a confirmed address, their one-time codes, refunds and mails about sold orders neither
+//! count nor wait.
 
 use super::BuyerMailer;
 use crate::limits::{BurstAndRate, UNCONFIRMED_MAILS_PER_MAILBOX, WIN_MAILS_PER_MAILBOX};

@@ -2,6 +2,10 @@
 //!
 //! A trigger marks the concert. Each batch commits with its position, so no buyer is left out.
 //! The waiting list follows the buyers.
+//!
+//! A buyer gets the mail when the tickets no longer say the right start, end, opening of the doors,
+//! venue or address. That includes another zone whose clocks differ. A correction of case, spaces
+//! or punctuation causes none, nor does adding or removing an end, the doors, a zone or an address.
 
 use crate::limits::MOVE_MAILS_PER_BATCH;
 use store::db::statements::statements;

@@ -7,6 +7,12 @@
 //! Invariants: a card does not change after the entry has closed. Only a winner is charged, at most
 //! once and at most with the amount of the consent. The winner cannot pay until the charge has
 //! failed.
+//!
+//! Calls to the provider: two at the consent (a customer and a checkout session with `mode=setup`),
+//! one to read the card, two for a charge (the intent, and its confirmation with `off_session`),
+//! one to cancel a refused intent, and one to delete the customer. A buyer who would wait over 4 s
+//! for a turn is refused as overloaded. If a charge still waits for its turn when half of the hold
+//! has passed, the hold begins again.
 
 mod charge;
 pub(super) mod jobs;

@@ -2,6 +2,8 @@
 //!
 //! A webhook only makes the check of a page due; the card is always read from the provider. Open
 //! pages are also read without a webhook, more often towards the close.
+//!
+//! The first such reading is 30 s after the page was opened, and the intervals then grow.
 
 use super::sql::saved_cards::{self, CardKey, ConsentedCard, OpenCardPage};
 use crate::limits::{CARD_PAGE_OPEN_S, CARD_TURN_WAIT_MAX};
