@@ -1,5 +1,5 @@
 // Stores a price as soon as the buyer of a hold chooses it, and shows the new total. Leads
-// from the button to the address if that is missing, because a phone shows only the button.
+// from the button to a missing address or name, because a phone shows only the button.
 import { fetchPage } from './join.js';
 
 /** One request at a time, so that the last choice is the one that is stored. */
@@ -37,9 +37,9 @@ document.addEventListener('change', ({ target }) => {
   }
 });
 document.addEventListener('submit', (event) => {
-  const field = document.querySelector('#payment #email');
-  const isMissing = field instanceof HTMLInputElement && field.validity.valueMissing;
-  if (!isMissing || !event.submitter?.closest('#pay')) return;
+  const inputs = document.getElementById('payment')?.querySelectorAll('input') ?? [];
+  const field = [...inputs].find((input) => input.validity.valueMissing);
+  if (!field || !event.submitter?.closest('#pay')) return;
   event.preventDefault();
   field.scrollIntoView({ block: 'center' });
   field.reportValidity();

@@ -213,6 +213,11 @@ async fn correct_and_refund(browser: &mut WebPhone) {
     browser.fill("#email", CORRECTED).await;
     browser.tap("button", "Change address").await;
     browser.find(".panel", CORRECTED).await;
+    // The narrowest screen with two columns leaves a ticket's text room beside its buttons.
+    let screen = json!({ "width": 1100, "height": 900, "deviceScaleFactor": 1, "mobile": false });
+    browser.command("Emulation.setDeviceMetricsOverride", screen).await;
+    let width = browser.evaluate("return document.querySelector('.pass p').offsetWidth", vec![]);
+    assert!(width.await.as_u64().unwrap() >= 180);
     browser.tap(".pass a", "Refund").await;
     browser.fill("#reason", "Cannot come").await;
     browser.inspect_wide("refund").await;

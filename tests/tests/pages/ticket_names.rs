@@ -105,6 +105,9 @@ async fn buy_two_tickets(shop: &TestShop, phone: &mut WebPhone) {
     assert_eq!(phone.evaluate(typed, vec![]).await, json!(["Ann <b>Lee", "Bo Qill"]));
     phone.inspect("held").await;
     phone.fill("#email", "ann@example.org").await;
+    phone.fill("#ticket-name-2", "").await;
+    phone.tap("button", "€240.00").await;
+    phone.find("#ticket-name-2:focus:not([aria-invalid])", "").await;
     phone.fill("#ticket-name-2", " ").await;
     phone.tap("button", "€240.00").await;
     phone.find("#ticket-name-2-wrong", "Type a name").await;

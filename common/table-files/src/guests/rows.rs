@@ -140,6 +140,9 @@ impl RowReader<'_> {
         if name.is_empty() && email.is_none() {
             return Err("has neither a name nor an e-mail address".to_owned());
         }
+        if name.is_empty() && self.definition.named {
+            return Err("needs a name, because the tickets have names".to_owned());
+        }
 
         let companions = self.parse(row, COMPANIONS, parse_companions)?.or(in_name);
         let quantity = match (self.parse(row, TICKETS, parse_tickets)?, companions) {

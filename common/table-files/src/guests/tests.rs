@@ -7,13 +7,16 @@ use region_api::RegionName;
 use region_api::wire::ConcertDefinition;
 use region_api::wire::guest_list::{GuestAnswer, GuestState};
 
-fn read(file: &[u8]) -> Result<GuestImport, String> {
+fn concert() -> ConcertDefinition {
     let definition = br#"{"title": "T", "sale_opens_at": "2047-01-01T00:00:00Z", "tiers": [
         {"tier": "A", "price": {"amount": 900, "currency": "EUR"}, "total": 9},
         {"tier": "B", "title": "Balcony", "price": {"amount": 900, "currency": "EUR"},
          "total": 9}]}"#;
-    let definition: ConcertDefinition = region_api::body::parse(definition).unwrap();
-    GuestImport::read(file, &"a".parse().unwrap(), &definition, "A").map_err(|it| it.to_string())
+    region_api::body::parse(definition).unwrap()
+}
+
+fn read(file: &[u8]) -> Result<GuestImport, String> {
+    GuestImport::read(file, &"a".parse().unwrap(), &concert(), "A").map_err(|it| it.to_string())
 }
 
 /// The guests and then the bad rows, in one line.
@@ -83,6 +86,18 @@ fn each_bad_row_is_named_and_a_long_list_is_refused() {
     for (rows, expected) in [(0, "no guests"), (1_001, "at most 1000"), (500_000, "too large")] {
         assert!(list(rows).err().unwrap().contains(expected), "{rows}");
     }
+}
+
+#[test]
+fn an_address_alone_is_a_guest_unless_the_tickets_have_names() {
+    let file = b"name,email\nAnn\n,bo@b.example";
+    assert_eq!(shown(file), "Ann - 1A |  bo@b.example 1A");
+    let mut named = concert();
+    named.named = true;
+    let import = GuestImport::read(file, &"a".parse().unwrap(), &named, "A");
+    let bad_rows = import.map_err(|it| it.to_string()).unwrap().bad_rows;
+    let said = Vec::from_iter(bad_rows.iter().map(ToString::to_string));
+    assert_eq!(said, ["line 3: needs a name, because the tickets have names"]);
 }
 
 #[test]
