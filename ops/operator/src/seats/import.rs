@@ -31,7 +31,7 @@ The file of --access is a table with one line for each wheelchair space; see ops
   required: row, seat, and companions (up to three seats, such as \"2 3\")
   optional: section, and companion_row if the companions sit in another row")]
 pub(super) struct SeatImportArgs {
-    /// pretix seating plan (JSON), CSV or .xlsx file of up to 45 MiB
+    /// pretix seating plan (JSON) or .xlsx file of up to 45 MiB, or CSV file of up to 16 MiB
     file: PathBuf,
     /// Name of the hall in lists and in the console
     #[arg(long)]

@@ -100,7 +100,8 @@ pub struct Concert {
     /// Whether buyers may return unused tickets.
     #[serde(default)]
     pub refundable: bool,
-    /// End of the returns; by default `starts_at`. A ticket's own day or departure ends them too.
+    /// End of the returns; by default `doors_open_at`, or else `starts_at`. A ticket's own day or
+    /// departure ends them too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refundable_until: Option<Timestamp>,
     /// Whether a return needs a sold-out tier, or a buyer in the region who waits for that tier.

@@ -129,7 +129,8 @@ pub struct ConcertDefinition {
     /// Whether buyers may return unused tickets; by default they may not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refundable: bool,
-    /// End of the returns; by default `starts_at`. A ticket's own day or departure ends them too.
+    /// End of the returns; by default `doors_open_at`, or else `starts_at`. A ticket's own day or
+    /// departure ends them too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refundable_until: Option<Timestamp>,
     /// Whether a return needs a sold-out tier, or a buyer in the region who waits for that tier.
