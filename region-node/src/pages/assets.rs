@@ -75,8 +75,14 @@ fn join_modules(modules: &[&str]) -> String {
     let lines = modules.iter().copied().flat_map(str::lines).map(str::trim_start);
     lines
         .filter(|line| !["//", "/**", "* ", "*/", "import "].iter().any(|it| line.starts_with(*it)))
-        .flat_map(|line| [line.trim_start_matches("export "), "\n"])
+        .filter(|line| !line.is_empty())
+        .flat_map(|line| without_comments(line.trim_start_matches("export ")).chain(["\n"]))
         .collect()
+}
+
+/// The parts of a line outside its comments, such as type casts. No string may contain `/*`.
+fn without_comments(line: &str) -> impl Iterator<Item = &str> {
+    line.split("/*").map(|part| part.split_once("*/").map_or(part, |(_, code)| code))
 }
 
 /// For browsers without icons in SVG. They ask for this address by themselves.
@@ -161,6 +167,12 @@ mod tests {
             assert_eq!(answer.headers()[CACHE_CONTROL], NO_STORE);
         }
         assert!(["other.css", "seller.css", "logo.png"].iter().all(|file| get(file).is_err()));
+    }
+
+    #[test]
+    fn a_joined_script_has_only_code() {
+        let module = "// a\n\nexport const b = (/** @type {C} */ c) => /** @type {D} */ (c * 2);";
+        assert_eq!(join_modules(&[module]), "const b = ( c) =>  (c * 2);\n");
     }
 
     #[test]

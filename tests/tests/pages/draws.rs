@@ -161,6 +161,7 @@ async fn see_results(entrant: &mut Entrant) {
     entrant.phone.inspect("reserve").await;
     entrant.open("card", ["your saved card was refused", "您保存的银行卡扣款失败"]).await;
     entrant.phone.inspect("card-refused").await;
+    entrant.phone.fill("#email", "ann@example.org").await;
     entrant.phone.tap("button", "€240.00").await;
     pay_with(&entrant.phone, "pm_card_visa").await;
     entrant.phone.find("a.brand", "").await;

@@ -35,7 +35,6 @@ fn arena() -> SeatMap {
 /// Pays the hold on the page, and waits for its tickets.
 pub(super) async fn pay(phone: &WebPhone, button: &str, heading: &str) {
     let order = phone.address().await;
-    phone.fill("#email", "ann@example.org").await;
     phone.tap("button", button).await;
     pay_with(phone, "pm_card_visa").await;
     come_back(phone, &order).await;
@@ -76,6 +75,7 @@ async fn a_buyer_sees_the_seats_on_a_map_and_the_door_sees_how_many_a_space_admi
     phone.find(".seats", &format!("{BALCONY}, Row 1, Seats 1, 2")).await;
     phone.find(".seat-map[aria-label$='Seats 1, 2']", "Stage").await;
     phone.inspect("held").await;
+    phone.fill("#email", "ann@example.org").await;
     pay(&phone, "Pay €60.00", "You have 2 tickets").await;
     phone.find(".seats", "Row 1, Seat 2").await;
 
@@ -84,6 +84,7 @@ async fn a_buyer_sees_the_seats_on_a_map_and_the_door_sees_how_many_a_space_admi
     phone.inspect("arena-prices").await;
     phone.tap("button", "购票").await;
     phone.find(".seats", "排，1、2 座").await;
+    phone.fill("#email", "ann@example.org").await;
     pay(&phone, "€100.00", "购票成功").await;
     phone.find(".seat-map", "舞台").await;
     phone.inspect("arena").await;
