@@ -135,6 +135,7 @@ fn new_facts<'a>(concert: &'a Concert, reservation: &'a Reservation) -> Reservat
         takes_code: false,
         names: None,
         may_change_seats: false,
+        has_final_seats: false,
         price_notice: None,
         other_concerts: Vec::new(),
         now: now(),
@@ -147,8 +148,7 @@ fn check_reservation(
     is_back_from_payment: bool,
     expected: [&str; 2],
 ) {
-    let concert = concert();
-    let mut reservation = reservation(status);
+    let (concert, mut reservation) = (concert(), reservation(status));
     change(&mut reservation);
     let render = |request: &PageRequest<'_>| {
         let facts = ReservationFacts {

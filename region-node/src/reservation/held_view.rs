@@ -155,6 +155,8 @@ struct HeldPage<'a> {
     why: Option<HtmlText>,
     seats: Option<SeatTexts>,
     may_change_seats: bool,
+    /// Also answers a choice of seats on the concert's page, which only the browser knows.
+    has_final_seats: bool,
     picture: Option<SeatPicture<'a>>,
     choice: Option<PriceChoiceView>,
     price_notice: PriceNotice,
@@ -225,6 +227,7 @@ pub(super) fn render_held(
         why,
         seats: SeatTexts::new(language, &reservation.seats),
         may_change_seats: facts.may_change_seats && stage.can_give_back(),
+        has_final_seats: facts.has_final_seats && stage != HoldStage::Confirming,
         picture: facts.hall.and_then(|it| it.draw(language, reservation.seats.iter().map(Some))),
         choice,
         price_notice,

@@ -230,6 +230,7 @@ async fn show(
             takes_code: lookup.hold_prices(view).is_some_and(|hold| hold.takes_code()),
             names: names.map(|it| name_parts::fields(parts, &page, &it, &reservation, is_buyer)),
             may_change_seats: lookup.may_change_seats(view, now_ms),
+            has_final_seats: lookup.has_final_seats(view, now_ms),
             price_notice: parts.extensions.get().or(of_offer.as_ref()),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
             visit_step: VisitStep::named(query_value(parts, "visit").as_deref()),

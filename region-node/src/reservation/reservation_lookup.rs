@@ -141,6 +141,14 @@ impl ReservationLookup {
         is_unpaid && row.first_seat.is_some() && view.offers_seat_choice(now_ms)
     }
 
+    /// Whether pages would offer other seats if no payment were begun.
+    pub(crate) fn has_final_seats(&self, view: &ConcertView, now_ms: u64) -> bool {
+        let Self::Row(found) = self else { return false };
+        let StoredReservation::Decided(row) = &**found else { return false };
+        let is_being_paid = self.status() == ReservationStatus::Held && row.prices.has_payment;
+        is_being_paid && row.first_seat.is_some() && view.offers_seat_choice(now_ms)
+    }
+
     /// Whether tickets were ever on hold for this reservation.
     pub(crate) fn had_hold(&self) -> bool {
         matches!(self, Self::Row(found)

@@ -60,6 +60,8 @@ pub(crate) struct ReservationFacts<'a> {
     /// A discount code could open another price for the hold.
     pub(crate) takes_code: bool,
     pub(crate) may_change_seats: bool,
+    /// Only a begun payment keeps the buyer from choosing other seats.
+    pub(crate) has_final_seats: bool,
     /// The fields for the names on the tickets, if they have names.
     pub(crate) names: Option<NameFields>,
     /// The answer to the prices that the buyer has just sent.

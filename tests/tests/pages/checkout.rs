@@ -6,6 +6,7 @@ use harness::{TestRegion, TestRegionSpec};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use tests::raw_http::call;
+use tests::seats::{create_in_region, hall, seated_definition};
 use tests::wait_until;
 
 use super::cookie_client::{CookieClient, PageAnswer};
@@ -76,6 +77,18 @@ async fn a_second_choice_replaces_a_hold_or_a_place_only_after_a_question() {
     let changed = submit(&mut waiting, &asked).await.location;
     assert_ne!(changed, place);
     waiting.get(&changed).await.assert_shows(200, "You asked for 2 tickets");
+
+    // Other seats come with the same form, and a begun payment keeps the former ones.
+    let mut play = concert_definition("The Tempest", seated_definition());
+    play["seat_choice"] = json!("always");
+    create_in_region(&region, "play", &hall(), play).await;
+    let (join, pair) = ("/concerts/play/join", [("first", "B"), ("quantity", "2")]);
+    let why_not = "You cannot choose other seats, because the payment has begun.";
+    let seated = buyer.post(join, &pair).await.location;
+    assert!(!wait_for(&mut buyer, &seated, "Choose other seats").await.text.contains(why_not));
+    buyer.post(&format!("{seated}/pay"), &[("email", PAYER)]).await;
+    assert_eq!(buyer.post(join, &pair).await.location, seated);
+    assert!(!wait_for(&mut buyer, &seated, why_not).await.text.contains("Choose other seats"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -60,6 +60,7 @@ pick-narrow = Dort sind zu wenige Plätze nebeneinander frei.
 pick-most = Mehr Plätze sind in einer Bestellung nicht möglich.
 pick-closed = Andere warten auf Tickets. Deshalb lassen sich manche Plätze gerade nicht wählen.
 pick-unfit = Die gewählten Plätze passen nicht zu Ihren Tickets. Bitte wählen Sie noch einmal.
+pick-final = Sie können keine anderen Plätze wählen, weil die Zahlung schon begonnen hat.
 pick-too-often = Sie können die Plätze dieser Bestellung nicht noch einmal ändern.
 mail-reseated = Ihre Plätze haben sich geändert
 pick-failed = Wir konnten die gewählten Plätze nicht reservieren. Versuchen Sie es erneut oder wählen Sie andere.

@@ -65,6 +65,7 @@ pick-narrow = Too few free seats are next to each other there.
 pick-most = One order cannot have more seats.
 pick-closed = Other people are waiting for tickets, so some seats cannot be chosen at the moment.
 pick-unfit = The seats that you chose do not match your tickets. Please choose again.
+pick-final = You cannot choose other seats, because the payment has begun.
 pick-too-often = You cannot change the seats of this order again.
 mail-reseated = Your seats have changed
 pick-failed = We could not get the seats that you chose. Try again, or choose others.

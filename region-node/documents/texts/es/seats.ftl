@@ -63,6 +63,7 @@ pick-narrow = Ahí no hay suficientes asientos libres juntos.
 pick-most = Un pedido no puede tener más asientos.
 pick-closed = Hay otras personas esperando entradas, por lo que ahora no se pueden elegir algunos asientos.
 pick-unfit = Los asientos elegidos no corresponden a sus entradas. Elija de nuevo.
+pick-final = No puede elegir otros asientos porque el pago ya se ha iniciado.
 pick-too-often = Ya no puede volver a cambiar los asientos de este pedido.
 mail-reseated = Sus asientos han cambiado
 pick-failed = No hemos podido reservar los asientos elegidos. Inténtelo de nuevo o elija otros.

@@ -63,6 +63,7 @@ pick-narrow = Il n’y a pas assez de places libres côte à côte à cet endroi
 pick-most = Une commande ne peut pas compter plus de places.
 pick-closed = D’autres personnes attendent des billets. Certaines places ne peuvent donc pas être choisies pour le moment.
 pick-unfit = Les places choisies ne correspondent pas à vos billets. Veuillez choisir à nouveau.
+pick-final = Vous ne pouvez pas choisir d’autres places, car le paiement a commencé.
 pick-too-often = Vous ne pouvez plus changer les places de cette commande.
 mail-reseated = Vos places ont changé
 pick-failed = Nous n’avons pas pu réserver les places choisies. Réessayez ou choisissez-en d’autres.

@@ -63,6 +63,7 @@ pick-narrow = Ali não há assentos livres suficientes lado a lado.
 pick-most = Um pedido não pode ter mais assentos.
 pick-closed = Outras pessoas aguardam ingressos, por isso alguns assentos não podem ser escolhidos agora.
 pick-unfit = Os assentos escolhidos não correspondem aos seus ingressos. Escolha novamente.
+pick-final = Não é possível escolher outros assentos, porque o pagamento já foi iniciado.
 pick-too-often = Não é mais possível trocar os assentos deste pedido.
 mail-reseated = Seus assentos mudaram
 pick-failed = Não conseguimos reservar os assentos escolhidos. Tente de novo ou escolha outros.

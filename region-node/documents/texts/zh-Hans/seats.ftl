@@ -59,6 +59,7 @@ pick-narrow = 该处相邻的空位不足。
 pick-most = 已达到每单座位数上限。
 pick-closed = 其他人正在排队购票，部分座位暂时不能自选。
 pick-unfit = 所选座位与您的票不符，请重新选择。
+pick-final = 此订单已开始付款，不能再选择其他座位。
 pick-too-often = 此订单不能再更换座位。
 mail-reseated = 您的座位已更换
 pick-failed = 未能保留您所选的座位，请重试或另选座位。
