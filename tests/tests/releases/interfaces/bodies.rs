@@ -18,6 +18,7 @@ const UNNAMED_TYPES: &[(&str, &str, &str)] = &[
     ("arbiter POST /v1/settlement", "request", "SettlementRequest"),
     ("arbiter PUT /v1/seat-maps/{}", "request", "SeatPlan"),
     ("node GET /v1/tickets/void", "response", "DoorTicketList"),
+    ("node POST /r/{}/contact", "request", "ContactDraft"),
     ("node-admin POST /v1/people/export", "request", "PersonRequest"),
     ("node-admin POST /v1/people/forget", "request", "PersonRequest"),
     ("node-admin POST /v1/settlement", "request", "SettlementRequest"),
