@@ -185,12 +185,13 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     reader.assert_restored_postgres_halts().await;
 
     // The drill `machine-lost` follows "A new machine", and `acme-renewal.sh` runs certbot.
-    assert_eq!(
-        reader.unread,
-        [ARCHIVE, "A new machine", "Run a drill", "The public certificate"].into()
-    );
+    let only_parsed = ["Run a drill", "Rehearse with touts"];
+    let elsewhere = [ARCHIVE, "A new machine", "The public certificate"];
+    assert_eq!(reader.unread, elsewhere.into_iter().chain(only_parsed).collect());
     let drills = reader.cluster.run_as_operator("cargo ops drill list").await.unwrap();
     assert!(drills.contains("region-lost"), "{drills}");
-    let syntax_only = commands_by_section()["Run a drill"].replace('\n', " --help\n");
-    reader.cluster.run_as_operator(&syntax_only).await.unwrap();
+    for section in only_parsed {
+        let syntax_only = commands_by_section()[section].replace('\n', " --help\n");
+        reader.cluster.run_as_operator(&syntax_only).await.unwrap();
+    }
 }
