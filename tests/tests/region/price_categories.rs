@@ -206,19 +206,19 @@ async fn a_hold_has_the_prices_of_the_steppers_in_its_form() {
         assert!(refused.status == 422 && refused.text().contains(mistake), "{form}");
     }
 
-    for (form, code, total) in [
-        ("n.A.full=1&n.A.child=2", "", 8_000),
-        ("n.A.full=1&n.A.child=1", CODE, 5_500),
-        ("n.A.full=1&n.A.child=0&n.A.member=1", CODE, 9_000),
-        ("first=A&quantity=2", CODE, 8_000),
+    for (form, code, tickets, total) in [
+        ("n.A.full=1&n.A.child=2", "", 3, 8_000),
+        ("n.A.full=1&n.A.child=1", CODE, 2, 5_500),
+        ("n.A.full=1&n.A.child=0&n.A.member=1", CODE, 2, 9_000),
+        ("first=A&quantity=2", CODE, 2, 8_000),
     ] {
         let buyer = Buyer::new(&region).await;
         let joined = send_form(&buyer, &format!("{form}&code={code}")).await;
         let id = joined.header("location").unwrap().strip_prefix("/r/").unwrap();
         wait_for_amount(&buyer, id, "/amount/amount", total).await;
 
-        // A repeated join gives its prices to the same hold.
-        send_form(&buyer, "n.A.full=2").await;
+        // A repeated join for as many tickets gives its prices to the same hold.
+        send_form(&buyer, &format!("n.A.full={tickets}")).await;
         wait_for_amount(&buyer, id, "/lines/1/amount", 5_000).await;
     }
 
