@@ -1,12 +1,16 @@
 //! Loopback addresses and ports that no other process uses.
 
 use super::LocalServerError;
-use std::collections::BTreeSet;
+use std::io::ErrorKind;
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};
+use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 
-/// Below the ports that Linux gives to connections and to listeners on port 0.
-const SHARED_PORTS: std::ops::Range<u16> = 24_000..25_000;
+/// Below the ports that Linux gives to connections and to listeners on port 0, so that none of
+/// these takes the port of a server that has not started yet, or is restarting.
+const OWN_PORTS: Range<u16> = 12_000..24_000;
+/// Below those ports too.
+const SHARED_PORTS: Range<u16> = 24_000..25_000;
 
 /// Returns a loopback address that belongs to this process alone, derived from its pid. A pid has
 /// at most 22 bits, and 127.64.0.0/10 has 22 free ones.
@@ -34,17 +38,16 @@ pub fn free_port(address: Ipv4Addr) -> Result<u16, LocalServerError> {
         return reserve_shared_port();
     }
 
-    static GIVEN: Mutex<BTreeSet<(Ipv4Addr, u16)>> = Mutex::new(BTreeSet::new());
-    loop {
-        let listener = TcpListener::bind((address, 0))
-            .map_err(LocalServerError::io(format!("binding a port on {address}")))?;
-        let port =
-            listener.local_addr().map_err(LocalServerError::io("reading the bound port"))?.port();
-        let is_new = GIVEN.lock().unwrap_or_else(PoisonError::into_inner).insert((address, port));
-        if is_new && UdpSocket::bind((address, port)).is_ok() {
-            return Ok(port);
+    static UNUSED: Mutex<Range<u16>> = Mutex::new(OWN_PORTS);
+    let failed = || LocalServerError::io(format!("binding a port on {address}"));
+    for port in &mut *UNUSED.lock().unwrap_or_else(PoisonError::into_inner) {
+        match TcpListener::bind((address, port)).and_then(|_| UdpSocket::bind((address, port))) {
+            Ok(_) => return Ok(port),
+            Err(error) if error.kind() == ErrorKind::AddrInUse => {}
+            Err(error) => return Err(failed()(error)),
         }
     }
+    Err(failed()(ErrorKind::AddrInUse.into()))
 }
 
 /// The UDP port with the same number is the lock between processes, and stays bound until this one
@@ -59,12 +62,20 @@ fn reserve_shared_port() -> Result<u16, LocalServerError> {
             return Ok(port);
         }
     }
-    Err(LocalServerError::io("reserving a port on 127.0.0.1")(std::io::ErrorKind::AddrInUse.into()))
+    Err(LocalServerError::io("reserving a port on 127.0.0.1")(ErrorKind::AddrInUse.into()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn no_listener_on_port_0_can_get_a_port_that_was_given_out() {
+        let range = std::fs::read_to_string("/proc/sys/net/ipv4/ip_local_port_range").unwrap();
+        let lowest: u16 = range.split_whitespace().next().unwrap().parse().unwrap();
+        assert!(free_port(own_address()).unwrap() < lowest);
+    }
 
     #[test]
     fn a_port_of_the_shared_address_stays_reserved() {
