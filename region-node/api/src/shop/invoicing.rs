@@ -31,4 +31,3 @@ impl NodeShop {
         if is_named && !e_invoices.is_empty() { check_e_invoices(country, vat_id) } else { Ok(()) }
     }
 }
-
