@@ -9,6 +9,7 @@ use common::server::cancelled_by_signal;
 use region_api::RegionName;
 use sandbox::payment_provider::SandboxConfig;
 use std::net::SocketAddr;
+use std::num::NonZeroU32;
 use std::path::PathBuf;
 use tokio::net::TcpListener;
 
@@ -40,6 +41,9 @@ pub struct SandboxArgs {
     /// Refuse calls above Stripe's 100 a second and 25 per endpoint
     #[arg(long)]
     rate_limits: bool,
+    /// The account's limit in place of 100 calls a second
+    #[arg(long, value_name = "N", requires = "rate_limits")]
+    calls_per_s: Option<NonZeroU32>,
 }
 
 fn parse_region_url(text: &str) -> Result<(RegionName, String), &'static str> {
@@ -63,6 +67,7 @@ pub async fn run(_: &crate::CommandContext, args: SandboxArgs) -> Result<()> {
         config.add_region(&secrets, None, url)?;
     }
     config.has_rate_limits = args.rate_limits;
+    config.calls_per_s = args.calls_per_s.unwrap_or(config.calls_per_s);
     config.record = args.record;
     let shutdown = cancelled_by_signal()?;
     let limits = if args.rate_limits { "with" } else { "without" };

@@ -41,6 +41,7 @@ use cluster::secrets::RegionSecretFiles;
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
 use common::server::install_crypto_provider;
+use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -74,6 +75,8 @@ pub struct SandboxConfig {
     pub attempts_max: u32,
     /// Whether calls above Stripe's limits get `429`, as they do by default.
     pub has_rate_limits: bool,
+    /// With `has_rate_limits`, the calls that the whole account may make in a second.
+    pub calls_per_s: NonZeroU32,
 }
 
 impl SandboxConfig {
@@ -90,6 +93,7 @@ impl SandboxConfig {
             retry_most: Duration::from_secs(60),
             attempts_max: 60,
             has_rate_limits: true,
+            calls_per_s: limits::CALLS_PER_S,
         }
     }
 

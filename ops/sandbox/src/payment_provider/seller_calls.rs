@@ -52,7 +52,7 @@ fn count_call(sandbox: &SandboxState, request: &Request) -> Result<(), &'static 
     match request.extensions().get::<MatchedPath>() {
         Some(path) if sandbox.config.has_rate_limits => {
             let endpoint = format!("{} {}", request.method(), path.as_str());
-            sandbox.rate_limits.lock().admit(&endpoint, Instant::now())
+            sandbox.rate_limits.lock().admit(sandbox.config.calls_per_s, &endpoint, Instant::now())
         }
         _ => Ok(()),
     }
