@@ -129,7 +129,8 @@ pub(crate) fn initialize(
         let mut files = bundle::files(file.target(), region, &servers);
         files.extend(file.backup.continuous.as_ref().map(|_| bundle::continuous_backup_unit()));
         let has_changed = bundle::write(&sites.join(site.name()), &files)?;
-        if has_changed || before.is_interrupted || !before.sites.contains(site.name()) {
+        let is_stale = before.is_interrupted || before.is_of_other_release();
+        if has_changed || is_stale || !before.sites.contains(site.name()) {
             changed.push(site);
         }
     }

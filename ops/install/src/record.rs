@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+pub(crate) const RELEASE: &str = env!("CARGO_PKG_VERSION");
+
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct InstallationRecord {
     /// `None` until the first run has ended.
@@ -33,6 +35,9 @@ pub(crate) struct InstallationRecord {
     pub(crate) first_regions: Vec<RegionName>,
     /// The id of a removed arbiter is never used again.
     pub(crate) last_arbiter_id: u64,
+    /// The release whose `init` wrote the bundles. `None` up to 0.1.3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) release: Option<String>,
 }
 
 impl InstallationRecord {
@@ -62,6 +67,11 @@ impl InstallationRecord {
         self.target.is_none()
     }
 
+    /// Whether the servers were installed with another release than this program's.
+    pub(crate) fn is_of_other_release(&self) -> bool {
+        !self.is_new() && self.release.as_deref() != Some(RELEASE)
+    }
+
     /// The record after a run with this file.
     pub(crate) fn after(&self, file: &InstallationFile) -> Self {
         let shop = |site: &SiteDescription| {
@@ -77,6 +87,7 @@ impl InstallationRecord {
             zone: file.dns.as_ref().map(|dns| dns.zone.get_ref().to_string()),
             console: file.console.as_ref().map(|console| console.name().to_owned()),
             arbiters: BTreeMap::new(),
+            release: Some(RELEASE.to_owned()),
             ..self.clone()
         };
         for site in file.sites.iter().filter(|site| site.arbiter) {

@@ -3,7 +3,7 @@
 use crate::credentials::Installation;
 use crate::description::{PortPurpose, SiteDescription};
 use crate::host::LOOPBACK;
-use crate::record::InstallationRecord;
+use crate::record::{InstallationRecord, RELEASE};
 use serde::Serialize;
 use std::fmt;
 use std::net::IpAddr;
@@ -41,6 +41,18 @@ pub(crate) fn plan(
     let (known, added): (Vec<&SiteDescription>, Vec<_>) =
         changed.iter().copied().partition(|site| before.sites.contains(site.name()));
     let mut steps = Vec::new();
+
+    // Arbiters understand the nodes of the previous release, but not the reverse.
+    if before.is_of_other_release() && before.sites.len() > 1 && !installation.file.is_helm() {
+        steps.extend(known.iter().map(|site| InstallationStep {
+            site: Some(site.name().to_owned()),
+            command: format!("# install release {RELEASE} of the package or image"),
+        }));
+        let has_arbiter =
+            |site: &&&SiteDescription| site.arbiter && before.arbiters.contains_key(site.name());
+        let arbiters = known.iter().filter(has_arbiter);
+        steps.extend(arbiters.map(|site| install(installation, site, " arbiter")));
+    }
 
     // The profile now has the arbiter's name, at which it does not listen yet.
     if before.is_loopback_only && !record.is_loopback_only {

@@ -4,6 +4,7 @@ mod alerts;
 mod backups;
 mod console;
 mod human_check;
+mod upgrades;
 mod wallets;
 
 use crate::command::{EXAMPLE, InstallationReport, initialize};
