@@ -4,11 +4,13 @@ use futures::FutureExt as _;
 use harness::cluster::read_secret;
 use harness::mail_server::{MailServer, ReceivedMail};
 use harness::{TestRegion, TestRegionSpec};
+use region_api::order_link::OrderKey;
 use region_api::{OrderNumber, ReservationId};
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::buyer::{Buyer, change_payment};
 use tests::{start_mail_viewer, wait_until};
+use uuid::Uuid;
 
 use super::fixtures::*;
 
@@ -185,6 +187,46 @@ async fn the_payer_of_a_lost_order_gets_a_mail_at_the_address_that_the_provider_
     for text in ["Your order was lost", "50.00 back", "Payment: pi_", "/concerts/demo"] {
         assert!(mail.content.contains(text), "{text}: {}", mail.content);
     }
+    a_restored_order_gets_only_its_own_address_back(&region, &server).await;
+}
+
+async fn a_restored_order_gets_only_its_own_address_back(region: &TestRegion, server: &MailServer) {
+    let buyer = Buyer::new(region).await;
+    let id = buyer.hold(1).await;
+    assert_eq!(give_address(&buyer, &id, ADDRESS).await, 204);
+    let back = json!({ "checkout": true, "return_url": format!("{}/healthz", region.sandbox_url) });
+    let payment = buyer.call("POST", &format!("/v1/reservations/{id}/payment"), &back).await.json();
+    let page = region.http().post(payment["checkout_url"].as_str().unwrap());
+    page.form(&[("payment_method", "pm_card_visa")]).send().await.unwrap();
+    let mail = server.wait_for(2).await.unwrap().remove(1).content;
+    let own = OrderKey::find(&mail.replace("=\r\n", "").replace("=3D", "=")).unwrap().digest();
+
+    let sql = region.sql().await.unwrap();
+    let count = async |rows| -> i64 {
+        sql.query_one(&format!("SELECT count(*) FROM {rows}"), &[]).await.unwrap().get(0)
+    };
+    // The address in the backup, the digest in the copy, and the number of mails with tickets.
+    let (other, former) = (Uuid::new_v4(), "former@example.org");
+    for (email, digest, mails) in [
+        ("", other, 1),
+        (ADDRESS, other, 1),
+        (ADDRESS, own, 2),
+        (former, own, 3),
+        ("", own, 4),
+        ("", Uuid::nil(), 5),
+    ] {
+        let restore = format!(
+            "UPDATE contact SET email = '{email}', times_given = 1;
+             UPDATE ticket SET link_digest = '{digest}';
+             INSERT INTO notification (notification_id, channel, event, concert_id, entry)
+             SELECT gen_random_uuid(), 'mail', 'payer.asked', concert_id, entry FROM ticket"
+        );
+        sql.batch_execute(&restore).await.unwrap();
+        let is_done = async || count("notification WHERE state = 'waiting'").await == 0;
+        wait_until("no mail waits", is_done).await;
+        assert_eq!(count("notification WHERE event = 'order.paid'").await, mails, "{email}");
+    }
+    assert!(server.wait_for(6).await.unwrap().iter().all(|mail| mail.recipients == [ADDRESS]));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

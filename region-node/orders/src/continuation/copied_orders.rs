@@ -69,6 +69,16 @@ WITH sold AS (
 UPDATE ticket SET ticket_id = ($5::uuid[])[number], issued_at = $3
 WHERE concert_id = $1 AND entry = $2";
 
+    /// The mail with the tickets may still have waited in the lost database. `payer.asked` finds
+    /// its address by the link's digest `$3`.
+    MAIL_AGAIN finds ["ticket_concert_id_entry_number_key(concert_id, entry)"] = "
+WITH linked AS (
+    UPDATE ticket SET link_digest = $3 WHERE concert_id = $1 AND entry = $2
+)
+INSERT INTO notification (notification_id, channel, event, concert_id, entry)
+SELECT gen_random_uuid(), 'mail', 'payer.asked', concert_id, $2 FROM concert
+WHERE concert_id = $1 AND $4 AND coalesce(ends_at, starts_at) > now()";
+
     RESTORE_TRANSFER finds ["ticket_pkey(ticket_id)"] = "
 UPDATE ticket SET owner_hash = $2, holder_hash = $3, transfers = $4, offer_key = NULL,
     transferred_at = now()
@@ -147,6 +157,11 @@ pub async fn restore_tickets(
             if !is_sound || !add_order(&quota, definition, order, held, provider).await? {
                 result.refused.extend_from_slice(order);
                 continue;
+            }
+            if let Some(digest) = order[0].link_digest {
+                let (entry, sends_mails) = (order[0].entry, db.enabled_channels().mail);
+                let sql = MAIL_AGAIN.sql;
+                execute(&tx, sql, &[&quota.concert_id, &entry, &digest, &sends_mails]).await?;
             }
             result.added += order.len() as u64;
         }

@@ -486,8 +486,8 @@ impl NotificationSender for BuyerMailer {
             AccessCodeRequested => return self.deliver_code(notification).await,
             NotificationEvent::OrderLost => return self.deliver_lost_order(notification).await,
             NotificationEvent::PayerAsked => {
-                let provider = self.provider.as_deref();
-                return payer_contact::adopt(&self.db, provider, notification).await;
+                let (provider, keys) = (self.provider.as_deref(), self.keys.as_ref());
+                return payer_contact::adopt(&self.db, provider, keys, notification).await;
             }
             NotificationEvent::ListMessage => return self.deliver_list_message(notification).await,
             NotificationEvent::ListEntered

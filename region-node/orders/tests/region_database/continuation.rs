@@ -12,7 +12,7 @@ use region_api::{
     Entry, MasterKeys, OrderNumber, ReservationId, TierPreferences, Timestamp, UserHash,
 };
 use serde_json::json;
-use store::db::{Db, DbError};
+use store::db::{Db, DbError, EnabledChannels};
 use store::holder::continuation::{self, ContinuedConcert};
 use tests::region::east;
 use uuid::Uuid;
@@ -114,6 +114,23 @@ async fn a_copied_order_replaces_a_hold_but_no_sale_and_is_booked_once() {
         let result = restore_tickets(&db, concert, &all, "sandbox", &is_signed).await.unwrap();
         assert_eq!((result.added, result.refused), (added, refused.to_vec()));
         assert_eq!(slice(&db).await, "g103 ret97 in12 rel5 sold7 ref1 [1-5,200]");
+    }
+}
+
+#[tokio::test]
+async fn a_copied_order_asks_once_for_its_mail_unless_the_concert_is_over() {
+    let (_database, db, concert) = halted_sale(ADD_SEATS).await;
+    let db = db.with_notifications(EnabledChannels { mail: true, webhook: true });
+    let link = |copy| SoldTicket { link_digest: Some(Uuid::now_v7()), ..copy };
+    let copies = [link(copy(31, 7)), copy(32, 8), link(copy(33, 9))];
+    for (copies, days) in [(&copies[..2], 1), (&copies[..2], 1), (&copies[..], -1)] {
+        let start = "UPDATE concert SET starts_at = now() + make_interval(days => $1)";
+        db.execute(start, &[&days]).await.unwrap();
+        restore_tickets(&db, concert, copies, "sandbox", &|_| true).await.unwrap();
+        let select = "SELECT event, entry, link_digest FROM notification JOIN ticket USING (entry)";
+        let stored = db.query_one(select, &[]).await.unwrap();
+        let expected = ("payer.asked", copies[0].entry, copies[0].link_digest);
+        assert_eq!((stored.get(0), stored.get(1), stored.get(2)), expected);
     }
 }
 
