@@ -161,13 +161,14 @@ impl SiteConfigurator<'_> {
 
         // A webhook to an address that regions share reaches only one of them, which forwards it.
         let shops: BTreeSet<_> = file.regions.iter().map(RegionDescription::base_url).collect();
+        let to_all = shops.len() == file.regions.len();
         let payments = match region.stripe {
             Some(_) => Some(json!({
                 "provider": "stripe",
                 "api_url": STRIPE_URL,
-                "webhooks_to_all_regions": shops.len() == file.regions.len(),
+                "webhooks_to_all_regions": to_all,
             })),
-            None => sandbox.map(|_| json!({})),
+            None => sandbox.map(|_| json!({ "webhooks_to_all_regions": to_all })),
         };
         let mail = file.mail.as_ref().map(|mail| {
             json!({

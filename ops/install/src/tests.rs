@@ -272,12 +272,15 @@ fn other_regions_call_all_sites_of_a_region_without_a_host() {
 #[test]
 fn regions_that_share_a_url_forward_webhooks() {
     let stripe = "stripe = { key_file = 'stripe-key', webhook_secret_file = 'stripe-webhook' }";
-    let text = three_regions().replace("\nurl =", &format!("\n{stripe}\nurl ="));
-    for (west_url, expected) in [("https://west.", true), ("https://tickets.", false)] {
-        let seller = SellerFolder::new();
-        seller.init(text.replace("https://west.", west_url));
-        for node in ["east-1/node", "west-1/node", "south-1/node"] {
-            assert_eq!(seller.config(node)["payments"]["webhooks_to_all_regions"], expected);
+    let with_stripe = three_regions().replace("\nurl =", &format!("\n{stripe}\nurl ="));
+    let with_sandbox = format!("sandbox_url = 'http://10.0.0.1:8090'\n{}", three_regions());
+    for text in [with_stripe, with_sandbox] {
+        for (west_url, expected) in [("https://west.", true), ("https://tickets.", false)] {
+            let seller = SellerFolder::new();
+            seller.init(text.replace("https://west.", west_url));
+            for node in ["east-1/node", "west-1/node", "south-1/node"] {
+                assert_eq!(seller.config(node)["payments"]["webhooks_to_all_regions"], expected);
+            }
         }
     }
 }
