@@ -207,13 +207,20 @@ pub struct ErrorAnswer {
 pub async fn fetch_json<T: DeserializeOwned>(request: reqwest::RequestBuilder) -> Result<T> {
     let (client, request) = request.build_split();
     let request = request?;
-    execute(&client, request).await.map_err(|failure| failure.error)
+    let again = request.try_clone();
+    let answer = match (execute(&client, request).await, again) {
+        // One lost packet of DNS takes longer than an attempt has.
+        (Err(failure), Some(again)) if failure.is_connect_timeout => execute(&client, again).await,
+        (answer, _) => answer,
+    };
+    answer.map_err(|failure| failure.error)
 }
 
 struct FailedRequest {
     error: anyhow::Error,
     /// Whether the request had no effect, and another node may do better.
     may_repeat: bool,
+    is_connect_timeout: bool,
 }
 
 async fn execute<T: DeserializeOwned>(
@@ -229,18 +236,25 @@ async fn execute<T: DeserializeOwned>(
             false => "the request may have been carried out: check that before you repeat it",
         };
         let why = format!("{request_line}: {}; {advice}", root_cause(&error));
-        FailedRequest { error: ClusterError::Unreachable(why).into(), may_repeat }
+        let is_connect_timeout = error.is_connect() && error.is_timeout();
+        FailedRequest {
+            error: ClusterError::Unreachable(why).into(),
+            may_repeat,
+            is_connect_timeout,
+        }
     };
     let response = client.execute(request).await.map_err(unreachable)?;
     let status = response.status();
     let body = response.bytes().await.map_err(unreachable)?;
     if !status.is_success() {
         let error = ErrorAnswer { request_line, status, detail: error_detail(&body) }.into();
-        return Err(FailedRequest { error, may_repeat: is_read && status.is_server_error() });
+        let may_repeat = is_read && status.is_server_error();
+        return Err(FailedRequest { error, may_repeat, is_connect_timeout: false });
     }
     serde_json::from_slice(&body).map_err(|error| FailedRequest {
         error: anyhow!("{request_line}: unexpected answer: {error}"),
         may_repeat: false,
+        is_connect_timeout: false,
     })
 }
 
@@ -256,6 +270,7 @@ pub(crate) fn error_detail(body: &[u8]) -> String {
 mod tests {
     use super::*;
     use reqwest::Method;
+    use reqwest::dns::{Addrs, Name, Resolve, Resolving};
     use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
     use tokio::net::{TcpListener, TcpSocket};
 
@@ -289,6 +304,28 @@ mod tests {
         };
         let http = common::http_client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
         access.fetch_json::<()>(http.request(method, format!("{first}/v1/x"))).await.is_ok()
+    }
+
+    /// Never answers its first query.
+    struct LossyResolver(AtomicUsize);
+
+    impl Resolve for LossyResolver {
+        fn resolve(&self, _: Name) -> Resolving {
+            if self.0.fetch_add(1, Ordering::Relaxed) == 0 {
+                return Box::pin(std::future::pending());
+            }
+            let found: Addrs = Box::new(std::iter::once(([127, 0, 0, 1], 0).into()));
+            Box::pin(async { Ok(found) })
+        }
+    }
+
+    #[tokio::test]
+    async fn a_lost_packet_of_dns_fails_no_request() {
+        let url = start_node(Some(200)).await.replace("127.0.0.1", "east.example");
+        let http = common::http_client::builder().no_proxy();
+        let http = http.dns_resolver(Arc::new(LossyResolver(AtomicUsize::new(0))));
+        let http = http.connect_timeout(Duration::from_secs(1)).build().unwrap();
+        fetch_json::<()>(http.post(url).json(&1)).await.unwrap();
     }
 
     #[tokio::test]

@@ -12,8 +12,8 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::time::Duration;
 
-/// Time for a region's answer, as in the console.
-const TIMEOUT: Duration = Duration::from_secs(4);
+/// Time for a region's answer, with two attempts to connect.
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The answers, in the order of the profile.
 pub(crate) struct RegionAnswers<T> {
