@@ -6,6 +6,7 @@ set -eu
 cd "$(dirname "$0")/../.."
 # shellcheck source=/dev/null
 . packages/checks/machines.sh
+use_image
 debian=${image:?}
 DESTDIR=$(mktemp -d)
 export DESTDIR BOXOFFICE_IMAGE="${1:-boxoffice}" REDIS_IMAGE="$debian"

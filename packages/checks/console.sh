@@ -10,6 +10,7 @@ cd "$(dirname "$0")/../.."
 machine=
 # shellcheck source=/dev/null
 . packages/checks/machines.sh
+use_image
 
 finish() {
     [ $? = 0 ] || inside 'journalctl -n 80 -u "boxoffice-*"' || docker logs "$machine"

@@ -11,6 +11,7 @@ package=$(realpath "$1") report=$(realpath "$2") switched_off=${3:-} machine=
 cd "$(dirname "$0")/../.."
 # shellcheck source=/dev/null
 . packages/checks/machines.sh
+use_image
 
 world=$(docker run --detach --init --network none --add-host tickets.example.org:127.0.0.1 \
     --add-host office.example.org:127.0.0.1 \
