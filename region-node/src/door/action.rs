@@ -4,7 +4,7 @@ use super::api::DoorAnswer;
 use crate::app::AppState;
 use crate::requests::handler_helpers::json_response;
 use crate::requests::{caller, peer_regions};
-use crate::tickets::action::{regions_away, wait_for_backup_report};
+use crate::tickets::action::{check_not_halted, regions_away, wait_for_backup_report};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::Refusal;
@@ -56,6 +56,9 @@ pub(super) async fn decide_where_sold<A: DoorAnswer>(
         && let Some(answer) = check_elsewhere::<A>(app, parts, &body, &sold_by).await?
     {
         return Ok(answer);
+    }
+    if here.is_unknown() && sold_by == app.config.region {
+        check_not_halted(app)?;
     }
     Ok(json_response(StatusCode::OK, &here))
 }

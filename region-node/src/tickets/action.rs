@@ -13,6 +13,7 @@ use http::request::Parts;
 use orders::tickets::draw_ticket;
 use orders::tickets::sql::tickets;
 use region_api::{Code, RegionName, Session, UserHash};
+use store::db::DbError;
 use uuid::Uuid;
 
 /// Returns `here`, this region's answer to a request for a ticket. If this region does not have the
@@ -26,7 +27,8 @@ pub(crate) async fn or_elsewhere(
     let here = match here {
         // The ticket may be in the newer database.
         Err(refusal) if refusal.code() == Code::NotFound => {
-            Err(app.services.check_has_all_commits(None).await.err().map_or(refusal, Refusal::from))
+            let complete = app.services.check_has_all_commits(None).await;
+            Err(complete.and_then(|()| check_not_halted(app)).err().map_or(refusal, Refusal::from))
         }
         here => here,
     };
@@ -57,6 +59,15 @@ pub(crate) async fn or_elsewhere(
         }
     }
     if unreachable.is_empty() { here } else { Err(regions_away(&unreachable)) }
+}
+
+/// Fails if the lack of a ticket proves nothing, because the database may be an older copy. Only
+/// the arbiters notice that if the nodes were lost too.
+pub(crate) fn check_not_halted(app: &AppState) -> Result<(), DbError> {
+    match app.services.arbiter_lease.halted_text() {
+        Some(why) if !app.backups.is_gone(&app.config.region) => Err(DbError::RegionHalted { why }),
+        _ => Ok(()),
+    }
 }
 
 /// Shows a ticket of this region, or the copy of one of a lost region.

@@ -65,7 +65,7 @@ impl RestoredRegion<'_> {
         }
         self.restore_without_copies_of(&lost).await;
 
-        self.run_the_command().await;
+        self.run_the_command(&lost).await;
         self.wait_for_refund(&lost).await;
         if let Some(order) = &only_order {
             order.buyer.until(&order.id, &["refunded"]).await;
@@ -161,7 +161,7 @@ impl RestoredRegion<'_> {
     }
 
     /// Runs it without confirmation, after an interruption, on a terminal, and once too often.
-    async fn run_the_command(&mut self) {
+    async fn run_the_command(&mut self, lost: &BoughtPair) {
         let file = self.cluster.cluster_file();
         let (ops, region) = (OpsProgram::of(&file), &file.regions[self.at]);
         let command = format!("region continue {} --fenced dropped", region.region);
@@ -196,6 +196,7 @@ impl RestoredRegion<'_> {
             let shown = ops.type_into(&command, &format!("{}\nperhaps\nno\n", region.region)).await;
             assert_eq!(shown.matches("Resume the sales now?").count(), 2, "{shown}");
         }
+        self.halt_and_ask_for(lost, &node).await;
         let second = ops.json(&format!("{command} --yes")).await;
         for (done, restored) in [(&first, copied), (&second, 0)] {
             assert_eq!([&done["restored"], &done["voided"]], [restored, 0], "{done}");
@@ -215,6 +216,16 @@ impl RestoredRegion<'_> {
             ops.text(&format!("concert resume {}", name.as_str().unwrap())).await;
         }
         self.cluster.wait_until_ready().await.unwrap();
+    }
+
+    /// No node misses a commit now, so only the halt says that the database may lack a ticket.
+    async fn halt_and_ask_for(&self, order: &BoughtPair, node: &AdminClient) {
+        let path = format!("/v1/tickets/{}", order.tickets[0]);
+        let answers = async |it| order.buyer.call("GET", &path, &Value::Null).await.status == it;
+        wait_until("the ticket is unknown", async || answers(404).await).await;
+        let begin = json!({"begin": {"fenced": "dropped"}});
+        node.put::<Value>("/v1/continuation", &begin).await.unwrap();
+        wait_until("the ticket may be in a newer database", async || answers(503).await).await;
     }
 
     /// PostgreSQL copies and drops only a database without connections.
