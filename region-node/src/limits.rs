@@ -370,6 +370,8 @@ pub(crate) const FOUND_CONCERTS_MAX: usize = 3;
 pub(crate) const MAIL_FAULT_MIN: Duration = Duration::from_secs(20);
 /// Failed calls to the provider in the period of rates below which there is no alarm.
 pub const PROVIDER_FAILURES_MIN: u64 = 3;
+/// Shortest pause of a buyer whose payment opens soon: far from polling too often.
+pub(crate) const OPENING_POLL_PAUSE_MIN_MS: u64 = 1_000;
 /// Buyers ahead from which a place is far back. Before it, the usual pause between polls is short
 /// enough to show a hold within 10 s.
 pub(crate) const FAR_BACK_AHEAD: u64 = 2_000;

@@ -20,6 +20,7 @@ use std::sync::Arc;
 use super::queue_place::QueuePlace;
 use super::visit_pass;
 use crate::app::AppState;
+use crate::limits::OPENING_POLL_PAUSE_MIN_MS;
 use crate::{limits, queue_progress};
 
 /// Where a reservation was found.
@@ -370,6 +371,11 @@ pub(crate) fn show_at_level(
         ReservationLookup::Queued
         | ReservationLookup::Waitlisted { .. }
         | ReservationLookup::Lost => {}
+    }
+    // Neighbours in a queue poll in step, and would otherwise open their payments all at once.
+    if let (Some(opens_at), Some(pause_ms)) = (shown.pay_opens_at, &mut shown.poll_after_ms) {
+        let wait_ms = opens_at.ms().saturating_sub(app.catalog.now_ms());
+        *pause_ms = wait_ms.max(OPENING_POLL_PAUSE_MIN_MS).min(*pause_ms);
     }
     shown
 }

@@ -3,6 +3,7 @@
 use crate::support::{concert_definition, join, start_cluster, wait_until_stocked};
 use futures::future::join_all;
 use harness::TestClusterSpec;
+use region_api::wire::Reservation;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::raw_http::assert_refused;
@@ -43,6 +44,9 @@ async fn the_provider_s_calls_go_to_the_region_whose_buyers_wait_to_pay() {
     assert_refused(&early, 503, "overloaded", "before the payment opens");
 
     while !held["pay_opens_at"].is_null() {
+        let shown: Reservation = serde_json::from_value(held).unwrap();
+        let wait_ms = shown.pay_opens_at.unwrap().ms().saturating_sub(shown.as_of.ms());
+        assert!(shown.poll_after_ms.unwrap() <= wait_ms + 1_000, "{shown:?}");
         tokio::time::sleep(Duration::from_millis(550)).await;
         held = buyer.until(&id, &["held"]).await;
     }
