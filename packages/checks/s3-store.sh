@@ -11,7 +11,7 @@ jq -R '{identities: [{name: "drill", credentials: [{accessKey: "drill", secretKe
     actions: ["Admin"]}]}' /vault/s3-secret >s3.json
 mkdir s3
 ./weed server -dir=s3 -ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=256 \
-    -volume.port=8380 -s3 -s3.ip.bind="$address" -s3.config=s3.json \
+    -volume.max=100 -volume.port=8380 -s3 -s3.ip.bind="$address" -s3.config=s3.json \
     -s3.cert.file=/vault/s3.pem -s3.key.file=/vault/s3.key >s3.log 2>&1 &
 rclone mkdir :s3:vault --config /dev/null --s3-provider Other --ca-cert /vault/s3.pem \
     --s3-endpoint "https://$name:8333" --s3-access-key-id drill \
