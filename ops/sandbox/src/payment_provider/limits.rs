@@ -38,7 +38,8 @@ pub(crate) const COPIES_MAX: u32 = 20;
 /// Largest accepted delay.
 pub(crate) const DELAY_MAX_MS: u64 = 600_000;
 /// Calls per second of an account; Stripe's limit.
-pub(crate) const CALLS_PER_S: std::num::NonZeroU32 = std::num::NonZeroU32::new(100).unwrap();
+pub(crate) const CALLS_PER_S: std::num::NonZeroU32 =
+    std::num::NonZeroU32::new(100).expect("100 is not zero");
 /// Calls per second to one endpoint; Stripe's limit.
 pub(crate) const ENDPOINT_CALLS_PER_S: u32 = 25;
 /// Amount of a card payment; Stripe's limit.
