@@ -164,6 +164,12 @@ impl ReservationLookup {
         row.prices.has_payment && row.last_payment.is_none()
     }
 
+    fn pay_opens_at_ms(&self) -> Option<u64> {
+        let Self::Row(found) = self else { return None };
+        let StoredReservation::Decided(row) = &**found else { return None };
+        row.pay_opens_at_ms
+    }
+
     /// Time of the last change, if the reservation has a row.
     pub(crate) fn changed_at(&self) -> Option<Timestamp> {
         match self {
@@ -292,6 +298,7 @@ fn lookup_from_row(
 
 /// When the client should poll again. `None` in a final state.
 pub(crate) fn poll_after_ms(
+    app: &AppState,
     view: &ConcertView,
     lookup: &ReservationLookup,
     place: Option<QueuePlace>,
@@ -299,7 +306,12 @@ pub(crate) fn poll_after_ms(
 ) -> Option<u64> {
     match lookup.status() {
         ReservationStatus::Held => {
-            Some(overload.hold_poll_after_ms(lookup.is_paying(), view.hold_ms()))
+            let usual_ms = overload.hold_poll_after_ms(lookup.is_paying(), view.hold_ms());
+            // Neighbours in a queue poll in step, and would otherwise all pay at once.
+            Some(lookup.pay_opens_at_ms().map_or(usual_ms, |opens_at_ms| {
+                let wait_ms = opens_at_ms.saturating_sub(app.catalog.now_ms());
+                wait_ms.max(OPENING_POLL_PAUSE_MIN_MS).min(usual_ms)
+            }))
         }
         _ => place.map(|place| place.poll_after_ms),
     }
@@ -337,7 +349,7 @@ pub(crate) fn show_at_level(
         position: place.and_then(QueuePlace::position),
         estimated_wait_ms: place.and_then(|place| place.wait_ms(view)),
         chance: place.and_then(|place| place.chance(view, id)),
-        poll_after_ms: poll_after_ms(view, lookup, place, overload),
+        poll_after_ms: poll_after_ms(app, view, lookup, place, overload),
         tier: None,
         quantity: u16::from(id.quantity),
         amount: None,
@@ -371,11 +383,6 @@ pub(crate) fn show_at_level(
         ReservationLookup::Queued
         | ReservationLookup::Waitlisted { .. }
         | ReservationLookup::Lost => {}
-    }
-    // Neighbours in a queue poll in step, and would otherwise open their payments all at once.
-    if let (Some(opens_at), Some(pause_ms)) = (shown.pay_opens_at, &mut shown.poll_after_ms) {
-        let wait_ms = opens_at.ms().saturating_sub(app.catalog.now_ms());
-        *pause_ms = wait_ms.max(OPENING_POLL_PAUSE_MIN_MS).min(*pause_ms);
     }
     shown
 }
