@@ -60,9 +60,7 @@ pub(super) async fn adopt(
     match (&order.email, order.link_digest) {
         (Some(_), None) => return Ok(DeliveryResult::Obsolete),
         (Some(email), Some(own)) if digest_of(email) == Some(own) => {
-            let channels = EnabledChannels { mail: true, webhook: false };
-            let about = [NotificationSubject::order(concert_id, entry)].into_iter();
-            store(&db.client().await?, channels, NotificationEvent::OrderPaid, about).await?;
+            mail_tickets_again(db, concert_id, entry).await?;
             return Ok(DeliveryResult::Obsolete);
         }
         _ => {}
@@ -100,6 +98,14 @@ pub(super) async fn adopt(
         contact::give(db, &given).await?;
     }
     Ok(DeliveryResult::Obsolete)
+}
+
+/// For a restored order whose address the backup already has.
+async fn mail_tickets_again(db: &Db, concert_id: i32, entry: i64) -> Result<(), DbError> {
+    let channels = EnabledChannels { mail: true, webhook: false };
+    let about = [NotificationSubject::order(concert_id, entry)].into_iter();
+    store(&db.client().await?, channels, NotificationEvent::OrderPaid, about).await?;
+    Ok(())
 }
 
 async fn load(db: &Db, concert_id: i32, entry: i64) -> Result<Option<AskedOrder>, DbError> {
