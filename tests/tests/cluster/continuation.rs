@@ -3,7 +3,7 @@
 use crate::archive_support::{OpsProgram, count};
 use crate::order_links::{count_codes, give_link};
 use crate::support::{join, verify_books};
-use crate::write_off::check_ticket;
+use crate::write_off::{ask_door, check_ticket};
 use harness::TestCluster;
 use harness::cluster::client::AdminClient;
 use serde_json::{Value, json};
@@ -226,6 +226,7 @@ impl RestoredRegion<'_> {
         let begin = json!({"begin": {"fenced": "dropped"}});
         node.put::<Value>("/v1/continuation", &begin).await.unwrap();
         wait_until("the ticket may be in a newer database", async || answers(503).await).await;
+        assert_eq!(ask_door(self.cluster, self.at, &order.codes[0]).await.status, 503);
     }
 
     /// PostgreSQL copies and drops only a database without connections.

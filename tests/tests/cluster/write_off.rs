@@ -14,7 +14,7 @@ use region_api::session::VerifiedSession;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use tests::buyer::{Buyer, change_payment, pay, pay_other_installation, reservation};
-use tests::raw_http::{ask, call};
+use tests::raw_http::{RawAnswer, ask, call};
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -93,12 +93,16 @@ pub(crate) async fn check_ticket(
     at: usize,
     code: &str,
 ) -> (bool, bool) {
-    let door = read_secret(&test_cluster.cluster_file().regions[at].door_token_file).unwrap();
-    let node = test_cluster.regions[at].node.public;
-    let answer = call(node, &door, "POST", "/v1/tickets/check", &json!({ "code": code })).await;
+    let answer = ask_door(test_cluster, at, code).await;
     assert_eq!(answer.status, 200, "{}", answer.text());
     let checked = answer.json();
     (checked["valid"] == true, checked["first_use"] == true)
+}
+
+pub(crate) async fn ask_door(test_cluster: &TestCluster, at: usize, code: &str) -> RawAnswer {
+    let door = read_secret(&test_cluster.cluster_file().regions[at].door_token_file).unwrap();
+    let node = test_cluster.regions[at].node.public;
+    call(node, &door, "POST", "/v1/tickets/check", &json!({ "code": code })).await
 }
 
 /// Lets this share of the requests for refunds fail at the provider.
