@@ -7,6 +7,8 @@
 use super::LocalServerError;
 use super::user::ServerUser;
 use sha2::{Digest as _, Sha256};
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 const DATA_ROOT: &str = "/var/lib/boxoffice";
@@ -16,8 +18,7 @@ const DATA_ROOT: &str = "/var/lib/boxoffice";
 pub fn create_server_folder(wanted: &Path, user: &ServerUser) -> Result<PathBuf, LocalServerError> {
     let failed = |what: &str| LocalServerError::io(format!("{what} {}", wanted.display()));
     if let Ok(target) = std::fs::read_link(wanted) {
-        std::fs::create_dir_all(&target).map_err(failed("creating the target of the link"))?;
-        user.own(&target, 0o700)?;
+        create_link_target(&target, Path::new(DATA_ROOT), user)?;
         return Ok(target);
     }
     let above = wanted.parent().unwrap_or(Path::new("/"));
@@ -30,11 +31,24 @@ pub fn create_server_folder(wanted: &Path, user: &ServerUser) -> Result<PathBuf,
         return Ok(requested);
     }
     let target = data_folder_for(&requested);
-    std::fs::create_dir_all(&target)
-        .map_err(LocalServerError::io(format!("creating {}", target.display())))?;
-    user.own(&target, 0o700)?;
+    create_link_target(&target, Path::new(DATA_ROOT), user)?;
     std::os::unix::fs::symlink(&target, &requested).map_err(failed("linking"))?;
     Ok(target)
+}
+
+/// Also lets `user` pass through `root`, which a strict umask closes.
+fn create_link_target(
+    target: &Path,
+    root: &Path,
+    user: &ServerUser,
+) -> Result<(), LocalServerError> {
+    std::fs::create_dir_all(target)
+        .map_err(LocalServerError::io(format!("creating {}", target.display())))?;
+    if target.starts_with(root) && !user.may_reach(target) {
+        std::fs::set_permissions(root, Permissions::from_mode(0o711))
+            .map_err(LocalServerError::io(format!("setting the mode of {}", root.display())))?;
+    }
+    user.own(target, 0o700)
 }
 
 /// Removes a folder created by [`create_server_folder`], including the target of its link.
@@ -82,13 +96,21 @@ fn data_folder_for(requested: &Path) -> PathBuf {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::os::unix::fs::PermissionsExt as _;
+
+    #[test]
+    fn a_target_is_reachable_although_its_root_was_closed() {
+        let (user, root) = (ServerUser::pick(), tempfile::tempdir_in("/tmp").unwrap());
+        std::fs::set_permissions(root.path(), Permissions::from_mode(0o700)).unwrap();
+        let target = root.path().join("postgres");
+        create_link_target(&target, root.path(), &user).unwrap();
+        assert!(user.may_reach(&target));
+    }
 
     #[test]
     fn a_folder_below_a_closed_one_is_reachable_and_removed_with_its_target() {
         let user = ServerUser::pick();
         let above = tempfile::tempdir().unwrap();
-        std::fs::set_permissions(above.path(), std::fs::Permissions::from_mode(0o700)).unwrap();
+        std::fs::set_permissions(above.path(), Permissions::from_mode(0o700)).unwrap();
         let wanted = above.path().join("postgres");
         let real_path = create_server_folder(&wanted, &user).unwrap();
         assert_eq!(
