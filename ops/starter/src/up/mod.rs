@@ -116,8 +116,19 @@ fn plan_regions(home: &ClusterHome, regions: &[RegionLayout]) -> Result<ClusterP
     plan.settings.smtp = Some(MAIL_SMTP.into());
     plan.settings.capacity = Some(REGION_CAPACITY);
     plan.settings.payment_keys = "webhooks_to_all_regions = true\n".to_owned();
-    plan.settings.extra_config = format!("{EXAMPLE_SELLER}\n[human_check]\nprovider = 'sandbox'\n");
+    let provider = std::env::var("BOXOFFICE_NODE_PAYMENTS__PROVIDER").ok();
+    plan.settings.extra_config = further_node_config(provider.as_deref());
     Ok(plan)
+}
+
+/// A node refuses the sandbox's check for bots if a variable gives it another payment provider.
+fn further_node_config(payment_provider: Option<&str>) -> String {
+    match payment_provider {
+        None | Some("sandbox") => {
+            format!("{EXAMPLE_SELLER}\n[human_check]\nprovider = 'sandbox'\n")
+        }
+        Some(_) => EXAMPLE_SELLER.to_owned(),
+    }
 }
 
 /// Starts all servers in the order of their dependencies.
@@ -173,4 +184,18 @@ async fn report(
 /// Builds fully optimised programs of this workspace.
 pub fn build(names: &[&str]) -> Result<Vec<PathBuf>> {
     BuildProfile::Release.build(names)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_sandbox_checks_for_bots_only_if_it_takes_the_payments() {
+        for (provider, checks) in [(None, true), (Some("sandbox"), true), (Some("stripe"), false)] {
+            let config = further_node_config(provider);
+            assert_eq!(config.contains("[human_check]"), checks, "{provider:?}");
+            assert!(config.contains("[seller]"), "{config}");
+        }
+    }
 }
