@@ -148,7 +148,7 @@ def start_api_server() -> None:
         "kube-apiserver --etcd-servers http://127.0.0.1:2379 --bind-address 127.0.0.1 "
         f"--advertise-address {HOST} --service-cluster-ip-range {SERVICE_NETWORK} "
         "--tls-cert-file api.crt --tls-private-key-file api.key --token-auth-file tokens.csv "
-        "--service-account-key-file api.key --service-account-signing-key-file api.key "
+        "--service-account-key-file api.crt --service-account-signing-key-file api.key "
         "--service-account-issuer https://127.0.0.1 --authorization-mode RBAC",
     )
 
