@@ -75,7 +75,7 @@ struct BenchLine {
 }
 
 impl CrowdFigures {
-    /// The figures of the machine in `docs/performance.md`.
+    /// From a slow processor, so that a plan for an unknown one errs towards more servers.
     pub(super) fn built_in() -> Result<Self> {
         Self::parse(include_bytes!("figures.jsonl")).context("reading the built-in figures")
     }
