@@ -39,10 +39,15 @@ pub(crate) enum ReservationLookup {
 }
 
 impl ReservationLookup {
-    /// The prices of a hold whose buyer can still choose among categories.
-    pub(crate) fn hold_prices<'a>(&'a self, view: &'a ConcertView) -> Option<HoldPrices<'a>> {
+    fn row(&self) -> Option<&ReservationRow> {
         let Self::Row(found) = self else { return None };
         let StoredReservation::Decided(row) = &**found else { return None };
+        Some(row)
+    }
+
+    /// The prices of a hold whose buyer can still choose among categories.
+    pub(crate) fn hold_prices<'a>(&'a self, view: &'a ConcertView) -> Option<HoldPrices<'a>> {
+        let row = self.row()?;
         if self.status() != ReservationStatus::Held || row.prices.has_payment {
             return None;
         }
@@ -55,8 +60,7 @@ impl ReservationLookup {
 
     /// The entry of a hold that does not have the discount of its join yet.
     fn entry_to_discount(&self) -> Option<Entry> {
-        let Self::Row(found) = self else { return None };
-        let StoredReservation::Decided(row) = &**found else { return None };
+        let row = self.row()?;
         row.awaits_discount.then_some(row.entry)
     }
 
@@ -65,10 +69,7 @@ impl ReservationLookup {
         match self {
             Self::Queued | Self::Waitlisted { .. } | Self::Lost => ReservationStatus::Queued,
             Self::Rejected(_) => ReservationStatus::Rejected,
-            Self::Row(found) => match &**found {
-                StoredReservation::Decided(row) => status(row.state),
-                _ => ReservationStatus::Queued,
-            },
+            Self::Row(_) => self.row().map_or(ReservationStatus::Queued, |row| status(row.state)),
         }
     }
 
@@ -105,80 +106,57 @@ impl ReservationLookup {
 
     /// Whether the buyer of a hold or of tickets has given an address for mails.
     pub(crate) fn has_contact(&self) -> bool {
-        match self {
-            Self::Row(found) => {
-                matches!(&**found, StoredReservation::Decided(row) if row.has_contact)
-            }
-            _ => false,
-        }
+        self.row().is_some_and(|row| row.has_contact)
     }
 
     /// The charge of a saved card, for a hold that was won in a draw.
     pub(crate) fn card_charge(&self) -> Option<CardChargeState> {
-        let Self::Row(found) = self else { return None };
-        let StoredReservation::Decided(row) = &**found else { return None };
-        row.card_charge
+        self.row()?.card_charge
     }
 
     /// The entry of the reservation's row, if it has one. For an alias, that of the reservation.
     pub(crate) fn entry(&self) -> Option<Entry> {
-        let Self::Row(found) = self else { return None };
-        let StoredReservation::Decided(row) = &**found else { return None };
-        Some(row.entry)
+        Some(self.row()?.entry)
     }
 
     /// The seat of each ticket, if tickets with seats were ever on hold.
     pub(crate) fn seats(&self) -> &[u32] {
-        let Self::Row(found) = self else { return &[] };
-        let StoredReservation::Decided(row) = &**found else { return &[] };
+        let Some(row) = self.row() else { return &[] };
         &row.seats
     }
 
     /// Whether pages offer other seats: for a hold with seats, until a payment is begun.
     pub(crate) fn may_change_seats(&self, view: &ConcertView, now_ms: u64) -> bool {
-        let Self::Row(found) = self else { return false };
-        let StoredReservation::Decided(row) = &**found else { return false };
+        let Some(row) = self.row() else { return false };
         let is_unpaid = self.status() == ReservationStatus::Held && !row.prices.has_payment;
         is_unpaid && row.first_seat.is_some() && view.offers_seat_choice(now_ms)
     }
 
     /// Whether pages would offer other seats if no payment were begun.
     pub(crate) fn has_final_seats(&self, view: &ConcertView, now_ms: u64) -> bool {
-        let Self::Row(found) = self else { return false };
-        let StoredReservation::Decided(row) = &**found else { return false };
+        let Some(row) = self.row() else { return false };
         let is_being_paid = self.status() == ReservationStatus::Held && row.prices.has_payment;
         is_being_paid && row.first_seat.is_some() && view.offers_seat_choice(now_ms)
     }
 
     /// Whether tickets were ever on hold for this reservation.
     pub(crate) fn had_hold(&self) -> bool {
-        matches!(self, Self::Row(found)
-            if matches!(&**found, StoredReservation::Decided(row) if row.product.is_some()))
+        self.row().is_some_and(|row| row.product.is_some())
     }
 
     /// Whether a payment is begun, and the bank has said nothing. After a refusal or a slow
     /// answer, the buyer may need the rest of the hold for another card.
     fn is_paying(&self) -> bool {
-        let Self::Row(found) = self else { return false };
-        let StoredReservation::Decided(row) = &**found else { return false };
-        row.prices.has_payment && row.last_payment.is_none()
+        self.row().is_some_and(|row| row.prices.has_payment && row.last_payment.is_none())
     }
 
     fn pay_opens_at_ms(&self) -> Option<u64> {
-        let Self::Row(found) = self else { return None };
-        let StoredReservation::Decided(row) = &**found else { return None };
-        row.pay_opens_at_ms
+        self.row()?.pay_opens_at_ms
     }
 
     /// Time of the last change, if the reservation has a row.
     pub(crate) fn changed_at(&self) -> Option<Timestamp> {
-        match self {
-            Self::Row(found) => match &**found {
-                StoredReservation::Decided(row) => Some(Timestamp::from_ms(row.changed_at_ms)),
-                _ => None,
-            },
-            _ => None,
-        }
+        Some(Timestamp::from_ms(self.row()?.changed_at_ms))
     }
 }
 
@@ -370,8 +348,8 @@ pub(crate) fn show_at_level(
     };
     match lookup {
         ReservationLookup::Rejected(reason) => shown.reason = Some(*reason),
-        ReservationLookup::Row(found) => {
-            if let StoredReservation::Decided(row) = &**found {
+        ReservationLookup::Row(_) => {
+            if let Some(row) = lookup.row() {
                 show_row(view, row, &mut shown);
             }
             shown.prices = lookup.hold_prices(view).map_or_else(Vec::new, |hold| hold.offered());
