@@ -4,7 +4,8 @@
 #
 #   first-start.sh SUITE [STEP...]   for example `trixie up test`; the default step is `up`
 #
-# `up` also sends the tutorial's crowd. `test` after it reuses its build. `fetch` compiles nothing.
+# `up` also sends the tutorial's crowd. `test` after it reuses its build, and so does `long`, which
+# runs the tests at full size. `fetch` compiles nothing.
 set -eu
 suite=${1:?name a suite of Debian, such as trixie}
 shift
@@ -47,7 +48,8 @@ for step; do
             do sleep 1; done'
         cargo ops down" ;;
     test) as_user 'time cargo ops test' ;;
-    *) echo "unknown step $step: use fetch, up or test" >&2; exit 2 ;;
+    long) as_user 'time cargo ops test --long' ;;
+    *) echo "unknown step $step: use fetch, up, test or long" >&2; exit 2 ;;
     esac
 done
 echo "checked $* on $suite"
