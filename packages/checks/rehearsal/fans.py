@@ -200,10 +200,6 @@ async def rush() -> None:
     rate = sum(from_s <= fan.paid_s < lost_s for fan in fans) / (lost_s - from_s)
     name = "orders a second ÷ the provider's limit, before the fault"
     figure(name, f"{rate / ORDERS_PER_S_MAX:.2f}", "0.85")
-    # Spillover may have moved them before the loss.
-    changes_s = clients["west"][0].resolver.changes_s
-    changed_s = min((it for it in changes_s if it > lost_s), default=lost_s)
-    figure("until the resolver of west's buyers has another site", f"{changed_s - lost_s:.0f} s")
     moved = [it for it in fans if it.nearest == "west" != it.region and it.joined_s > lost_s]
     firsts = [
         min(fan.joined_s for fan in moved if fan.number % ADDRESSES_PER_COUNTRY == address)

@@ -81,7 +81,6 @@ class Resolver:
 
     def __init__(self, subnet: str) -> None:
         self.subnet, self.address, self.until, self.lock = subnet, "", 0.0, asyncio.Lock()
-        self.changes_s: list[float] = []
 
     async def look_up(self) -> str:
         async with self.lock:
@@ -94,8 +93,6 @@ class Resolver:
                 )
                 answer = (await dig.communicate())[0].decode()
                 if record := re.search(r"(\d+)\s+IN\s+A\s+(\S+)", answer):
-                    if record[2] != self.address:
-                        self.changes_s.append(time.time())
                     self.address, self.until = record[2], time.time() + int(record[1])
         return self.address
 
