@@ -157,6 +157,8 @@ impl OpenStore {
                 text += &format!("repo1-storage-ca-file={}\n", self.authority_file().display());
             }
         }
+        // A restore clears the spool, and only the account `postgres` may enter the usual one.
+        text += &format!("[global:restore]\nspool-path={}\n", locks.display());
         text += &format!("[boxoffice]\npg1-path={}\n", data.display());
         self.write_for_postgres(&self.config_file(), &text)
     }
