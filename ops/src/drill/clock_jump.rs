@@ -6,8 +6,10 @@ use super::sabotage::Sabotage;
 use super::steps::DrillStep::{Call, ProveEastStopped};
 use super::steps::EAST;
 use super::timeline::fetch_nodes;
+use crate::full_cluster::RunMode;
 use anyhow::Result;
 use nix::sys::signal::Signal;
+use std::os::unix::fs::symlink;
 
 const SERVERS: [&str; 4] = ["east-postgres", "east-redis", "east-node-1", "east-node-2"];
 const ENVIRONMENT: &str =
@@ -35,7 +37,14 @@ impl DrillRun<'_> {
         // After SIGTERM, PostgreSQL would wait for its clients.
         self.cluster.end(&SERVERS, Signal::SIGINT).await?;
         for server in SERVERS {
-            self.cluster.write_for(server, "clock.so", &library)?;
+            match self.options.mode {
+                RunMode::Processes => {
+                    symlink(&library, self.cluster.folder_of(server).join("clock.so"))?;
+                }
+                RunMode::Containers => {
+                    self.cluster.write_for(server, "clock.so", std::fs::read(&library)?)?;
+                }
+            }
             self.cluster.write_for(server, "clock", "0")?;
             self.cluster.write_for(server, "environment", ENVIRONMENT)?;
         }

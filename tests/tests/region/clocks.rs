@@ -140,7 +140,7 @@ async fn clock_jumps_of_several_hours_do_not_affect_buyers() {
 /// Restarts PostgreSQL with a clock that [`set_clock`] moves.
 pub(super) async fn install_clock(test_region: &mut TestRegion, folder: &Path) {
     let library = folder.join("clock.so");
-    std::fs::write(&library, shifted_clock::build_library().unwrap()).unwrap();
+    std::os::unix::fs::symlink(shifted_clock::build_library().unwrap(), &library).unwrap();
     let env = [("LD_PRELOAD", library), ("CLOCK_OFFSET_FILE", folder.join("clock"))];
     test_region.nodes[0].stop();
     test_region.postgres.stop();

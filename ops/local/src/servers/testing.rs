@@ -403,7 +403,7 @@ fn shared_file() -> PathBuf {
 
 /// Returns `target/boxoffice-tests`. Cargo marks its target folder with a tag file, and the test
 /// program is below it.
-pub(super) fn root() -> PathBuf {
+pub(crate) fn root() -> PathBuf {
     let program = std::env::current_exe().unwrap_or_default();
     let target = program
         .ancestors()
