@@ -230,3 +230,26 @@ async fn the_mail_about_ready_codes_follows_each_ticket_s_day_and_every_change()
     assert_eq!(codes(&buyer, &pass).await[0], saved);
     assert_eq!(query_number(region, "SELECT count(*) FROM codes_mail_due").await, 0);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_mail_that_is_written_while_the_codes_become_ready_is_followed_by_the_mail_about_them() {
+    let server = &MailServer::start().await.unwrap();
+    let spec = TestRegionSpec { extra_config: mail_config(&server.url()), ..Default::default() };
+    let region = &region_with_spec(spec, 100, concert()).await;
+    let (buyer, sold) = buy(region, "A", 1, "eve@example.org").await;
+    receive(server, "eve@example.org", "You have", 1).await;
+
+    // The mail to the new address still reads the former time.
+    let sql = region.sql().await.unwrap();
+    let change = "BEGIN;
+        UPDATE concert SET settings = settings - 'codes_before_ms', version = version + 1";
+    sql.batch_execute(change).await.unwrap();
+    assert_eq!(give_address(&buyer, sold["reservation"].as_str().unwrap(), ADDRESS).await, 204);
+    let waiting = "SELECT FROM pg_locks
+        WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+    let waits = async || !sql.query(waiting, &[]).await.unwrap().is_empty();
+    wait_until("the mail waits for the change", waits).await;
+    sql.batch_execute("COMMIT").await.unwrap();
+
+    wait_for_codes(region, &link(&receive(server, ADDRESS, READY, 1).await), 1).await;
+}

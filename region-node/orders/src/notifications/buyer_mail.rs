@@ -289,6 +289,7 @@ mod tests {
     fn order(state: ReservationState, language: &str) -> ReservedOrder {
         ReservedOrder {
             concert: "rock".into(),
+            concert_version: 1,
             concert_title: "Rock & Roll".into(),
             venue: "Tidal Hall".into(),
             address: String::new(),

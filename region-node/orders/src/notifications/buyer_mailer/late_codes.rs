@@ -21,7 +21,8 @@ impl BuyerMailer {
         let before_ms = concert.codes_before_ms.filter(|_| !order.is_of_box_office);
         let at = order.schedule().code_from(before_ms, self.catalog.now_ms());
         let (Some(at), Some(&first_ticket)) = (at, order.tickets.first()) else { return Ok(true) };
-        self.withhold_codes(mail, concert, CodesRecipient::Buyer { first_ticket }, at).await
+        let to = CodesRecipient::Buyer { first_ticket };
+        self.withhold_codes(mail, concert, order.concert_version, to, at).await
     }
 
     /// Makes a mail with tickets name the time `at` instead. Returns `false` for the mail that says
@@ -30,10 +31,11 @@ impl BuyerMailer {
         &self,
         mail: &mut BuyerMail,
         concert: &Concert,
+        concert_version: i64,
         to: CodesRecipient,
         at: Timestamp,
     ) -> Result<bool, DbError> {
-        codes_mails::promise(&self.db, to, at).await?;
+        codes_mails::promise(&self.db, to, at, concert_version).await?;
         let language = PageLanguage::or_default(&mail.language).about(concert);
         let zone = concert.time_zone.as_ref();
         let clock = VenueClock { language, zone, shop_zone: &self.time_zone };

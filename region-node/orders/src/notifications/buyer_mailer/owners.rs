@@ -31,7 +31,7 @@ impl BuyerMailer {
         let is_about_code = mail.has_tickets || event == NotificationEvent::OwnerCodesReady;
         if is_about_code && let Some(at) = concert.code_from(&sold, self.catalog.now_ms()) {
             let to = CodesRecipient::Owner { ticket: owner.ticket_id, transfers: owner.transfers };
-            if !self.withhold_codes(&mut mail, &concert, to, at).await? {
+            if !self.withhold_codes(&mut mail, &concert, owner.concert_version, to, at).await? {
                 return Ok(DeliveryResult::Obsolete);
             }
         }

@@ -10,9 +10,14 @@ use store::db::{Db, DbError};
 use uuid::Uuid;
 
 statements! {
+    /// A change of the concert advances only the promises that it sees. The lock puts this one
+    /// before the change, or else shows the new version.
     PROMISE finds ["ticket_pkey(ticket_id)"] = "
 INSERT INTO codes_mail_due (ticket_id, transfers, concert_id, entry, due_at)
-SELECT ticket_id, $2, concert_id, entry, $3 FROM ticket WHERE ticket_id = $1
+SELECT ticket_id, $2, concert_id, entry, CASE WHEN c.version = $4 THEN $3 ELSE now() END
+FROM ticket t
+CROSS JOIN LATERAL (SELECT version FROM concert c WHERE c.concert_id = t.concert_id FOR SHARE) c
+WHERE ticket_id = $1
 ON CONFLICT (ticket_id, transfers) DO UPDATE SET due_at = excluded.due_at";
 
     STORE_DUE finds ["codes_mail_due_at(due_at)"] = "
@@ -39,12 +44,22 @@ pub(crate) enum CodesRecipient {
 }
 
 /// Notes a mail for the time `at`, in place of an earlier promise to the same recipient.
-pub(crate) async fn promise(db: &Db, to: CodesRecipient, at: Timestamp) -> Result<(), DbError> {
+///
+/// `at` was read no earlier than `concert_version`. If the concert has changed since, the mail is
+/// due at once, and is put back if it is too early.
+pub(crate) async fn promise(
+    db: &Db,
+    to: CodesRecipient,
+    at: Timestamp,
+    concert_version: i64,
+) -> Result<(), DbError> {
     let (ticket, transfers) = match to {
         CodesRecipient::Buyer { first_ticket } => (first_ticket, 0),
         CodesRecipient::Owner { ticket, transfers } => (ticket, transfers),
     };
-    db.execute(PROMISE.sql, &[&ticket, &transfers, &at.to_datetime()]).await.map(drop)
+    db.execute(PROMISE.sql, &[&ticket, &transfers, &at.to_datetime(), &concert_version])
+        .await
+        .map(drop)
 }
 
 /// Fills the queue of mails up to one batch, as a message to all buyers does.

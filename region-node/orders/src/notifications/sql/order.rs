@@ -22,7 +22,7 @@ statements! {
         "draw_place_entry(concert_id, region, entry)",
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
-       r.state::text, r.quantity, r.amount, r.lines, c.time_zone,
+       r.state::text, r.quantity, r.amount, r.lines, c.time_zone, c.version AS concert_version,
        c.seat_map, r.first_seat, r.changed_seats, t.wheelchair IS TRUE AS wheelchair,
        CASE WHEN r.first_seat IS NOT NULL THEN
            (SELECT array_agg(i.number)
@@ -79,6 +79,9 @@ SELECT email FROM contact WHERE concert_id = $1 AND entry = $2
 pub struct ReservedOrder {
     /// Name of the concert.
     pub concert: String,
+    /// The version of the concert at the time of this read.
+    #[doc(hidden)]
+    pub concert_version: i64,
     /// Title of the concert.
     pub concert_title: String,
     /// Where it takes place.
@@ -212,6 +215,7 @@ impl ReservedOrder {
         Ok(Self {
             own_times,
             concert: row.get("concert"),
+            concert_version: row.get("concert_version"),
             concert_title: translation.title(row.get("title")).to_owned(),
             venue: text(row.get("venue")),
             address: text(row.get("address")),

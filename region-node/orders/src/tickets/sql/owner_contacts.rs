@@ -47,6 +47,7 @@ WHERE m.event IS NOT NULL AND m.email <> ''";
         "ticket_pkey(ticket_id)",
     ] returns OwnerContactRow {
         ticket_id: Uuid, transfers: i32, email: String, language: String, is_cancelled: bool,
+        concert_version: i64,
         /// Of the seller's message; `None` in other mails, also in a reminder.
         subject: Option<String>, text: Option<String>,
         /// Whether the mail is a reminder of the present start, which is still ahead.
@@ -55,6 +56,7 @@ WHERE m.event IS NOT NULL AND m.email <> ''";
         is_day_cancelled: bool,
     } = "
 SELECT o.ticket_id, o.transfers, o.email, o.language, c.cancelled_at IS NOT NULL AS is_cancelled,
+       c.version AS concert_version,
        CASE WHEN NOT m.is_reminder THEN m.subject END AS subject,
        CASE WHEN NOT m.is_reminder THEN m.text END AS text,
        (SELECT refund_reason = 'day_cancelled' FROM ticket t WHERE t.ticket_id = n.ticket_id)
