@@ -17,7 +17,8 @@ pub fn build_library() -> Result<PathBuf> {
     let source = sources.path().join("clock.c");
     std::fs::write(&source, include_str!("shifted_clock.c"))?;
     // The servers of other tests may be using the library.
-    let (new, library) = (folder.join(std::process::id().to_string()), folder.join("clock.so"));
+    let new = folder.join(sources.path().file_name().context("naming the new library")?);
+    let library = folder.join("clock.so");
     let mut compiler = Command::new("cc");
     compiler.args(["-shared", "-fPIC", "-o"]).arg(&new).arg(source);
     let status = compiler.status().context("starting cc")?;
