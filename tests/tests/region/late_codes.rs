@@ -239,16 +239,16 @@ async fn a_mail_that_is_written_while_the_codes_become_ready_is_followed_by_the_
     let (buyer, sold) = buy(region, "A", 1, "eve@example.org").await;
     receive(server, "eve@example.org", "You have", 1).await;
 
-    // The mail to the new address still reads the former time.
+    // As before the order's first mail, there is no promise that the change could advance.
     let sql = region.sql().await.unwrap();
+    sql.batch_execute("DELETE FROM codes_mail_due").await.unwrap();
+
+    // The mail to the new address still reads the former time, and does not wait for the change.
     let change = "BEGIN;
         UPDATE concert SET settings = settings - 'codes_before_ms', version = version + 1";
     sql.batch_execute(change).await.unwrap();
     assert_eq!(give_address(&buyer, sold["reservation"].as_str().unwrap(), ADDRESS).await, 204);
-    let waiting = "SELECT FROM pg_locks
-        WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))";
-    let waits = async || !sql.query(waiting, &[]).await.unwrap().is_empty();
-    wait_until("the mail waits for the change", waits).await;
+    receive(server, ADDRESS, "You have", 1).await;
     sql.batch_execute("COMMIT").await.unwrap();
 
     wait_for_codes(region, &link(&receive(server, ADDRESS, READY, 1).await), 1).await;

@@ -11,12 +11,14 @@ use uuid::Uuid;
 
 statements! {
     /// A change of the concert advances only the promises that it sees. The lock puts this one
-    /// before the change, or else shows the new version.
+    /// before the change, or else shows the new version. A concert that is being changed shows
+    /// none, since mails that wait for it would fill the pool.
     PROMISE finds ["ticket_pkey(ticket_id)"] = "
 INSERT INTO codes_mail_due (ticket_id, transfers, concert_id, entry, due_at)
 SELECT ticket_id, $2, concert_id, entry, CASE WHEN c.version = $4 THEN $3 ELSE now() END
 FROM ticket t
-CROSS JOIN LATERAL (SELECT version FROM concert c WHERE c.concert_id = t.concert_id FOR SHARE) c
+LEFT JOIN LATERAL (
+    SELECT version FROM concert c WHERE c.concert_id = t.concert_id FOR SHARE SKIP LOCKED) c ON true
 WHERE ticket_id = $1
 ON CONFLICT (ticket_id, transfers) DO UPDATE SET due_at = excluded.due_at";
 
