@@ -93,5 +93,5 @@ pub fn cancelled_by_signal() -> std::io::Result<CancellationToken> {
 /// Makes `ring` the process's TLS implementation, which `reqwest` needs. Calls after the first
 /// change nothing.
 pub fn install_crypto_provider() {
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    let _ = crate::tls::crypto_provider().install_default();
 }

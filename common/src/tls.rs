@@ -7,11 +7,12 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
-use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use rustls::{ClientConfig, ConfigBuilder, RootCertStore, ServerConfig, WantsVerifier};
 use serde::{Deserialize, Serialize};
 pub use tokio_rustls::{TlsAcceptor, TlsConnector};
 
@@ -19,6 +20,27 @@ use crate::config::ConfigError;
 use crate::reloaded::Reloaded;
 use crate::secrets::read_secret;
 use crate::server::install_crypto_provider;
+
+/// The cryptography of all TLS connections.
+#[doc(hidden)]
+#[expect(deprecated, reason = "no post-quantum key exchange; docs/design/tls.md weighs that")]
+pub fn crypto_provider() -> CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
+/// Begins the settings of a client.
+#[doc(hidden)]
+pub fn client_builder() -> ConfigBuilder<ClientConfig, WantsVerifier> {
+    let builder = ClientConfig::builder_with_provider(Arc::new(crypto_provider()));
+    builder.with_safe_default_protocol_versions().expect("ring has suites for TLS 1.2 and 1.3")
+}
+
+/// Begins the settings of a server.
+#[doc(hidden)]
+pub fn server_builder() -> ConfigBuilder<ServerConfig, WantsVerifier> {
+    let builder = ServerConfig::builder_with_provider(Arc::new(crypto_provider()));
+    builder.with_safe_default_protocol_versions().expect("ring has suites for TLS 1.2 and 1.3")
+}
 
 /// Reads at least one certificate.
 pub fn read_certificates(
@@ -49,7 +71,7 @@ pub fn read_authority(key: &str, path: &Path) -> Result<RootCertStore, ConfigErr
 /// Settings of a client that trusts only these authorities.
 pub fn client_config(authority: RootCertStore) -> ClientConfig {
     install_crypto_provider();
-    ClientConfig::builder().with_root_certificates(authority).with_no_client_auth()
+    client_builder().with_root_certificates(authority).with_no_client_auth()
 }
 
 /// TLS of a port for operators. Without this setting, the port must be on loopback.
@@ -112,7 +134,7 @@ impl AdminTls {
         let files = vec![certificate_file.clone(), key_file.clone()];
         let read = move |_: Option<&_>| read_certified_key(key, &certificate_file, &key_file);
         let resolver = Arc::new(Reloaded::watch(key, files, read, log_reload)?);
-        let config = ServerConfig::builder().with_no_client_auth().with_cert_resolver(resolver);
+        let config = server_builder().with_no_client_auth().with_cert_resolver(resolver);
         Ok(Some(Arc::new(config).into()))
     }
 }
@@ -125,7 +147,7 @@ pub fn read_certified_key(
     key_file: &Path,
 ) -> Result<CertifiedKey, ConfigError> {
     let chain = read_certificates(key, certificate_file)?;
-    let provider = rustls::crypto::ring::default_provider();
+    let provider = crypto_provider();
     let certified = CertifiedKey::from_der(chain, read_private_key(key, key_file)?, &provider);
     certified.map_err(|error| ConfigError::in_file(key, key_file, error))
 }

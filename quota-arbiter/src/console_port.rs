@@ -41,7 +41,7 @@ use hyper_util::{
     service::TowerToHyperService,
 };
 use region_api::{Code, Problem};
-use rustls::{ServerConfig, sign::SingleCertAndKey};
+use rustls::sign::SingleCertAndKey;
 use tokio::{
     io::{AsyncRead, AsyncWrite},
     net::{TcpListener, TcpStream},
@@ -297,7 +297,8 @@ fn watch_certificate(config: &ConsoleConfig) -> Result<Reloaded<Option<TlsAccept
     let read = move |in_use: Option<&_>| match read_certified_key(KEY, &chain, &key) {
         Ok(certified) => {
             let resolver = Arc::new(SingleCertAndKey::from(certified));
-            let tls = ServerConfig::builder().with_no_client_auth().with_cert_resolver(resolver);
+            let tls =
+                common::tls::server_builder().with_no_client_auth().with_cert_resolver(resolver);
             Ok(Some(Arc::new(tls).into()))
         }
         Err(error) if in_use.is_none() => {

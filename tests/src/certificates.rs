@@ -6,7 +6,6 @@ use rcgen::{
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use std::net::Ipv4Addr;
-use std::sync::Arc;
 use std::time::Duration;
 
 /// A certificate authority.
@@ -74,11 +73,7 @@ impl CertificateAuthority {
     pub fn client(&self, certificate: Option<&IssuedCertificate>) -> reqwest::Client {
         let mut roots = rustls::RootCertStore::empty();
         roots.add(CertificateDer::from_pem_slice(self.pem.as_bytes()).unwrap()).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let builder = rustls::ClientConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()
-            .unwrap()
-            .with_root_certificates(roots);
+        let builder = common::tls::client_builder().with_root_certificates(roots);
         let config = match certificate {
             None => builder.with_no_client_auth(),
             Some(certificate) => {

@@ -141,19 +141,28 @@ macro_rules! name {
 
 name!(
     /// A region's name: `[a-z0-9][a-z0-9-]{0,15}`.
-    RegionName, "a region", "[a-z0-9][a-z0-9-]{0,15}", 16,
+    RegionName,
+    "a region",
+    "[a-z0-9][a-z0-9-]{0,15}",
+    16,
     |b| b.is_ascii_lowercase() || b.is_ascii_digit(),
     |b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-'
 );
 name!(
     /// A concert's name: `[a-z0-9][a-z0-9-]{0,31}`.
-    ConcertName, "a concert", "[a-z0-9][a-z0-9-]{0,31}", 32,
+    ConcertName,
+    "a concert",
+    "[a-z0-9][a-z0-9-]{0,31}",
+    32,
     |b| b.is_ascii_lowercase() || b.is_ascii_digit(),
     |b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-'
 );
 name!(
     /// A price category's name: `[A-Za-z0-9][A-Za-z0-9_-]{0,15}`.
-    CategoryName, "a price category", "[A-Za-z0-9][A-Za-z0-9_-]{0,15}", 16,
+    CategoryName,
+    "a price category",
+    "[A-Za-z0-9][A-Za-z0-9_-]{0,15}",
+    16,
     |b| b.is_ascii_alphanumeric(),
     |b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_'
 );

@@ -173,7 +173,7 @@ mod tests {
             let mut answer = Message::from_vec(&packet[..length]).unwrap().into_response();
             let name = answer.queries[0].name().clone();
             for (_, text) in ZONE.iter().filter(|(owner, _)| *owner == name.to_string()) {
-                let text = RData::TXT(TXT::new(text.split('|').map(String::from).collect()));
+                let text = RData::TXT(TXT::try_new(text.split('|').map(str::as_bytes)).unwrap());
                 answer.add_answer(Record::from_rdata(name.clone(), 60, text));
             }
             if !ZONE.iter().any(|(owner, _)| owner.ends_with(&name.to_string())) {

@@ -326,7 +326,7 @@ fn a_bundle_is_private_and_has_only_the_secrets_of_its_site() {
     let shared: Vec<_> = secrets.into_keys().collect();
     assert_eq!(shared, ["arbiter-reader-token", "gate-secret", "operator-token", "tls/ca.pem"]);
     for entry in walkdir::WalkDir::new(seller.home.subfolder("sites")) {
-        assert_eq!(entry.unwrap().metadata().unwrap().permissions().mode() & 0o077, 0);
+        assert_eq!(entry.unwrap().path().metadata().unwrap().permissions().mode() & 0o077, 0);
     }
 }
 

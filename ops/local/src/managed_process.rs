@@ -143,14 +143,15 @@ pub fn operator_shell(home: &Path, commands: &str) -> Result<Command> {
     Ok(shell)
 }
 
-/// Finds a program of this workspace: beside the running one, or in the folder above if that is a
-/// test. While a release is recorded, `BOXOFFICE_RELEASE_PROGRAMS` names the folder.
+/// Finds a program of this workspace: beside the running one, or beside `build` if that is a test
+/// in Cargo's `build/PACKAGE/HASH/out`. While a release is recorded, `BOXOFFICE_RELEASE_PROGRAMS`
+/// names the folder.
 pub fn program(name: &str) -> Result<PathBuf> {
     if let Some(folder) = std::env::var_os("BOXOFFICE_RELEASE_PROGRAMS") {
         return Ok(Path::new(&folder).join(name));
     }
     let own = std::env::current_exe().context("finding the running program")?;
-    let folders = own.ancestors().skip(1).take(2);
+    let folders = [own.parent(), own.ancestors().nth(5)].into_iter().flatten();
     let found = folders.map(|folder| folder.join(name)).find(|path| path.is_file());
     found.with_context(|| {
         format!(

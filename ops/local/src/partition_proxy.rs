@@ -291,7 +291,7 @@ fn inode_of(addresses: [SocketAddr; 2]) -> Option<u32> {
     let length = kernel.write_all(&request.concat()).and_then(|()| kernel.read(&mut answer));
     let length = length.expect("the kernel answers");
     let is_found = length >= INODE.end && answer[4..6] == SOCK_DIAG_BY_FAMILY.to_ne_bytes();
-    Some(u32::from_ne_bytes(answer[INODE].try_into().ok()?)).filter(|_| is_found)
+    is_found.then_some(u32::from_ne_bytes(answer[INODE].try_into().ok()?))
 }
 
 #[cfg(test)]

@@ -49,7 +49,7 @@ impl SandboxBeacon {
     pub fn sign(&self, round: u64) -> BeaconSignature {
         let message = Sha256::digest(round.to_be_bytes());
         let point: G1Projective =
-            HashToCurve::<ExpandMsgXmd<sha2_for_bls::Sha256>>::hash_to_curve(message, SCHEME_TAG);
+            HashToCurve::<ExpandMsgXmd<sha2_for_bls::Sha256>>::hash_to_curve([message], SCHEME_TAG);
         BeaconSignature(G1Affine::from(point * self.0).to_compressed())
     }
 

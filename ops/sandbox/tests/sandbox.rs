@@ -91,7 +91,7 @@ async fn start_sandbox_for(
     config.retry_first = Duration::from_millis(20);
     let token = stop.clone();
     let server = tokio::spawn(async move { run(listener, config, token).await.unwrap() });
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    common::server::install_crypto_provider();
     TestSandbox { url, client: reqwest::Client::new(), inbox, stop: stop.drop_guard(), server }
 }
 

@@ -21,7 +21,6 @@ use region_api::revenue::RevenueReport;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::time::Duration;
 
 /// Buyers in each of the region's queues.
@@ -45,7 +44,7 @@ pub struct ScriptedRegion {
 
 impl ScriptedRegion {
     /// Runs until a request keeps failing. `queues`: the concerts for which it reports a queue.
-    pub async fn run(self, queues: Vec<ConcertId>) -> Result<Infallible> {
+    pub async fn run(self, queues: Vec<ConcertId>) -> Result<!> {
         tokio::select! {
             failed = self.send_heartbeats() => failed,
             failed = self.send_vitals(queues) => failed,
@@ -54,7 +53,7 @@ impl ScriptedRegion {
     }
 
     /// The console's list of concerts asks for the revenue. This region has no books.
-    async fn answer_calls(&self) -> Result<Infallible> {
+    async fn answer_calls(&self) -> Result<!> {
         let calls = format!("{}/v1/regions/{}/calls", self.arbiter_url, self.region);
         loop {
             for call in self.post::<Vec<RelayedCall>>("calls", &()).await? {
@@ -92,7 +91,7 @@ impl ScriptedRegion {
         }
     }
 
-    async fn send_heartbeats(&self) -> Result<Infallible> {
+    async fn send_heartbeats(&self) -> Result<!> {
         let (RegistrationAccepted { incarnation, epoch, identity, .. }, mut body) =
             self.register().await?;
         let (mut slices, mut changed) = (BTreeMap::<PoolId, SliceCounters>::new(), BTreeSet::new());
@@ -135,7 +134,7 @@ impl ScriptedRegion {
         }
     }
 
-    async fn send_vitals(&self, queues: Vec<ConcertId>) -> Result<Infallible> {
+    async fn send_vitals(&self, queues: Vec<ConcertId>) -> Result<!> {
         let queue = |concert| QueueVitals {
             concert,
             waiting: WAITING_BUYERS,

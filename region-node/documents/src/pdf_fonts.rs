@@ -3,7 +3,7 @@
 //! The machine's fonts are listed once, when the first text needs one. A font that was used stays
 //! in memory. All functions may read files, so call them outside the runtime's workers.
 
-use harfrust::{GlyphBuffer, ShapeOptions, ShaperData, UnicodeBuffer};
+use harfrust::{Buffer, ShapeOptions, ShaperFont};
 use icu_properties::props::{DefaultIgnorableCodePoint, Script};
 use icu_properties::{CodePointMapData, CodePointSetData, PropertyNamesLong};
 use krilla::text::Font;
@@ -35,9 +35,8 @@ pub(crate) enum FontWeight {
 pub(crate) struct FontFace {
     pub(crate) font: Font,
     pub(crate) weight: FontWeight,
-    tables: FontRef<'static>,
     glyphs: Charmap<'static>,
-    shaper: ShaperData,
+    shaper: harfrust::Font,
 }
 
 impl FontFace {
@@ -48,8 +47,7 @@ impl FontFace {
             font: Font::new(file.into(), 0)?,
             weight: if is_bold { FontWeight::Bold } else { FontWeight::Regular },
             glyphs: tables.charmap(),
-            shaper: ShaperData::new(&tables),
-            tables,
+            shaper: harfrust::Font::new(file, 0)?,
         })
     }
 
@@ -95,9 +93,12 @@ impl FontFace {
         face.filter(|face| face.glyphs.map(letter).is_some()).unwrap_or(self)
     }
 
-    /// Chooses and places the glyphs of a text. Lengths are in the font's units.
-    pub(crate) fn shape(&self, text: UnicodeBuffer) -> GlyphBuffer {
-        self.shaper.shaper(&self.tables).build().shape(text, ShapeOptions::new())
+    /// Chooses and places the glyphs of a text that has a direction. Lengths are in the font's
+    /// units.
+    pub(crate) fn shape(&self, mut text: Buffer) -> Buffer {
+        harfrust::shape(&ShaperFont::new(&self.shaper), &mut text, ShapeOptions::new())
+            .expect("only a text without a direction is refused");
+        text
     }
 }
 

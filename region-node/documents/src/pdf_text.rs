@@ -3,7 +3,7 @@
 //! A symbol that no font has is left out. A letter that no font has is an empty box, because
 //! leaving it out would change the word. Lengths are multiples of the font size.
 
-use harfrust::{BufferFlags, Direction, UnicodeBuffer};
+use harfrust::{Buffer, BufferFlags, Direction};
 use icu_properties::props::Script;
 use icu_segmenter::options::{LineBreakOptions, LineBreakWordOption};
 use icu_segmenter::{GraphemeClusterSegmenter, LineSegmenter};
@@ -223,7 +223,7 @@ impl UniformRun {
     /// The clusters of this part of `text`, in the order of reading.
     fn shape(&self, text: &str) -> Vec<GlyphCluster> {
         let Self { face, level, .. } = *self;
-        let mut buffer = UnicodeBuffer::new();
+        let mut buffer = Buffer::new();
         buffer.push_str(&text[self.range.clone()]);
         buffer.set_pre_context(&text[..self.range.start]);
         buffer.set_post_context(&text[self.range.end..]);

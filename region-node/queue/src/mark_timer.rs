@@ -24,6 +24,6 @@ impl MarkTimer {
         let now_ms = self.created.elapsed().as_millis() as u64;
         let next_ms = now_ms + ACTIVE_MARK_INTERVAL.as_millis() as u64;
         let advance = |due_ms| (due_ms <= now_ms).then_some(next_ms);
-        self.due_ms.fetch_update(Ordering::Relaxed, Ordering::Relaxed, advance).is_ok()
+        self.due_ms.try_update(Ordering::Relaxed, Ordering::Relaxed, advance).is_ok()
     }
 }

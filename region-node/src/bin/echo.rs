@@ -157,7 +157,7 @@ async fn serve_recording(
     let chain = read_certificates("CERTIFICATE_FILE", certificate_file.as_ref())?;
     let key = read_private_key("KEY_FILE", key_file.as_ref())?;
     let mut tls =
-        rustls::ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key)?;
+        common::tls::server_builder().with_no_client_auth().with_single_cert(chain, key)?;
     tls.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     tls.send_tls13_tickets = 0;
     let acceptor = TlsAcceptor::from(Arc::new(tls));

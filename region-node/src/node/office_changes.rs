@@ -3,7 +3,6 @@
 use arbiter_api::team::{OfficeChanges, OfficeDigests};
 use inventory::quota::arbiter_client::ArbiterClientConfig;
 use inventory::quota::{ArbiterClient, ArbiterClientError};
-use std::convert::Infallible;
 use std::sync::Arc;
 use tokio::time::{sleep, timeout};
 
@@ -26,7 +25,7 @@ pub(crate) async fn follow_office(app: Arc<AppState>, config: ArbiterClientConfi
 async fn receive_changes(
     app: &Arc<AppState>,
     config: &ArbiterClientConfig,
-) -> Result<Infallible, ArbiterClientError> {
+) -> Result<!, ArbiterClientError> {
     let mut client = ArbiterClient::open(config.clone(), app.config.region.clone())?;
     // Only what is stored has a digest here, so the leader sends again what could not be stored.
     let mut stored = OfficeDigests { team: String::new(), shop: app.shop.digest() };

@@ -14,7 +14,6 @@ use http::header::AUTHORIZATION;
 use http::{Request, StatusCode};
 use inventory::quota::arbiter_client::ArbiterClientConfig;
 use inventory::quota::{ArbiterClient, ArbiterClientError};
-use std::convert::Infallible;
 use std::sync::Arc;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -39,7 +38,7 @@ async fn take_calls(
     app: &Arc<AppState>,
     config: &ArbiterClientConfig,
     running: &mut JoinSet<()>,
-) -> Result<Infallible, ArbiterClientError> {
+) -> Result<!, ArbiterClientError> {
     let mut client = ArbiterClient::open(config.clone(), app.config.region.clone())?;
     let router = admin_router(app.clone());
     loop {

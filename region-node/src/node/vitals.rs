@@ -99,10 +99,7 @@ pub(crate) async fn report_vitals(app: Arc<AppState>, config: ArbiterClientConfi
 
 impl<'a> VitalsTask<'a> {
     /// Ends only if the certificates cannot be read.
-    async fn run(
-        app: &'a AppState,
-        config: &ArbiterClientConfig,
-    ) -> Result<std::convert::Infallible, ArbiterClientError> {
+    async fn run(app: &'a AppState, config: &ArbiterClientConfig) -> Result<!, ArbiterClientError> {
         let mut task = Self {
             app,
             client: ArbiterClient::open(config.clone(), app.config.region.clone())?,

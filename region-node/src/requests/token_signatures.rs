@@ -13,7 +13,7 @@ use ring::signature::{
     UnparsedPublicKey,
 };
 use rsa::sha2::{Digest, Sha256, Sha384, Sha512};
-use rsa::{BigUint, Pkcs1v15Sign, Pss, RsaPublicKey};
+use rsa::{BoxedUint, Pkcs1v15Sign, Pss, PublicKey};
 
 static PROVIDER: CryptoProvider = CryptoProvider {
     signer_factory: |_, _| Err(ErrorKind::InvalidAlgorithm.into()),
@@ -39,16 +39,21 @@ struct SignatureVerifier {
 }
 
 impl SignatureVerifier {
-    fn accepts_rsa(&self, key: &RsaPublicKey, message: &[u8], signature: &[u8]) -> bool {
+    fn accepts_rsa(&self, key: &PublicKey, message: &[u8], signature: &[u8]) -> bool {
         let pkcs1 = |scheme: Pkcs1v15Sign, hash: &[u8]| key.verify(scheme, hash, signature).is_ok();
-        let pss = |scheme: Pss, hash: &[u8]| key.verify(scheme, hash, signature).is_ok();
         match self.algorithm {
             Algorithm::RS256 => pkcs1(Pkcs1v15Sign::new::<Sha256>(), &Sha256::digest(message)),
             Algorithm::RS384 => pkcs1(Pkcs1v15Sign::new::<Sha384>(), &Sha384::digest(message)),
             Algorithm::RS512 => pkcs1(Pkcs1v15Sign::new::<Sha512>(), &Sha512::digest(message)),
-            Algorithm::PS256 => pss(Pss::new::<Sha256>(), &Sha256::digest(message)),
-            Algorithm::PS384 => pss(Pss::new::<Sha384>(), &Sha384::digest(message)),
-            Algorithm::PS512 => pss(Pss::new::<Sha512>(), &Sha512::digest(message)),
+            Algorithm::PS256 => {
+                key.verify(Pss::<Sha256>::new(), &Sha256::digest(message), signature).is_ok()
+            }
+            Algorithm::PS384 => {
+                key.verify(Pss::<Sha384>::new(), &Sha384::digest(message), signature).is_ok()
+            }
+            Algorithm::PS512 => {
+                key.verify(Pss::<Sha512>::new(), &Sha512::digest(message), signature).is_ok()
+            }
             _ => false,
         }
     }
@@ -72,7 +77,9 @@ impl Verifier<Vec<u8>> for SignatureVerifier {
     fn verify(&self, message: &[u8], signature: &Vec<u8>) -> Result<(), signature::Error> {
         let accepted = match self.key.kind() {
             DecodingKeyKind::RsaModulusExponent { n, e } => {
-                RsaPublicKey::new(BigUint::from_bytes_be(n), BigUint::from_bytes_be(e))
+                let [n, e] = [n, e].map(|number| BoxedUint::from_be_slice_vartime(number));
+                // The releases have no smallest size.
+                PublicKey::new_with_size_limits(n, e, 0..=PublicKey::MAX_SIZE)
                     .is_ok_and(|key| self.accepts_rsa(&key, message, signature))
             }
             DecodingKeyKind::SecretOrDer(point) => self.accepts_curve(point, message, signature),

@@ -135,7 +135,7 @@ impl MailServerState {
     fn add(&self, recipients: Vec<String>, content: &str) -> bool {
         let refused = self
             .to_refuse
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
         let is_accepted = refused.is_err();
         let MailMessage { text, html, .. } = MailMessage::parse(content);
         // In headers, an encoded word may end a line with `=`, too.

@@ -110,7 +110,7 @@ async fn receive(
     let is_signed = is_signed(&state.key, id, header("webhook-timestamp"), signature, &body);
     let refused = state
         .to_refuse
-        .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
+        .try_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
     let is_accepted = refused.is_err();
     let body = serde_json::from_slice(&body).unwrap_or_default();
     let webhook = ReceivedWebhook { id: id.to_owned(), is_signed, is_accepted, body };

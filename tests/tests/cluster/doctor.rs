@@ -122,7 +122,7 @@ async fn start_other_site(authority: &CertificateAuthority, certified: IpAddr) -
     let files = authority.issue("site", &request).unwrap();
     let chain = common::tls::read_certificates("site", &files.certificate_file).unwrap();
     let key = common::tls::read_private_key("site", &files.key_file).unwrap();
-    let config = rustls::ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key);
+    let config = common::tls::server_builder().with_no_client_auth().with_single_cert(chain, key);
     let acceptor = common::tls::TlsAcceptor::from(Arc::new(config.unwrap()));
 
     let listener = TcpListener::bind((own_address(), 0)).await.unwrap();

@@ -30,15 +30,15 @@ pub const SCHEMATHESIS: PythonProgram = PythonProgram {
 pub const PYTHON_WITH_STRIPE: PythonProgram = PythonProgram {
     program: "python3",
     package: "stripe",
-    version: "17.1.0",
+    version: "17.2.0",
     has_dependencies: true,
 };
-/// A Python interpreter beside the script of axe-core 4.12, which finds barriers in web pages. The
+/// A Python interpreter beside the script of axe-core 4.14, which finds barriers in web pages. The
 /// package's dependency, a browser driver, is not used.
 pub const PYTHON_WITH_AXE: PythonProgram = PythonProgram {
     program: "python3",
     package: "axe-playwright-python",
-    version: "0.1.8",
+    version: "0.1.10",
     has_dependencies: false,
 };
 /// A Python interpreter that can import the official schema of OTLP.

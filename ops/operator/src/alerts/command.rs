@@ -58,11 +58,12 @@ pub async fn run(context: &CommandContext, args: AlertsArgs) -> Result<()> {
         AlertsSubcommand::Watch { interval } => {
             let state = WatchState::read(home);
             let mut watcher = AlertWatcher { home, cluster, settings, state, has_posted: true };
-            for round in 0_u64.. {
-                watcher.run_round(round.is_multiple_of(ROUNDS_PER_HEARTBEAT)).await;
-                tokio::time::sleep(interval).await;
+            loop {
+                for round in 0..ROUNDS_PER_HEARTBEAT {
+                    watcher.run_round(round == 0).await;
+                    tokio::time::sleep(interval).await;
+                }
             }
-            Ok(())
         }
     }
 }

@@ -8,7 +8,6 @@ use super::AllocatorState;
 use crate::fencing::generations;
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
 use queue::{ConcertQueue, ShardState};
-use std::convert::Infallible;
 use std::time::Duration;
 use store::concerts::snapshot::QueueGeneration;
 use store::concerts::{self, concert_activity};
@@ -25,7 +24,7 @@ const REGISTRATION_POLL: Duration = Duration::from_millis(100);
 
 /// Runs for as long as the allocator does. Repeats what fails: the scheduler notices the loss of a
 /// server.
-pub(super) async fn run(services: &RegionServices, state: &AllocatorState) -> Infallible {
+pub(super) async fn run(services: &RegionServices, state: &AllocatorState) -> ! {
     while !services.arbiter_lease.is_registered() {
         tokio::time::sleep(REGISTRATION_POLL).await;
     }
@@ -76,7 +75,7 @@ async fn verify_these(services: &RegionServices, ids: &[i32]) -> Result<(), Regi
     result
 }
 
-async fn sweep_for_ever(services: &RegionServices, state: &AllocatorState) -> Infallible {
+async fn sweep_for_ever(services: &RegionServices, state: &AllocatorState) -> ! {
     let mut interval = tokio::time::interval(SWEEP_STEP_INTERVAL);
     interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {

@@ -11,7 +11,6 @@ use super::scheduler::Allocator;
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
 use arc_swap::ArcSwap;
 use metrics::{counter, gauge};
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 use store::db::DbError;
@@ -103,13 +102,13 @@ pub async fn run(
 async fn allocate(
     services: &Arc<RegionServices>,
     state: &Arc<AllocatorState>,
-) -> Result<Infallible, RegionServicesError> {
+) -> Result<!, RegionServicesError> {
     let mut lease = AllocatorLease::take(&services.db, LEASE_SILENCE_MAX).await?;
     renew_lease(&mut lease, services, state).await?;
     let work = async { Allocator::new(services, state.clone()).await?.run().await };
     tokio::select! {
         result = work => result,
-        result = keep_lease(&mut lease, services, state) => Ok(result?),
+        result = keep_lease(&mut lease, services, state) => result.map_err(Into::into),
     }
 }
 
@@ -118,7 +117,7 @@ async fn keep_lease(
     lease: &mut AllocatorLease,
     services: &RegionServices,
     state: &AllocatorState,
-) -> Result<Infallible, DbError> {
+) -> Result<!, DbError> {
     let arbiter_lease = &services.arbiter_lease;
     let (mut renew_at, mut cleaned_at) = (Instant::now() + RENEWAL_INTERVAL, Instant::now());
     loop {

@@ -18,7 +18,6 @@ use crate::limits;
 use foldhash::HashMap;
 use metrics::counter;
 use queue::MarkAges;
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use store::concerts::concert_activity;
@@ -106,7 +105,7 @@ impl Allocator {
     }
 
     /// Decides batches until the database or Redis is lost. Nothing waits for a turn to end.
-    pub(super) async fn run(mut self) -> Result<Infallible, RegionServicesError> {
+    pub(super) async fn run(mut self) -> Result<!, RegionServicesError> {
         let (services, state) = (self.decider.services.clone(), self.decider.allocator.clone());
         let schedule = async {
             loop {
@@ -124,7 +123,7 @@ impl Allocator {
         };
         tokio::select! {
             result = schedule => result,
-            never = inspection::run(&services, &state) => match never {},
+            never = inspection::run(&services, &state) => never,
         }
     }
 

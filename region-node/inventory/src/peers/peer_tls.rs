@@ -20,7 +20,7 @@ use rustls::client::{Resumption, verify_server_cert_signed_by_trust_anchor};
 use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::{NoServerSessionStorage, ParsedCertificate, WebPkiClientVerifier};
-use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, ServerConfig, SignatureScheme};
+use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display};
@@ -184,8 +184,9 @@ impl PeerIdentity {
         if own.as_ref().and_then(region_in).as_ref() != Some(region) {
             return Err(unusable(&format!("must have the role boxoffice://region/{region}")));
         }
-        let verifier = WebPkiClientVerifier::builder(roots.clone()).build();
-        let mut server = ServerConfig::builder()
+        let provider = Arc::new(common::tls::crypto_provider());
+        let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider).build();
+        let mut server = common::tls::server_builder()
             .with_client_cert_verifier(verifier.map_err(|error| unusable(&error))?)
             .with_single_cert(chain.clone(), key.clone_key())
             .map_err(|error| unusable(&error))?;
@@ -199,7 +200,7 @@ impl PeerIdentity {
                 revoked: revoked.clone(),
                 algorithms: server.crypto_provider().signature_verification_algorithms,
             };
-            let mut tls = ClientConfig::builder()
+            let mut tls = common::tls::client_builder()
                 .dangerous()
                 .with_custom_certificate_verifier(Arc::new(verifier))
                 .with_client_auth_cert(chain.clone(), key.clone_key())

@@ -70,7 +70,7 @@ impl Region {
 
     pub(crate) async fn start(&mut self) {
         // Fails if another test of this process has already installed it.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        common::server::install_crypto_provider();
         let east = RegionName::new("east").unwrap();
         let db = connect(&self.address).await;
         db.migrate(&east).await.unwrap();

@@ -449,7 +449,7 @@ impl BuyerMailer {
             time_zone: self.time_zone.clone(),
             concert,
             seller: self.frame.load().brand.seller.clone(),
-            buyer: Some(order.contact.name.clone()).filter(|_| order.is_of_box_office),
+            buyer: order.is_of_box_office.then(|| order.contact.name.clone()),
             tickets,
             amount: order.amount,
             first_number: 1,

@@ -21,14 +21,14 @@ impl TraceSampler {
     /// Whether another trace may begin. A refusal is one read, so threads do not contend in a
     /// spike.
     pub(super) fn take(&self) -> bool {
-        self.left.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok()
+        self.left.try_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok()
     }
 
     /// Undoes [`Self::take`] for a join that gets no trace.
     pub(super) fn give_back(&self) {
         let one_more = |left| (left < self.per_round).then_some(left + 1);
         // Fails if the budget was refilled meanwhile.
-        let _ = self.left.fetch_update(Relaxed, Relaxed, one_more);
+        let _ = self.left.try_update(Relaxed, Relaxed, one_more);
     }
 
     /// Begins the next round.

@@ -50,7 +50,6 @@ pub(super) fn run_isolated_at(unix_s: i64, test: &str, step: &str, work: impl Fu
     run_in(child, unix_s, test, step, work);
 }
 
-#[expect(clippy::print_stdout, reason = "the parent process reads it")]
 fn run_in(mut child: Command, unix_s: i64, test: &str, step: &str, work: impl Future<Output = ()>) {
     let finished = format!("step {step} has finished");
     if let Ok(wanted) = std::env::var(STEP_VARIABLE) {

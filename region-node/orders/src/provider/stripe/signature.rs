@@ -85,8 +85,8 @@ fn unhex(hex: &str) -> Option<[u8; 32]> {
     let hex: &[u8; 64] = hex.as_bytes().try_into().ok()?;
     let digit = |byte: u8| char::from(byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());
     let mut bytes = [0; 32];
-    for (byte, pair) in bytes.iter_mut().zip(hex.chunks_exact(2)) {
-        *byte = digit(pair[0])? << 4 | digit(pair[1])?;
+    for (byte, &[high, low]) in bytes.iter_mut().zip(hex.as_chunks().0) {
+        *byte = digit(high)? << 4 | digit(low)?;
     }
     Some(bytes)
 }
