@@ -181,15 +181,17 @@ async fn check_guest_of_box_office(region: &TestRegion, server: &MailServer, bro
         "paid_by": "guest", "reason": "press", "email": "kim@example.org" });
     assert_eq!(call(node, &token, "POST", "/v1/concerts/demo/issue", &guest).await.status, 200);
     let order = MailedOrder::read(server, "kim@example.org").await;
-    // The mail may be faster than the node's view of the queue.
-    let read_page = async || open(region, &order.link).await.text();
-    wait_until("the page has the ticket", async || read_page().await.contains("You have 1")).await;
-    let page = read_page().await;
+    let page = open(region, &order.link).await.text();
+    assert!(page.contains("You have 1 ticket"), "{page}");
     assert!(!page.contains("%2Frefund") && !page.contains("%2Ftransfer"), "{page}");
     let code = order.ask_for_code(browser).await;
-    assert_leads_to(browser, &order.form, &code, "You have 1 ticket").await;
+    let granted = post(browser, &order.form, &code).await;
+    assert_eq!(granted.header("location"), Some(order.path.as_str()));
 
-    let page = get(browser, &order.path).await.text();
+    // The link reads the database. This page follows the node's view, which is up to a second old.
+    let read_page = async || get(browser, &order.path).await.text();
+    wait_until("the page has the ticket", async || read_page().await.contains("You have 1")).await;
+    let page = read_page().await;
     let ticket = &page.split_once("\"/tickets/").unwrap().1[..36];
     let (refund, choice) = (format!("{}/refund", order.path), format!("ticket={ticket}"));
     assert_leads_to(browser, &refund, &choice, "The box office has issued").await;
