@@ -92,7 +92,7 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
         }
     };
     // Not `extract`, which compiles the reader of each table five times for figment's own types.
-    let read = figment.find_value("").map_err(Box::new).and_then(|all| Ok(all.deserialize()?));
+    let read = figment.find_value("").and_then(|all| all.deserialize());
     let mut config: C = read.map_err(|error| {
         let (mut path, problem) = (error.path.clone(), error.kind.to_string());
         let problem = match &error.kind {
@@ -189,7 +189,6 @@ mod tests {
     const GOOD: &str = "threads = 2\nstate_dir = 'state'\n[tls]\nkey_file = '/keys/key.pem'";
 
     /// Parses a file after one replacement and with some environment variables.
-    #[allow(clippy::result_large_err, reason = "figment's own error type")]
     fn parse_with(
         change: (&str, &str),
         variables: &[(&str, &str)],

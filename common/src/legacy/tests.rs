@@ -15,7 +15,6 @@ const EDGE: Server = (LegacySettings::EDGE, "BOXOFFICE_EDGE_", include_str!("sam
 const ARBITER: Server =
     (LegacySettings::ARBITER, "BOXOFFICE_ARBITER_", include_str!("samples/arbiter.toml"));
 
-#[allow(clippy::result_large_err, reason = "figment's own error type")]
 fn read((settings, prefix, text): Server, variables: &[&str]) -> Value {
     let mut merged = Value::Null;
     Jail::expect_with(|jail| {
@@ -122,7 +121,6 @@ fn other_variables_have_no_effect() {
 }
 
 #[test]
-#[allow(clippy::result_large_err, reason = "figment's own error type")]
 fn only_an_old_file_keeps_a_path_of_the_working_directory() {
     Jail::expect_with(|jail| {
         let folder = jail.directory().join("etc");

@@ -230,7 +230,6 @@ fn every_error_names_the_key_and_the_file() {
 }
 
 #[test]
-#[allow(clippy::result_large_err, reason = "figment's own error type")]
 fn variables_of_other_programs_are_ignored() {
     figment::Jail::expect_with(|jail| {
         for variable in ["BOXOFFICE_HOME", "BOXOFFICE_ARBITER_CONFIG", "BOXOFFICE_EDGE_LOG__FORMAT"]
