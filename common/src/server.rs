@@ -90,8 +90,15 @@ pub fn cancelled_by_signal() -> std::io::Result<CancellationToken> {
     Ok(shutdown)
 }
 
+/// The cryptography of all TLS connections.
+#[doc(hidden)]
+#[expect(deprecated, reason = "no post-quantum key exchange; docs/design/tls.md weighs that")]
+pub fn crypto_provider() -> rustls::crypto::CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
 /// Makes `ring` the process's TLS implementation, which `reqwest` needs. Calls after the first
 /// change nothing.
 pub fn install_crypto_provider() {
-    let _ = crate::tls::crypto_provider().install_default();
+    let _ = crypto_provider().install_default();
 }

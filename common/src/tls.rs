@@ -7,7 +7,6 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert};
@@ -19,14 +18,7 @@ pub use tokio_rustls::{TlsAcceptor, TlsConnector};
 use crate::config::ConfigError;
 use crate::reloaded::Reloaded;
 use crate::secrets::read_secret;
-use crate::server::install_crypto_provider;
-
-/// The cryptography of all TLS connections.
-#[doc(hidden)]
-#[expect(deprecated, reason = "no post-quantum key exchange; docs/design/tls.md weighs that")]
-pub fn crypto_provider() -> CryptoProvider {
-    rustls::crypto::ring::default_provider()
-}
+use crate::server::{crypto_provider, install_crypto_provider};
 
 /// Begins the settings of a client.
 #[doc(hidden)]

@@ -206,7 +206,7 @@ mod tests {
         let key = KeyPair::generate().unwrap();
         let certificate = params.signed_by(&key, &issuer).unwrap().der().clone();
         let der = rustls::pki_types::PrivatePkcs8KeyDer::from(key.serialize_der());
-        let provider = common::tls::crypto_provider();
+        let provider = common::server::crypto_provider();
         (authority, CertifiedKey::from_der(vec![certificate], der.into(), &provider).unwrap())
     }
 

@@ -50,7 +50,7 @@ pub enum SignatureRefused {
 }
 
 fn algorithms() -> WebPkiSupportedAlgorithms {
-    common::tls::crypto_provider().signature_verification_algorithms
+    common::server::crypto_provider().signature_verification_algorithms
 }
 
 /// The same key signs TLS handshakes. The text before the digest keeps the two apart.

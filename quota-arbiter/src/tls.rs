@@ -81,7 +81,7 @@ impl TlsIdentity {
             return Err(ConfigError::in_file("tls.certificate_file", file, problem).into());
         }
         let key = read_private_key("tls.key_file", &files.key_file)?;
-        let provider = Arc::new(common::tls::crypto_provider());
+        let provider = Arc::new(common::server::crypto_provider());
         let certified = CertifiedKey::from_der(chain.clone(), key.clone_key(), &provider)?;
         let certified = Arc::new(certified);
         let resolver = Arc::new(SingleCertAndKey::from(certified.clone()));

@@ -56,7 +56,7 @@ impl AddAssign for VisitCounts {
 
 /// Prefers AES-128, as Chromium does.
 pub(super) fn build_tls_config(authority_file: &Path) -> Result<ClientConfig> {
-    let mut provider = common::tls::crypto_provider();
+    let mut provider = common::server::crypto_provider();
     provider.cipher_suites.sort_by_key(|it| it.suite() != CipherSuite::TLS13_AES_128_GCM_SHA256);
     let mut config = ClientConfig::builder_with_provider(Arc::new(provider))
         .with_safe_default_protocol_versions()?

@@ -184,7 +184,7 @@ impl PeerIdentity {
         if own.as_ref().and_then(region_in).as_ref() != Some(region) {
             return Err(unusable(&format!("must have the role boxoffice://region/{region}")));
         }
-        let provider = Arc::new(common::tls::crypto_provider());
+        let provider = Arc::new(common::server::crypto_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider).build();
         let mut server = common::tls::server_builder()
             .with_client_cert_verifier(verifier.map_err(|error| unusable(&error))?)

@@ -44,7 +44,7 @@ pub(crate) fn arbiter_config(authority: &CertificateAuthority) -> Arc<ServerConf
     let issued = authority.issue(&["boxoffice://arbiter/1"], &[Ipv4Addr::LOCALHOST]);
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_slice(authority.pem.as_bytes()).unwrap()).unwrap();
-    let provider = Arc::new(common::tls::crypto_provider());
+    let provider = Arc::new(common::server::crypto_provider());
     let clients = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone())
         .build()
         .unwrap();
