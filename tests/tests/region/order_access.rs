@@ -186,6 +186,7 @@ async fn check_guest_of_box_office(region: &TestRegion, server: &MailServer, bro
     assert!(!page.contains("%2Frefund") && !page.contains("%2Ftransfer"), "{page}");
     let code = order.ask_for_code(browser).await;
     let granted = post(browser, &order.form, &code).await;
+    assert_eq!(granted.status, 303, "{}", granted.text());
     assert_eq!(granted.header("location"), Some(order.path.as_str()));
 
     // The link reads the database. This page follows the node's view, which is up to a second old.

@@ -69,7 +69,6 @@ impl Region {
     }
 
     pub(crate) async fn start(&mut self) {
-        // Fails if another test of this process has already installed it.
         common::server::install_crypto_provider();
         let east = RegionName::new("east").unwrap();
         let db = connect(&self.address).await;
