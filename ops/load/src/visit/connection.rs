@@ -49,8 +49,7 @@ impl BrowserConnection {
         let mut settings = Builder::new();
         settings.enable_push(false).header_table_size(64 << 10).max_header_list_size(256 << 10);
         settings.initial_window_size(6 << 20).initial_connection_window_size(15 << 20);
-        let (sender, mut connection) =
-            settings.handshake::<_, Bytes>(stream).await.map_err(io::Error::other)?;
+        let (sender, mut connection) = settings.handshake(stream).await.map_err(as_io_error)?;
         let (pings, mut driver) = (connection.ping_pong(), JoinSet::new());
         driver.spawn(connection);
         Ok(Self { is_resumed, idle_for: Duration::ZERO, sender, pings, driver })
@@ -96,5 +95,22 @@ impl BrowserConnection {
     /// Returns when the socket is closed.
     pub(super) async fn close(mut self) {
         self.driver.shutdown().await;
+    }
+}
+
+/// Keeps the kind, which tells whether the server has closed the connection.
+fn as_io_error(error: h2::Error) -> io::Error {
+    io::Error::new(error.get_io().map_or(ErrorKind::Other, io::Error::kind), error)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_close_before_the_preface_keeps_its_kind() {
+        let (client, _) = tokio::io::duplex(64);
+        let error = h2::client::handshake(client).await.unwrap_err();
+        assert_eq!(as_io_error(error).kind(), ErrorKind::BrokenPipe);
     }
 }
