@@ -10,12 +10,14 @@ use common::{
     certificates::role_uri,
     config::ConfigError,
     reloaded::Reloaded,
-    tls::{log_reload, read_authority, read_certificates, read_private_key},
+    tls::{
+        client_builder, log_reload, read_authority, read_certificates, read_private_key,
+        server_builder,
+    },
 };
 use rustls::{
-    ClientConfig, RootCertStore, ServerConfig,
-    crypto::CryptoProvider,
-    pki_types::{CertificateDer, PrivateKeyDer},
+    ClientConfig, ServerConfig,
+    pki_types::CertificateDer,
     server::{NoServerSessionStorage, WebPkiClientVerifier},
     sign::{CertifiedKey, SingleCertAndKey},
 };
@@ -86,15 +88,13 @@ impl TlsIdentity {
         let certified = Arc::new(certified);
         let resolver = Arc::new(SingleCertAndKey::from(certified.clone()));
         let verifier =
-            WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone()).build()?;
-        let server = || {
-            let builder = ServerConfig::builder_with_provider(provider.clone());
-            builder.with_protocol_versions(&[&rustls::version::TLS13, &rustls::version::TLS12])
-        };
-        let peers =
-            server()?.with_client_cert_verifier(verifier).with_cert_resolver(resolver.clone());
-        let operators = server()?.with_no_client_auth().with_cert_resolver(resolver);
-        let config = client_config(provider, roots, chain, key)?;
+            WebPkiClientVerifier::builder_with_provider(roots.clone(), provider).build()?;
+        let peers = server_builder()
+            .with_client_cert_verifier(verifier)
+            .with_cert_resolver(resolver.clone());
+        let operators = server_builder().with_no_client_auth().with_cert_resolver(resolver);
+        let config =
+            client_builder().with_root_certificates(roots).with_client_auth_cert(chain, key)?;
         let console_client = client(config.clone()).pool_max_idle_per_host(0);
         let console_client = console_client.read_timeout(CONSOLE_RELAY_TIMEOUT).build()?;
         let client = client(config).build()?;
@@ -110,18 +110,6 @@ fn without_resumption(mut config: ServerConfig) -> ServerConfig {
     config.send_tls13_tickets = 0;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     config
-}
-
-fn client_config(
-    provider: Arc<CryptoProvider>,
-    roots: Arc<RootCertStore>,
-    chain: Vec<CertificateDer<'static>>,
-    key: PrivateKeyDer<'static>,
-) -> Result<ClientConfig, rustls::Error> {
-    ClientConfig::builder_with_provider(provider)
-        .with_protocol_versions(&[&rustls::version::TLS13, &rustls::version::TLS12])?
-        .with_root_certificates(roots)
-        .with_client_auth_cert(chain, key)
 }
 
 fn client(config: ClientConfig) -> reqwest::ClientBuilder {
