@@ -81,6 +81,10 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
     if !config.telemetry.metrics {
         common::metrics::disable();
     }
+    // By default, free memory goes back only in pieces of 2 MiB and after 4 s. A rush then takes a
+    // third more memory, and no less processor time.
+    mimalloc::option_set(mimalloc::sys::mi_option_arena_purge_min_size, 64);
+    mimalloc::option_set(mimalloc::sys::mi_option_arena_purge_mult, 1);
     // Not among `certificate_files`, whose end the console reports as that of the node's work.
     let mut certificates = config.certificate_files();
     if let Some(apple) = config.seller.apple_wallet.clone() {
