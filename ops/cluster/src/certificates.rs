@@ -108,7 +108,7 @@ impl CertificateAuthority {
         if !(key_file.exists()
             && CertificateFacts::read(&certificate_file).is_ok_and(|facts| !facts.needs_renewal()))
         {
-            let key = KeyPair::generate().context("generating the authority's key")?;
+            let key = generate_key().context("generating the authority's key")?;
             let now = OffsetDateTime::now_utc();
             let mut params = CertificateParams::default();
             params.distinguished_name.push(DnType::CommonName, "Boxoffice cluster authority");
@@ -185,7 +185,7 @@ impl CertificateAuthority {
     /// Issues a certificate with a new key, and replaces the previous one of that name.
     pub fn issue(&self, name: &str, request: &CertificateRequest) -> Result<CertificateFiles> {
         let files = self.files(name);
-        let key = KeyPair::generate().context("making a key")?;
+        let key = generate_key().context("making a key")?;
         let certificate = self.sign(name, request, &key)?;
         write_once(&files.key_file, &key.serialize_pem())?;
         write_once(&files.certificate_file, &certificate)?;
@@ -315,6 +315,11 @@ impl CertificateFiles {
     }
 }
 
+/// The default of rcgen is P-384, with which a handshake costs several times as much.
+fn generate_key() -> Result<KeyPair, rcgen::Error> {
+    KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
+}
+
 fn create_private_folder(folder: &Path) -> Result<()> {
     use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
     std::fs::DirBuilder::new()
@@ -363,6 +368,17 @@ mod tests {
                 "{:?}",
                 entry.path()
             );
+        }
+    }
+
+    #[test]
+    fn new_keys_are_p256() {
+        let folder = tempfile::tempdir().unwrap();
+        let authority = CertificateAuthority::ensure(folder.path()).unwrap();
+        let files = authority.issue("shop", &CertificateRequest::new(None, &HERE)).unwrap();
+        for file in [folder.path().join("ca-key.pem"), files.key_file] {
+            let key = KeyPair::from_pem(&std::fs::read_to_string(&file).unwrap()).unwrap();
+            assert_eq!(key.algorithm(), &rcgen::PKCS_ECDSA_P256_SHA256, "{}", file.display());
         }
     }
 
