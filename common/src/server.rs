@@ -90,11 +90,15 @@ pub fn cancelled_by_signal() -> std::io::Result<CancellationToken> {
     Ok(shutdown)
 }
 
-/// The cryptography of all TLS connections.
+/// The cryptography of all TLS connections. A client offers X25519 first: rustls would begin with
+/// P-384, which costs both ends several times as much.
 #[doc(hidden)]
 #[expect(deprecated, reason = "no post-quantum key exchange; docs/design/tls.md weighs that")]
 pub fn crypto_provider() -> rustls::crypto::CryptoProvider {
-    rustls::crypto::ring::default_provider()
+    use rustls::crypto::ring::{default_provider, kx_group};
+
+    let kx_groups = vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1];
+    rustls::crypto::CryptoProvider { kx_groups, ..default_provider() }
 }
 
 /// Makes `ring` the process's TLS implementation, which `reqwest` needs. Calls after the first

@@ -7,11 +7,12 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
-use rustls::{ClientConfig, ConfigBuilder, RootCertStore, ServerConfig, WantsVerifier};
+use rustls::{ClientConfig, ConfigBuilder, NamedGroup, RootCertStore, ServerConfig, WantsVerifier};
 use serde::{Deserialize, Serialize};
 pub use tokio_rustls::{TlsAcceptor, TlsConnector};
 
@@ -27,10 +28,19 @@ pub fn client_builder() -> ConfigBuilder<ClientConfig, WantsVerifier> {
     builder.with_safe_default_protocol_versions().expect("ring has suites for TLS 1.2 and 1.3")
 }
 
+/// The cryptography of a server. It has no key exchange with P-384: rustls would demand that of
+/// every client that knows it, at the price of a round trip and most of a handshake's time.
+#[doc(hidden)]
+pub fn server_provider() -> CryptoProvider {
+    let mut provider = crypto_provider();
+    provider.kx_groups.retain(|group| group.name() != NamedGroup::secp384r1);
+    provider
+}
+
 /// Begins the settings of a server.
 #[doc(hidden)]
 pub fn server_builder() -> ConfigBuilder<ServerConfig, WantsVerifier> {
-    let builder = ServerConfig::builder_with_provider(Arc::new(crypto_provider()));
+    let builder = ServerConfig::builder_with_provider(Arc::new(server_provider()));
     builder.with_safe_default_protocol_versions().expect("ring has suites for TLS 1.2 and 1.3")
 }
 
@@ -155,5 +165,54 @@ pub fn log_reload<T>(result: Result<&T, &dyn Display>) {
 impl ResolvesServerCert for Reloaded<CertifiedKey> {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         Some(self.load_full())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rcgen::{CertificateParams, KeyPair, SignatureAlgorithm};
+    use rustls::HandshakeKind;
+
+    /// Connects the usual client to a server with this type of key.
+    async fn handshake(
+        server: ConfigBuilder<ServerConfig, WantsVerifier>,
+        algorithm: &'static SignatureAlgorithm,
+    ) -> (NamedGroup, HandshakeKind) {
+        let key = KeyPair::generate_for(algorithm).unwrap();
+        let params = CertificateParams::new(["shop.test".to_owned()]).unwrap();
+        let certificate = params.self_signed(&key).unwrap().der().clone();
+        let mut authority = RootCertStore::empty();
+        authority.add(certificate.clone()).unwrap();
+        let key = PrivateKeyDer::Pkcs8(key.serialize_der().into());
+        let server = server.with_no_client_auth().with_single_cert(vec![certificate], key).unwrap();
+
+        let (near, far) = tokio::io::duplex(16 * 1024);
+        let connector = TlsConnector::from(Arc::new(client_config(authority)));
+        let (client, server) = tokio::join!(
+            connector.connect("shop.test".try_into().unwrap(), near),
+            TlsAcceptor::from(Arc::new(server)).accept(far)
+        );
+        let (client, _server) = (client.unwrap(), server.unwrap());
+        let (_, session) = client.get_ref();
+        (session.negotiated_key_exchange_group().unwrap().name(), session.handshake_kind().unwrap())
+    }
+
+    #[tokio::test]
+    async fn a_handshake_uses_x25519_and_needs_no_second_hello() {
+        for algorithm in [&rcgen::PKCS_ECDSA_P256_SHA256, &rcgen::PKCS_ECDSA_P384_SHA384] {
+            let agreed = handshake(server_builder(), algorithm).await;
+            assert_eq!(agreed, (NamedGroup::X25519, HandshakeKind::Full), "{algorithm:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn a_client_reaches_a_server_that_demands_p384() {
+        let mut provider = crypto_provider();
+        provider.kx_groups.retain(|group| group.name() == NamedGroup::secp384r1);
+        let server = ServerConfig::builder_with_provider(Arc::new(provider));
+        let server = server.with_safe_default_protocol_versions().unwrap();
+        let (group, _) = handshake(server, &rcgen::PKCS_ECDSA_P256_SHA256).await;
+        assert_eq!(group, NamedGroup::secp384r1);
     }
 }

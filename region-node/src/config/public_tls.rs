@@ -101,7 +101,7 @@ impl PublicTlsConfig {
     fn read_handshake_settings(&self) -> Result<Arc<ServerConfig>, ConfigError> {
         let chain = read_certificates("public.tls.certificate_file", &self.certificate_file)?;
         let key = read_private_key("public.tls.key_file", &self.key_file)?;
-        let mut provider = common::server::crypto_provider();
+        let mut provider = common::tls::server_provider();
         let cheapest = CipherSuite::TLS13_AES_128_GCM_SHA256;
         provider.cipher_suites.sort_by_key(|suite| suite.suite() != cheapest);
         let mut settings = ServerConfig::builder_with_provider(Arc::new(provider))
