@@ -32,4 +32,6 @@ pub mod routing;
 pub mod secret_versions;
 pub mod secrets;
 pub mod server;
+#[doc(hidden)]
+pub mod smtp_url;
 pub mod tls;

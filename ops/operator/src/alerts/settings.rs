@@ -74,7 +74,8 @@ impl AlertMailSettings {
     pub(super) fn transport(&self) -> Result<AsyncSmtpTransport<Tokio1Executor>> {
         self.check()?;
         common::server::install_crypto_provider();
-        let mut smtp = AsyncSmtpTransport::<Tokio1Executor>::from_url(self.smtp_url.as_str())?;
+        let server = common::smtp_url::for_lettre(&self.smtp_url);
+        let mut smtp = AsyncSmtpTransport::<Tokio1Executor>::from_url(server.as_str())?;
         if let Some(password) = &self.password {
             let user = percent_encoding::percent_decode_str(self.smtp_url.username());
             let user = user.decode_utf8_lossy().into_owned();

@@ -50,7 +50,8 @@ impl SmtpRelay {
             tracing::warn!(key = "mail.smtp_url", %parameter, "mail.parameter_unknown");
         }
 
-        let mut smtp = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str())?;
+        let server = common::smtp_url::for_lettre(url);
+        let mut smtp = AsyncSmtpTransport::<Tokio1Executor>::from_url(server.as_str())?;
         if let Some(password) = password {
             let user = percent_decode_str(url.username()).decode_utf8_lossy();
             smtp = smtp.credentials(Credentials::new(user.into_owned(), password.to_owned()));
@@ -210,7 +211,8 @@ mod tests {
     /// Sends a mail to a server that refuses one command. Also returns the line that it refused.
     async fn send(refused: &str, refusal: &str) -> (DeliveryResult, String) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let url = format!("smtp://shop%40example.org@{}", listener.local_addr().unwrap());
+        let address = listener.local_addr().unwrap();
+        let url = format!("smtp://shop%40example.org@{address}?mails_per_s=14&unknown=1");
         let server = async {
             let mut client = BufReader::new(listener.accept().await.unwrap().0);
             let (mut answer, mut line) = ("220 ready", String::new());
