@@ -35,5 +35,5 @@ fn location(LeaderHint(leader): &LeaderHint, port: ApiPort, uri: &Uri) -> Option
         ApiPort::Operators => &address.operator_url,
     };
     let path = uri.path_and_query().map_or("/", |path| path.as_str());
-    HeaderValue::from_str(&format!("{base_url}{path}")).ok()
+    HeaderValue::from_bytes(format!("{base_url}{path}").as_bytes()).ok()
 }

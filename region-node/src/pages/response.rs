@@ -51,7 +51,8 @@ pub(crate) fn redirect(address: &str) -> Result<Response, Refusal> {
 
 /// Redirects with the given status.
 pub(crate) fn redirect_with(status: StatusCode, address: &str) -> Result<Response, Refusal> {
-    let location = HeaderValue::from_str(address).map_err(Refusal::internal)?;
+    // The address may repeat a query in which a client has not escaped its letters.
+    let location = HeaderValue::from_bytes(address.as_bytes()).map_err(Refusal::internal)?;
     let mut headers = HeaderMap::with_capacity(HEADERS_PER_PAGE);
     headers.insert(LOCATION, location);
     headers.insert(CACHE_CONTROL, HeaderValue::from_static(NO_STORE));

@@ -1,7 +1,7 @@
 //! Links to pages as people type them from a poster, or copy them from a sentence.
 
 use http::Uri;
-use percent_encoding::percent_decode_str;
+use percent_encoding::{CONTROLS, percent_decode_str, utf8_percent_encode};
 
 /// The address that was meant, if it differs: without what follows its last letter or digit, and
 /// in lower case except for a reservation id.
@@ -24,7 +24,7 @@ pub(crate) fn correct_link(uri: &Uri) -> Option<String> {
         _ => return None,
     };
     (path != uri.path()).then(|| match uri.query() {
-        Some(query) => format!("{path}?{query}"),
+        Some(query) => format!("{path}?{}", utf8_percent_encode(query, CONTROLS)),
         None => path,
     })
 }
@@ -41,6 +41,7 @@ mod tests {
             ("/Concerts/DEMO/?lang=en", Some("/concerts/demo?lang=en")),
             ("/concerts/demo).", Some("/concerts/demo")),
             ("//concerts/demo%E3%80%82%20", Some("/concerts/demo")),
+            ("/Door?from=Köln", Some("/door?from=K%C3%B6ln")),
             ("/Door/", Some("/door")),
             ("/concerts/", Some("/")),
             ("/r/aB_-%3E", Some("/r/aB_-")),

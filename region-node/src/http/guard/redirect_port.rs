@@ -13,6 +13,7 @@ use http::{Request, StatusCode};
 use hyper::body::Incoming;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
+use percent_encoding::{CONTROLS, utf8_percent_encode};
 use std::convert::Infallible;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -69,7 +70,8 @@ fn https_address(request: &Parts, base_url: &Url) -> String {
     let host = host.or(base_url.host_str()).unwrap_or_default();
     let port = base_url.port().map_or(String::new(), |port| format!(":{port}"));
     let path = request.uri.path_and_query().map(PathAndQuery::as_str);
-    format!("https://{host}{port}{}", path.filter(|path| path.starts_with('/')).unwrap_or("/"))
+    let path = path.filter(|path| path.starts_with('/')).unwrap_or("/");
+    format!("https://{host}{port}{}", utf8_percent_encode(path, CONTROLS))
 }
 
 #[cfg(test)]
@@ -83,6 +85,7 @@ mod tests {
             ("a.example:8443", "[::1]:8080", "/", "[::1]:8443/"),
             ("a.example", "a.example:80", "//b.example", "a.example//b.example"),
             ("a.example", "b.example/x", "*", "a.example/"),
+            ("a.example", "a.example", "/?from=Köln", "a.example/?from=K%C3%B6ln"),
             ("a.example", "", "/me", "a.example/me"),
         ] {
             let request = Request::builder().uri(path).header(HOST, host).body(()).unwrap();
