@@ -37,3 +37,26 @@ fn location(LeaderHint(leader): &LeaderHint, port: ApiPort, uri: &Uri) -> Option
     let path = uri.path_and_query().map_or("/", |path| path.as_str());
     HeaderValue::from_bytes(format!("{base_url}{path}").as_bytes()).ok()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use arbiter_common::problem::KnownLeader;
+    use arbiter_state::log_entry::MemberAddress;
+
+    #[test]
+    fn the_location_has_the_same_port_and_repeats_unescaped_letters() {
+        let address = MemberAddress {
+            peer_url: "https://a.test:7400".to_owned(),
+            operator_url: "https://a.test:9080".to_owned(),
+        };
+        let leader = LeaderHint(KnownLeader { id: 1, address: Some(address) });
+        let uri = "/v1/concerts?q=Köln".parse().unwrap();
+        for (port, expected) in [
+            (ApiPort::Peers, "https://a.test:7400/v1/concerts?q=Köln"),
+            (ApiPort::Operators, "https://a.test:9080/v1/concerts?q=Köln"),
+        ] {
+            assert_eq!(location(&leader, port, &uri).unwrap().as_bytes(), expected.as_bytes());
+        }
+    }
+}

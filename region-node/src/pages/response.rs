@@ -58,3 +58,15 @@ pub(crate) fn redirect_with(status: StatusCode, address: &str) -> Result<Respons
     headers.insert(CACHE_CONTROL, HeaderValue::from_static(NO_STORE));
     Ok(build_response(status, headers, Body::empty()))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_redirect_repeats_unescaped_letters_but_no_line_break() {
+        let response = redirect("/me?from=Köln").unwrap();
+        assert_eq!(response.headers()[LOCATION].as_bytes(), "/me?from=Köln".as_bytes());
+        assert!(redirect("/me\r\nset-cookie: a=b").is_err());
+    }
+}

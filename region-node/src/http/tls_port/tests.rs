@@ -3,7 +3,7 @@
 use ::tests::wait_until;
 use futures::future::join_all;
 use h2::Reason;
-use rustls::ClientConnection;
+use rustls::{CipherSuite, ClientConnection, HandshakeKind, NamedGroup};
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::io::AsyncWriteExt as _;
 
@@ -20,6 +20,17 @@ fn client_hello(port: &TestTlsPort) -> Vec<u8> {
     let mut client = ClientConnection::new(config, port.tls.address.ip().into()).unwrap();
     client.write_tls(&mut hello).unwrap();
     hello
+}
+
+#[tokio::test]
+async fn a_handshake_agrees_on_the_cheapest_algorithms_after_one_hello() {
+    let port = TestTlsPort::start(10).await;
+    let stream = port.shake_hands("h2").await;
+    let (_, session) = stream.get_ref();
+    assert_eq!(session.handshake_kind(), Some(HandshakeKind::Full));
+    assert_eq!(session.negotiated_key_exchange_group().unwrap().name(), NamedGroup::X25519);
+    let suite = session.negotiated_cipher_suite().unwrap().suite();
+    assert_eq!(suite, CipherSuite::TLS13_AES_128_GCM_SHA256);
 }
 
 #[tokio::test]
