@@ -37,6 +37,6 @@ done
 trap 'rm -rf "$folder"' EXIT
 trap 'exit 1' HUP INT TERM
 BOXOFFICE_RELEASE=$release BOXOFFICE_RELEASE_SOURCE=$checkout BOXOFFICE_RELEASE_PROGRAMS=$programs \
-    cargo test --workspace --test releases --test house_rules -- --ignored ::record_
+    cargo test --workspace --test releases -- --ignored ::record_
 trap - EXIT
 echo "recorded $folder: run the tests, then commit it"

@@ -28,7 +28,7 @@ pub(super) fn import_graph(sources: &SourceTexts, root: &Path) -> ImportGraph {
     reader.graph
 }
 
-pub(super) fn parse(sources: &SourceTexts, file: &Path) -> syn::File {
+fn parse(sources: &SourceTexts, file: &Path) -> syn::File {
     let text = sources.get(file).unwrap_or_else(|| panic!("{} is missing", file.display()));
     syn::parse_file(text).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
 }
@@ -61,7 +61,7 @@ fn origins(root: &syn::File, file: &Path) -> BTreeMap<String, String> {
 }
 
 /// The names that a `use` line introduces, with their paths.
-pub(super) fn flatten(tree: &UseTree, above: &[String]) -> Vec<(String, Vec<String>)> {
+fn flatten(tree: &UseTree, above: &[String]) -> Vec<(String, Vec<String>)> {
     let path_to = |name: &syn::Ident| [above, &[name.to_string()]].concat();
     match tree {
         UseTree::Path(path) => flatten(&path.tree, &path_to(&path.ident)),
@@ -75,7 +75,7 @@ pub(super) fn flatten(tree: &UseTree, above: &[String]) -> Vec<(String, Vec<Stri
     }
 }
 
-pub(super) fn is_for_tests(attributes: &[Attribute]) -> bool {
+fn is_for_tests(attributes: &[Attribute]) -> bool {
     let mut lists = attributes.iter().filter_map(|attribute| attribute.meta.require_list().ok());
     lists.any(|list| list.path.is_ident("cfg") && list.tokens.to_string() == "test")
 }

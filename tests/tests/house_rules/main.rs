@@ -3,10 +3,8 @@
 mod dependencies;
 mod documents;
 mod imports;
-mod item_names;
 mod metrics;
 mod readability;
-mod released_paths;
 mod scripts;
 mod sources;
 mod structure;

@@ -3,5 +3,6 @@
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 mod data;
+mod intended_breaks;
 mod interfaces;
 mod release;

@@ -2,6 +2,7 @@
 //!
 //! A list is a sorted text file with one entry a line.
 
+use crate::intended_breaks::IntendedBreaks;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
@@ -53,13 +54,17 @@ impl Release {
         text.lines().map(str::to_owned).collect()
     }
 
-    /// Fails unless `today` has every entry of the list `file`. `advice` says what to do then.
+    /// Fails unless `today` has every entry of the list `file`, and none of the intended breaks.
+    /// `advice` says what to do then.
     pub(crate) fn assert_kept(&self, file: &str, today: &BTreeSet<String>, advice: &str) {
-        let lost: Vec<String> = self.list(file).difference(today).cloned().collect();
+        let breaks = IntendedBreaks::read();
+        let fault = |entry: &String| breaks.fault(file, entry, today.contains(entry));
+        let lost: Vec<String> = self.list(file).iter().filter_map(fault).collect();
         assert!(
             lost.is_empty(),
             "these entries of tests/releases/{}/{file} no longer hold:\n  {}\n\
-             {advice} Do not edit the list: users rely on that release.",
+             {advice} Do not edit the list: users rely on that release. If they gain from the \
+             break, add it to tests/releases/intended_breaks.txt.",
             self.name,
             lost.join("\n  "),
         );
@@ -90,5 +95,17 @@ impl Recording {
         };
         std::fs::create_dir_all(&recording.release.folder).expect("the folder can be created");
         recording
+    }
+}
+
+#[test]
+fn every_intended_break_names_an_entry_of_a_release() {
+    let mut releases = Release::all();
+    releases.push(Release::first());
+    for listed in IntendedBreaks::read().0 {
+        let file = &listed.file;
+        let with_list = releases.iter().filter(|it| it.folder.join(file).exists());
+        let mut entries = with_list.flat_map(|release| release.list(file));
+        assert!(entries.any(|it| listed.covers(file, &it)), "no release has `{}`", listed.line);
     }
 }

@@ -3,6 +3,7 @@
 //! Each release keeps its own copy of the requests, like a script that was written against it.
 
 use super::requests::RequestTargets;
+use crate::intended_breaks::IntendedBreaks;
 use crate::release::{Release, root};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -21,11 +22,11 @@ const NAMES: [&str; 21] = [
 pub(super) async fn record(release: &Release) {
     let requests = root().join("tests/releases").join(REQUESTS);
     std::fs::copy(requests, release.folder.join(REQUESTS)).unwrap();
-    release.write_list(ANSWERS, &observe(release).await);
+    release.write_list(ANSWERS, &observe(release, &IntendedBreaks::default()).await);
 }
 
 pub(super) async fn check(release: &Release) {
-    let today = observe(release).await;
+    let today = observe(release, &IntendedBreaks::read()).await;
     release.assert_kept(ANSWERS, &today, "Keep the field, and add a new one beside it.");
 }
 
@@ -54,21 +55,35 @@ fn parse_requests(text: &str) -> Vec<ListedRequest<'_>> {
 }
 
 /// Sends the release's requests, and returns the entries of all answers.
-async fn observe(release: &Release) -> BTreeSet<String> {
+async fn observe(release: &Release, breaks: &IntendedBreaks) -> BTreeSet<String> {
     let targets = RequestTargets::start(release).await;
     let text = std::fs::read_to_string(release.folder.join(REQUESTS)).unwrap();
     let mut entries = BTreeSet::new();
-    for ListedRequest { line, awaited, skipped } in parse_requests(&text) {
+    for ListedRequest { line, mut awaited, skipped } in parse_requests(&text) {
+        let prefix = format!("{}: ", line.split(" {\"").next().unwrap());
+        let mut request = line;
+        if let Some(listed) = breaks.find(REQUESTS, line) {
+            let answer = targets.send(line).await;
+            assert!(answer.is_err(), "`{}` in intended_breaks.txt is not broken", listed.line);
+            let Some(replacement) = &listed.replacement else {
+                // The fields of a request that is gone are not missed.
+                let fields = release.list(ANSWERS).into_iter().filter(|it| it.starts_with(&prefix));
+                entries.extend(fields.filter(|it| breaks.find(ANSWERS, it).is_none()));
+                continue;
+            };
+            request = replacement.as_str();
+        }
+        awaited.retain(|path| breaks.find(ANSWERS, &format!("{prefix}{path}")).is_none());
+
         let mut paths = BTreeSet::new();
         wait_until(&format!("the answer to `{line}` has {awaited:?}"), async || {
-            add_paths(&targets.send(line).await, "", &mut paths);
+            let answer = targets.send(request).await.unwrap_or_else(|error| panic!("{error}"));
+            add_paths(&answer, "", &mut paths);
             awaited.iter().all(|path| paths.contains(*path))
         })
         .await;
         paths.retain(|path| !skipped.iter().any(|start| path.starts_with(start)));
-
-        let without_body = line.split(" {\"").next().unwrap();
-        entries.extend(paths.iter().map(|path| format!("{without_body}: {path}")));
+        entries.extend(paths.iter().map(|path| format!("{prefix}{path}")));
     }
     entries
 }

@@ -16,7 +16,7 @@
 use super::features::SavedFeatures;
 use super::programme::SavedProgramme;
 use super::sale::{EAST, SavedOrders, text};
-use super::stored_cluster::{StoredCluster, redis_timeout_ms, run_shell};
+use super::stored_cluster::{StoredCluster, redis_timeout_ms, try_shell};
 use crate::release::Release;
 use harness::cluster::client::AdminClient;
 use harness::cluster::edge_config::EdgeRegion;
@@ -104,8 +104,8 @@ impl RequestTargets {
         }
     }
 
-    /// Sends one request, which must succeed, and returns the answer.
-    pub(super) async fn send(&self, request: &str) -> Value {
+    /// Sends one request. Returns the answer, or the text of the refusal.
+    pub(super) async fn send(&self, request: &str) -> Result<Value, String> {
         let fill = |text: String, (name, value): &(&str, String)| text.replace(name, value);
         let request = self.placeholders.iter().fold(request.to_owned(), fill);
         let (target, rest) = request.split_once(' ').unwrap();
@@ -117,8 +117,8 @@ impl RequestTargets {
         let sandbox = self.addresses.sandbox.as_ref().unwrap();
         let standalone = &self.standalone.cluster_file().regions[0];
         let (url, token_file) = match target {
-            "ops" => return self.cluster.ops(rest).await,
-            "shell" => return run_shell(&self.cluster.home, rest).await.into(),
+            "ops" => return self.cluster.try_ops(rest).await,
+            "shell" => return try_shell(&self.cluster.home, rest).await.map(Value::from),
             "node" => (&regions[EAST].admin, &regions[EAST].operator_token_file),
             "standalone" => (&standalone.admin, &standalone.operator_token_file),
             "arbiter" => (&arbiters[0].operator_url, arbiter_token_file.as_ref().unwrap()),
@@ -136,8 +136,10 @@ impl RequestTargets {
         }
         let answer = call.bearer_auth(read_secret(token_file).unwrap()).send().await.unwrap();
         let (status, text) = (answer.status(), answer.text().await.unwrap());
-        assert!(status.is_success(), "{request}: {status}: {text}");
-        serde_json::from_str(&text).unwrap_or_else(|error| panic!("{request}: {error}: {text}"))
+        if !status.is_success() {
+            return Err(format!("{request}: {status}: {text}"));
+        }
+        serde_json::from_str(&text).map_err(|error| format!("{request}: {error}: {text}"))
     }
 }
 

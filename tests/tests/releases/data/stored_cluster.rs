@@ -121,9 +121,13 @@ impl StoredCluster {
 
     /// Runs `ops --json` successfully. Returns the first value that it prints.
     pub(super) async fn ops(&self, arguments: &str) -> Value {
-        let printed = run_shell(&self.home, &format!("cargo ops --json {arguments}")).await;
+        self.try_ops(arguments).await.unwrap_or_else(|error| panic!("{error}"))
+    }
+
+    pub(super) async fn try_ops(&self, arguments: &str) -> Result<Value, String> {
+        let printed = try_shell(&self.home, &format!("cargo ops --json {arguments}")).await?;
         let first = serde_json::Deserializer::from_str(&printed).into_iter().next();
-        first.and_then(Result::ok).unwrap_or_else(|| panic!("{arguments}: no JSON: {printed}"))
+        first.and_then(Result::ok).ok_or_else(|| format!("{arguments}: no JSON: {printed}"))
     }
 
     /// Stops the cluster and writes the release's data set, with these files of the state folder.
@@ -184,12 +188,15 @@ pub(super) fn redis_timeout_ms() -> Option<u64> {
 
 /// Runs shell lines in a state folder, all successfully. Returns their output.
 pub(super) async fn run_shell(home: &Path, lines: &str) -> String {
+    try_shell(home, lines).await.unwrap_or_else(|error| panic!("{error}"))
+}
+
+pub(super) async fn try_shell(home: &Path, lines: &str) -> Result<String, String> {
     let shell = operator_shell(home, lines).unwrap();
     let output = tokio::process::Command::from(shell).output().await.unwrap();
     let printed = String::from_utf8(output.stdout).unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{lines}\n{printed}{errors}");
-    printed
+    if output.status.success() { Ok(printed) } else { Err(format!("{lines}\n{printed}{errors}")) }
 }
 
 pub(super) fn quoted(path: &Path) -> String {

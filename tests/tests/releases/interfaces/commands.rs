@@ -3,6 +3,7 @@
 //! `--hold=` takes a value, `--curve=spike` takes this one, and `<1>` is the first argument.
 
 use super::help_text::{CommandHelp, PROGRAMS, ask_for_help, current_programs};
+use crate::intended_breaks::IntendedBreaks;
 use crate::release::Release;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -58,10 +59,13 @@ fn accepts(programs: &Path, command: &str, part: &str) -> bool {
 fn released_commands_and_flags_exist() {
     let programs = current_programs();
     let mut today = entries(&programs);
+    let breaks = IntendedBreaks::read();
     for release in Release::all() {
         for entry in release.list("commands.txt") {
             match entry.split_once(": ") {
                 _ if today.contains(&entry) => {}
+                // A removed name may stay hidden, for an error that says what to type.
+                _ if breaks.find("commands.txt", &entry).is_some() => {}
                 None => today.extend(entries_below(&programs, &entry)),
                 Some((command, part)) if accepts(&programs, command, part) => today.extend([entry]),
                 Some(_) => {}

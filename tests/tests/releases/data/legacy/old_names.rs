@@ -4,6 +4,7 @@ use super::buyers::ConvertedSale;
 use super::old_home::{OldHome, PROGRAMS_WITHIN};
 use crate::data::answers::add_paths;
 use crate::data::sale::EAST;
+use crate::intended_breaks::IntendedBreaks;
 use crate::release::Release;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::{ClusterFile, read_secret};
@@ -28,15 +29,22 @@ pub(super) async fn check(home: &OldHome, sale: &ConvertedSale, list: &str) {
     let mut missing = Release::first().list(list);
     missing.retain(|entry| !SKIPPED.iter().any(|part| entry.contains(part)));
 
+    let breaks = IntendedBreaks::read();
+    let is_kept = |entry: &String| breaks.find(list, entry).is_none();
+
     let begun = Instant::now();
     tests::wait_within(Duration::MAX, "the old names have appeared", async || {
         let requests: BTreeSet<String> =
             missing.iter().map(|entry| entry.split_once(": ").unwrap().0.to_owned()).collect();
         for request in requests {
             for name in names_in(&send(home, sale, &request).await) {
-                missing.remove(&format!("{request}: {name}"));
+                let entry = format!("{request}: {name}");
+                if missing.remove(&entry) {
+                    assert_eq!(breaks.fault(list, &entry, true), None);
+                }
             }
         }
+        missing.retain(is_kept);
         assert!(missing.is_empty() || begun.elapsed() < PROGRAMS_WITHIN, "{list}: {missing:#?}");
         missing.is_empty()
     })
