@@ -7,10 +7,12 @@ use region_api::money::amount_text;
 use region_api::wire::{HandRefund, PaidBy};
 use verify::box_office::BoxOfficeAccount;
 
+const RECORD_HINT: &str = "It stays in `ops refund list` until `ops refund paid` records it.";
+
 /// Prints the sums of the box office, if it has sold anything.
 pub(crate) fn print_accounts<'a>(accounts: impl IntoIterator<Item = &'a BoxOfficeAccount>) {
     let tickets = ["concert", "box office", "tickets sold", "refunded"];
-    let mut table = output::table(&[&tickets[..], &["received", "back by hand", "kept"]].concat());
+    let mut table = output::table(&[&tickets[..], &["received", "refunded or owed", "kept"]].concat());
     for it in accounts {
         let money = |amount| amount_text(amount, &it.currency);
         table.add_row([
@@ -37,6 +39,7 @@ pub(crate) fn print_hand_refunds<'a>(refunds: impl IntoIterator<Item = &'a HandR
     if !table.is_empty() {
         output::line("No money is sent for these orders of the box office. Pay it back by hand:");
         output::line(table);
+        output::line(common::program_name::in_message(RECORD_HINT));
     }
 }
 
@@ -45,6 +48,9 @@ pub(crate) fn describe_refund(price: Money, paid_by: Option<PaidBy>) -> String {
     match paid_by {
         None => format!("{price} goes back to the buyer"),
         Some(PaidBy::Guest) => "a guest gets no money back".to_owned(),
-        Some(paid_by) => format!("no money is sent: pay {price} back by hand ({paid_by})"),
+        Some(paid_by) => {
+            let hint = common::program_name::in_message(RECORD_HINT);
+            format!("no money is sent: pay {price} back by hand ({paid_by}). {hint}")
+        }
     }
 }

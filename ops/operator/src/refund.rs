@@ -9,7 +9,7 @@ use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess};
 use region_api::RegionName;
 use region_api::wire::reversal::{
-    OpenRefund, OpenRefundList, RefundActionAnswer, RefundPaidRequest,
+    OpenRefund, OpenRefundList, OpenRefundStatus, RefundActionAnswer, RefundPaidRequest,
 };
 use serde::Serialize;
 use serde_json::json;
@@ -42,7 +42,7 @@ enum RefundSubcommand {
         #[arg(long)]
         failed: bool,
     },
-    /// Record that the money of a failed refund was paid without the provider
+    /// Record that a failed refund, or one of the box office, was paid without the provider
     Paid {
         /// Id of the refund, as in the list
         id: Uuid,
@@ -128,14 +128,14 @@ fn print_list(context: &CommandContext, found: &[RegionOpenRefund<'_>]) -> Resul
         output::line("no such refunds");
         return Ok(());
     }
-    let headings = ["refund", "region", "concert", "payment", "owed", "since", "status", "failure"];
+    let headings = ["refund", "region", "concert", "payment or order", "owed", "since", "status", "failure"];
     let mut table = output::table(&headings);
     for RegionOpenRefund { region, refund, .. } in found {
         table.add_row([
             refund.id.to_string(),
             region.to_string(),
             refund.concert.as_ref().map_or("-".to_owned(), ToString::to_string),
-            refund.intent.clone(),
+            refund.payment_or_order().to_owned(),
             refund.owed.to_string(),
             refund.created_at.to_string(),
             refund.status.as_str().to_owned(),
@@ -178,11 +178,13 @@ async fn record_paid(
     reason: String,
     confirmation: Confirmation,
 ) -> Result<()> {
-    let found = fetch(regions, true).await?.into_iter().find(|found| found.refund.id == id);
+    let mut open = fetch(regions, false).await?;
+    open.retain(|it| matches!(it.refund.status, OpenRefundStatus::Failed | OpenRefundStatus::ByHand));
+    let found = open.into_iter().find(|found| found.refund.id == id);
     let RegionOpenRefund { client, refund, .. } = found.ok_or_else(|| not_failed(id))?;
-    let OpenRefund { owed, intent, .. } = refund;
+    let (owed, intent) = (refund.owed, refund.payment_or_order());
     let what = format!(
-        "{owed} of the payment {intent} will count as paid back, and will never be sent. This \
+        "{owed} of {intent} will count as paid back, and will never be sent. This \
          cannot be undone."
     );
     confirmation.ask(&what, "paid")?;

@@ -117,6 +117,8 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/{concert}/orders/{number}/refund-amount", &[Finance]),
     ("GET /console/concerts/{concert}/orders/{number}/undo", &[BoxOffice]),
     ("POST /console/concerts/{concert}/orders/{number}/undo", &[BoxOffice]),
+    ("GET /console/concerts/{concert}/orders/{number}/pay-back", &[Finance, BoxOffice]),
+    ("POST /console/concerts/{concert}/orders/{number}/pay-back", &[Finance, BoxOffice]),
     ("GET /console/concerts/{concert}/review", &[Finance]),
     ("POST /console/concerts/{concert}/review", &[Finance]),
     ("GET /console/refunds", &[Finance]),

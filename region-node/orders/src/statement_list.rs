@@ -73,6 +73,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("payments::due", crate::payments::sql::due::STATEMENTS),
     ("payments::expire", crate::payments::sql::expire::STATEMENTS),
     ("payments::failed_openings", crate::payments::sql::failed_openings::STATEMENTS),
+    ("payments::hand_refunds", crate::payments::refunds::sql::hand_refunds::STATEMENTS),
     ("payments::last_payment", crate::payments::sql::last_payment::STATEMENTS),
     ("payments::manual_refund", crate::payments::refunds::sql::manual_refund::STATEMENTS),
     ("payments::open", crate::payments::sql::open::STATEMENTS),

@@ -15,8 +15,11 @@ use orders::back_office::details::StaffOrder;
 use orders::back_office::{search, till};
 use orders::history::order_state;
 use orders::notifications::sql::contact::load_guest_name;
+use orders::payments::refunds::sql::hand_refunds::HandPayment;
 use orders::payments::refunds::sql::manual_refund::RefundRequester;
 use orders::payments::refunds::sql::preview::preview_refund;
+use region_api::wire::reversal::RefundActionAnswer;
+use region_api::wire::till::PayBackRequest;
 use region_api::wire::{
     AddressChange, NameChange, OrderSearch, RefundOrderAnswer, RefundPreviewRequest, ResendRequest,
     Ticket, TicketStatus, VoidRequest,
@@ -38,6 +41,7 @@ pub(crate) fn routes() -> Router<Arc<AppState>> {
         .route("/v1/till", get(get_till))
         .route("/v1/concerts/{concert}/orders/{number}/refund-preview", post(get_refund_preview))
         .route("/v1/concerts/{concert}/orders/{number}/undo", post(undo_sale))
+        .route("/v1/concerts/{concert}/orders/{number}/pay-back", post(pay_back))
         .route("/v1/concerts/{concert}/orders/{number}/details", get(get_details))
         .route("/v1/concerts/{concert}/orders/{number}/pdf", get(get_pdf))
         .route("/v1/concerts/{concert}/orders/{number}/resend", post(resend_tickets))
@@ -119,7 +123,8 @@ async fn get_refund_preview(requested: RequestedOrder, body: Bytes) -> Result<Re
     Ok(json_response(StatusCode::OK, &preview))
 }
 
-/// Refunds the operator's own last sale. Succeeds also if it is refunded already.
+/// Refunds the operator's own last sale, out of their till.
+/// Succeeds also if it is refunded already.
 async fn undo_sale(requested: RequestedOrder) -> Result<Response, Refusal> {
     let RequestedOrder { app, view, order, operator } = &requested;
     wait_for_backup_report(app, order.first().ticket_id).await?;
@@ -131,6 +136,9 @@ async fn undo_sale(requested: RequestedOrder) -> Result<Response, Refusal> {
     let entry = Entry::from_i64(first.entry).ok_or_else(|| Refusal::not_found("order"))?;
     let by = RefundRequester::Operator { name: operator, why: "sale undone", numbers: None };
     let refund = crate::refunds::action::refund(app, view.concert_id(), entry, by).await?;
+    if let Some(refund) = refund {
+        order.pay_back(&app.db, refund.amount.amount, operator).await?;
+    }
     let answer = RefundOrderAnswer {
         refunded: refund.is_some(),
         tickets: refund.map_or(0, |refund| refund.tickets),
@@ -138,6 +146,26 @@ async fn undo_sale(requested: RequestedOrder) -> Result<Response, Refusal> {
         paid_by: first.paid_by,
     };
     Ok(json_response(StatusCode::OK, &answer))
+}
+
+/// Records that the operator has paid back the box office's money for refunded tickets.
+async fn pay_back(requested: RequestedOrder, body: Bytes) -> Result<Response, Refusal> {
+    let RequestedOrder { app, order, operator, .. } = &requested;
+    let PayBackRequest { amount } = region_api::body::parse(&body)?;
+    let currency = order.first().currency;
+    if amount.currency != currency {
+        return Err(Refusal::invalid("amount", format!("must be in {currency}, like the order")));
+    }
+
+    let applied = match order.pay_back(&app.db, amount.amount, operator).await? {
+        HandPayment::Recorded => true,
+        HandPayment::NothingOwed => false,
+        HandPayment::OtherAmount(amount) => {
+            let detail = format!("the buyer is owed {}", Money { amount, currency });
+            return Err(Refusal::new(Code::Conflict, detail));
+        }
+    };
+    Ok(json_response(StatusCode::OK, &RefundActionAnswer { applied }))
 }
 
 /// The file of the buyer's mail. A ticket that was given away has no code in it.

@@ -82,6 +82,7 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /v1/people/find", &[]),
     ("POST /v1/people/forget", &[]),
     ("POST /v1/concerts/{concert}/orders/{number}/undo", &[BoxOffice]),
+    ("POST /v1/concerts/{concert}/orders/{number}/pay-back", &[Finance, BoxOffice]),
     ("POST /v1/concerts/{concert}/waiting-list/search", &[Finance, BoxOffice]),
     ("POST /v1/concerts/{concert}/waiting-list/remove", &[Finance, BoxOffice]),
     ("POST /v1/concerts/{concert}/issue", &[BoxOffice]),

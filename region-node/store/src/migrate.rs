@@ -98,6 +98,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V44__ticket_names_compatible",
         include_str!("../../../migrations/V44__ticket_names_compatible.sql"),
     ),
+    (
+        "V45__hand_refunds_compatible",
+        include_str!("../../../migrations/V45__hand_refunds_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -387,6 +387,10 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
     assert_only_refunds(test_cluster, &[&bought]).await;
     let cancelled = run_ops_json(test_cluster, &cancel).await;
     assert_eq!(cancelled["regions"][0]["by_hand"], json!([in_cash]));
+    let open = run_ops_json(test_cluster, &["refund", "list"]).await;
+    let paid = ["refund", "paid", open["refunds"][0]["id"].as_str().unwrap(), "--reason=cash"];
+    assert_eq!(open["refunds"][0]["order"], in_cash["order"], "{open}");
+    run_ops_json(test_cluster, &[&paid[..], &["--yes"]].concat()).await;
     let totals = &cancelled["totals"][0];
     assert_eq!([&totals["orders"], &totals["refunded_amount"]], [1, 1000], "{totals}");
     assert_eq!(check_ticket(test_cluster, EAST, &code).await, (false, false));

@@ -154,11 +154,61 @@ async fn refund_by_hand(region: &TestRegion, order: &str) {
     });
     assert_eq!((&sums[2], &sums[1]["paid_by"]), (&cash, &json!("guest")));
 
+    assert_cash(region, order, "20.00", "0.00").await;
+    pay_back_all(region).await;
+    assert_cash(region, order, "0.00", "20.00").await;
+
     let cancelled = run_ops(region, &["concert", "cancel", "strict", "--yes"]).await;
     let amount = json!({ "amount": 9000, "currency": "EUR" });
     let by_hand = json!([{ "order": order, "paid_by": "cash", "amount": amount }]);
     assert_eq!(cancelled["regions"][0]["by_hand"], by_hand);
     assert_eq!(query_number(region, "SELECT count(*) FROM refund").await, 0);
+
+    assert_cash(region, order, "90.00", "20.00").await;
+    let refused = try_ops(region, &["concert", "settle", "strict", "--wait=0s"]).await;
+    let said = String::from_utf8([refused.stdout, refused.stderr].concat()).unwrap();
+    assert!(!refused.status.success() && said.contains("1 refunds to pay back by hand"), "{said}");
+
+    let path = format!("/v1/concerts/strict/orders/{order}/pay-back");
+    let (node, token) = (region.nodes[0].admin, region.admin().unwrap().token);
+    let pay_back = async |cents: i64| {
+        let body = json!({ "amount": { "amount": cents, "currency": "EUR" } });
+        call(node, &token, "POST", &path, &body).await
+    };
+    let other_sum = pay_back(2000).await;
+    assert!(other_sum.status == 409 && other_sum.text().contains("is owed €90.00"));
+    for applied in [true, false] {
+        assert_eq!(pay_back(9000).await.json(), json!({ "applied": applied }));
+    }
+    assert_cash(region, order, "0.00", "110.00").await;
+}
+
+/// The list of refunds, the export and the till agree on the only order that was paid in cash.
+async fn assert_cash(region: &TestRegion, order: &str, owed: &str, refunded: &str) {
+    let cents = |text: &str| text.replace('.', "").parse::<i64>().unwrap();
+    let open = run_ops(region, &["refund", "list"]).await;
+    let open = open["refunds"].as_array().unwrap();
+    assert!(open.iter().all(|it| it["order"] == order && it["status"] == "by_hand"), "{open:?}");
+    let listed: i64 = open.iter().map(|it| it["owed"]["amount"].as_i64().unwrap()).sum();
+
+    let lines = super::export::export(region, "strict").await;
+    let exported = |column: &str| lines.iter().map(|line| cents(&line[column])).sum::<i64>();
+    let (node, token) = (region.nodes[0].admin, region.admin().unwrap().token);
+    let till = call(node, &token, "GET", "/v1/till", &Value::Null).await.json();
+    let rows = till["rows"].as_array().unwrap().iter();
+    let paid_back: i64 = rows.map(|row| row["paid_back"].as_i64().unwrap()).sum();
+    assert_eq!([listed, exported("owed")], [cents(owed); 2]);
+    assert_eq!([paid_back, exported("refunded")], [cents(refunded); 2]);
+}
+
+/// Records all open refunds of the box office as paid.
+pub(super) async fn pay_back_all(region: &TestRegion) {
+    for refund in run_ops(region, &["refund", "list"]).await["refunds"].as_array().unwrap() {
+        if refund["status"] == "by_hand" {
+            let id = refund["id"].as_str().unwrap();
+            run_ops(region, &["refund", "paid", id, "--reason=cash", "--yes"]).await;
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -12,6 +12,7 @@ use tests::wait_until;
 use uuid::Uuid;
 
 use super::copied_tickets::{codes, decided};
+use super::box_office::pay_back_all;
 use super::export::{assert_revenue_equals, cells, export};
 use super::fixtures::*;
 use super::invoices::SELLER;
@@ -102,6 +103,7 @@ impl Festival {
 
     async fn assert_exported(&self, expected: &[&str]) {
         self.region.wait_until_settled(Duration::from_secs(40)).await.unwrap();
+        pay_back_all(&self.region).await;
         verify_books(&self.region).await;
         let lines = export(&self.region, "demo").await;
         let sold = lines.iter().map(|line| cells(line, "tier state refunded"));
@@ -208,5 +210,6 @@ async fn a_cancelled_day_refunds_its_tickets_and_its_share_of_each_pass() {
     let rest = festival.ops("concert cancel demo --yes").await;
     assert_eq!(rest["totals"][0]["refunded_amount"], 2 * 2_250, "{rest}");
     assert_eq!(rest["regions"][0]["by_hand"][0]["amount"]["amount"], 1_250, "{rest}");
+    pay_back_all(&festival.region).await;
     festival.ops("concert settle demo --yes").await;
 }

@@ -181,6 +181,13 @@ impl WalkCluster {
         }
         let arguments = format!("{} --yes --wait {}s", names.join(" "), WAIT_MAX.as_secs());
         let archiving = async {
+            let open = self.clients.ops("refund list --json").await?;
+            let open: serde_json::Value = serde_json::from_str(&open).unwrap();
+            for refund in open["refunds"].as_array().unwrap() {
+                if let (Some("by_hand"), Some(id)) = (refund["status"].as_str(), refund["id"].as_str()) {
+                    self.clients.ops(&format!("refund paid {id} --reason cash --yes")).await?;
+                }
+            }
             self.clients.ops(&format!("concert settle {arguments}")).await?;
             self.clients.ops(&format!("concert archive {arguments} --into archives")).await
         };

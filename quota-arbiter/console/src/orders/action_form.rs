@@ -23,6 +23,8 @@ pub(super) enum OrderAction {
     RefundAmount,
     /// The box office takes its own last sale back.
     Undo,
+    /// Staff hand over money that the box office owes.
+    PayBack,
     Void,
     CorrectInvoice,
 }
@@ -38,6 +40,7 @@ impl FromStr for OrderAction {
             "refund" => Ok(Self::Refund),
             "refund-amount" => Ok(Self::RefundAmount),
             "undo" => Ok(Self::Undo),
+            "pay-back" => Ok(Self::PayBack),
             "void" => Ok(Self::Void),
             "correct-invoice" => Ok(Self::CorrectInvoice),
             _ => Err(()),
@@ -53,7 +56,7 @@ impl OrderAction {
             Self::Resend => !ticket.transferred && matches!(ticket.state, Valid | Used),
             Self::Refund | Self::RefundAmount | Self::Undo => ticket.state != Refunded,
             Self::Void | Self::Rename => !matches!(ticket.state, Refunded | Void),
-            Self::ChangeAddress | Self::CorrectInvoice => false,
+            Self::ChangeAddress | Self::PayBack | Self::CorrectInvoice => false,
         }
     }
 
@@ -67,6 +70,7 @@ impl OrderAction {
             Self::Refund => has_tickets,
             Self::RefundAmount => has_tickets && !order.inherited && order.total.amount > 0,
             Self::Undo => has_tickets && order.may_undo,
+            Self::PayBack => is_paid_by_hand(order) && order.owed.amount > 0,
             Self::Void => has_tickets && !order.inherited,
             Self::CorrectInvoice => !order.invoices.is_empty(),
         }
@@ -86,6 +90,7 @@ impl OrderAction {
             Self::Refund => "Refund tickets",
             Self::RefundAmount => "Refund an amount",
             Self::Undo => "Undo the sale",
+            Self::PayBack => "Pay back",
             Self::Void => "Void tickets",
             Self::CorrectInvoice => "Correct invoice",
         }
@@ -94,7 +99,7 @@ impl OrderAction {
     /// Name and label of each field.
     fn fields(self) -> &'static [(&'static str, &'static str)] {
         match self {
-            Self::Resend | Self::Undo => &[],
+            Self::Resend | Self::Undo | Self::PayBack => &[],
             Self::RefundAmount => &[("amount", "Amount"), ("reason", "Reason")],
             Self::ChangeAddress => &[("email", "E-mail address"), ("name", "Name")],
             Self::Rename => &[("name", "New name")],
@@ -130,16 +135,24 @@ impl OrderAction {
                  former code stops working. The owner gets the ticket by mail, if the shop has \
                  their address. Make sure that you are talking to the owner."
             }
-            Self::Refund | Self::Undo if is_paid_by_hand(order) => {
-                "The tickets stop working at once. The box office sold them, so no money is sent: \
-                 pay it back yourself. This cannot be undone."
+            Self::Undo if is_paid_by_hand(order) => {
+                "The tickets stop working at once. Pay the money back now: it counts in your till. \
+                 This cannot be undone."
+            }
+            Self::PayBack => {
+                "Pay the money back the way it was paid. It counts in your till. This cannot be \
+                 undone."
+            }
+            Self::Refund if is_paid_by_hand(order) => {
+                "The tickets stop working at once. The box office sold them, so their money is \
+                 owed until somebody pays it back by hand. This cannot be undone."
             }
             Self::Refund | Self::Undo => {
                 "The tickets stop working at once, and are for sale again. This cannot be undone."
             }
             Self::RefundAmount if is_paid_by_hand(order) => {
-                "The tickets stay valid, and share the amount. The box office sold them, so no \
-                 money is sent: pay it back yourself."
+                "The tickets stay valid, and share the amount. The box office sold them, so it is \
+                 owed until somebody pays it back by hand."
             }
             Self::RefundAmount => {
                 "The amount goes back to the buyer. The tickets stay valid and share it, so a \
@@ -160,7 +173,7 @@ impl OrderAction {
             }
             Self::CorrectInvoice => Some("both documents"),
             Self::Void => Some("the numbers of these tickets, but not the reason"),
-            Self::ChangeAddress | Self::Rename => None,
+            Self::ChangeAddress | Self::Rename | Self::PayBack => None,
         };
         let mail = order.email.as_ref().filter(|_| order.can_mail).zip(content);
         let mail = mail.map(|(to, content)| format!("This sends 1 mail to {to}, with {content}."));
@@ -190,6 +203,8 @@ pub(super) struct OrderActionForm {
     button: String,
     /// The sum on the button in minor units, and the sentences that explain it.
     sum: Option<(i64, String)>,
+    /// The money that a form for paying back names, in minor units.
+    owed: Option<i64>,
 }
 
 struct TicketCheckbox {
@@ -255,6 +270,7 @@ impl OrderActionForm {
             request_id: Uuid::new_v4().to_string(),
             button: action.title().to_owned(),
             sum: None,
+            owed: None,
         };
         let Some(order) = order else { return form };
 
@@ -272,6 +288,10 @@ impl OrderActionForm {
                 ),
                 is_checked: chosen.is_none_or(|all| all.contains(&ticket.number)),
             });
+        }
+        if action == OrderAction::PayBack {
+            form.button = format!("Record {} as paid back", order.owed);
+            form.owed = Some(order.owed.amount);
         }
         form
     }

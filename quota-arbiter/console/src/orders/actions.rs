@@ -16,7 +16,9 @@ use region_api::{
         AddressChange, CorrectedInvoice, InvoiceCorrection, NameChange, OrderChanged, OrderDetails,
         RefundAmountRequest, RefundOrderAnswer, RefundOrderRequest, RefundPreview,
         RefundPreviewRequest, ResendRequest, VatRate, VoidRequest,
+        reversal::RefundActionAnswer,
         ticket_copies::{CopyRefundAnswer, CopyRefundRequest},
+        till::PayBackRequest,
     },
 };
 
@@ -171,8 +173,9 @@ impl SentOrderForm<'_> {
             OrderAction::Undo => {
                 let call = RegionCall::post(named.route("undo"), &());
                 let answer: RefundOrderAnswer = named.relay.ask(&self.region, &call).await?;
-                Ok(answer.refunded.then_some(if by_hand { "refund-by-hand" } else { "refund" }))
+                Ok(answer.refunded.then_some(if by_hand { "undo" } else { "refund" }))
             }
+            OrderAction::PayBack => Ok(self.pay_back().await?.then_some("paid-back")),
             OrderAction::CorrectInvoice => Ok(self.correct_invoice().await?.then_some("invoice")),
         }
     }
@@ -204,6 +207,14 @@ impl SentOrderForm<'_> {
         let route = format!("/v1/concerts/{}/refund-amount", order.concert);
         let call = RegionCall::post(route, &request);
         Ok(self.named.relay.ask::<RefundOrderAnswer>(&self.region, &call).await?.refunded)
+    }
+
+    async fn pay_back(&self) -> Result<bool, Refusal> {
+        let shown = self.form.text("owed").parse();
+        let amount = shown.map_err(|_| Refusal::invalid("form", "open it again"))?;
+        let request = PayBackRequest { amount: Money { amount, ..self.order.total } };
+        let call = RegionCall::post(self.named.route("pay-back"), &request);
+        Ok(self.named.relay.ask::<RefundActionAnswer>(&self.region, &call).await?.applied)
     }
 
     fn text(&self, field: &str) -> String {

@@ -103,6 +103,7 @@ pub(super) fn action_text(action: &StaffAction) -> String {
         "refund amount" => "Amount refunded",
         "retry refund" => "Failed refund sent again",
         "record paid refund" => "Failed refund recorded as paid",
+        "pay back by hand" => "Paid back by hand",
         "correct invoice" => "Invoice corrected",
         "change seats" => "Seats changed",
         "void tickets" => "Tickets voided",

@@ -181,14 +181,14 @@ pub struct IssueReceipt {
     pub seats: Option<String>,
 }
 
-/// Tickets of a box office's order that a cancellation has voided. Staff pay their price back.
+/// Money of a box office's order that staff have to pay back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct HandRefund {
     /// Order number.
     pub order: String,
     /// How it was paid.
     pub paid_by: PaidBy,
-    /// Price of these tickets.
+    /// What is still owed.
     pub amount: Money,
 }
 

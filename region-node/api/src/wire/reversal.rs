@@ -103,11 +103,13 @@ pub enum OpenRefundStatus {
     Disputed,
     /// An operator has to send it again, or pay it in another way.
     Failed,
+    /// The box office took the money, so staff have to pay it back.
+    ByHand,
 }
 
 impl OpenRefundStatus {
-    /// All states.
-    pub const ALL: [Self; 4] = [Self::Unsent, Self::Pending, Self::Disputed, Self::Failed];
+    /// The states of a refund that goes through the provider.
+    pub const AT_PROVIDER: [Self; 4] = [Self::Unsent, Self::Pending, Self::Disputed, Self::Failed];
 
     /// Name in the API, the database and metrics.
     pub fn as_str(self) -> &'static str {
@@ -116,6 +118,7 @@ impl OpenRefundStatus {
             Self::Pending => "pending",
             Self::Disputed => "disputed",
             Self::Failed => "failed",
+            Self::ByHand => "by_hand",
         }
     }
 }
@@ -125,8 +128,11 @@ impl OpenRefundStatus {
 pub struct OpenRefund {
     /// Id of the refund in the region.
     pub id: Uuid,
-    /// The provider's id of the payment.
+    /// The provider's id of the payment. Empty for the box office.
     pub intent: String,
+    /// The number of the order, if the box office sold it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<String>,
     /// Null if the region does not know the concert.
     pub concert: Option<ConcertName>,
     /// Queue entry of the order in the region that sold it.
@@ -141,6 +147,13 @@ pub struct OpenRefund {
     pub failure: Option<String>,
     /// Time of the decision.
     pub created_at: Timestamp,
+}
+
+impl OpenRefund {
+    /// What names it to an operator.
+    pub fn payment_or_order(&self) -> &str {
+        self.order.as_ref().unwrap_or(&self.intent)
+    }
 }
 
 /// Answer to `GET /v1/refunds`.
@@ -173,6 +186,6 @@ impl Checked for RefundPaidRequest {
 /// Answer to an operator's request about a failed refund or a payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct RefundActionAnswer {
-    /// False if this region has no such failed refund, or does not answer for the payment.
+    /// False if no such refund waits for an operator here, or this region does not answer for the payment.
     pub applied: bool,
 }

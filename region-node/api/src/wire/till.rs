@@ -1,7 +1,8 @@
 //! `GET /v1/till`: the money that staff have taken and paid back at the box office.
 
 use super::PaidBy;
-use crate::Currency;
+use crate::body::{Checked, InvalidField};
+use crate::{Currency, Money};
 use serde::{Deserialize, Serialize};
 
 /// The till of one region, over all concerts.
@@ -24,6 +25,20 @@ pub struct TillRow {
     pub currency: Currency,
     /// The prices of the sales.
     pub taken: i64,
-    /// The refunds, also those of earlier sales.
+    /// The money that this person has paid back, also for earlier sales.
     pub paid_back: i64,
+}
+
+/// Body of `POST /v1/concerts/{concert}/orders/{number}/pay-back`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PayBackRequest {
+    /// The money that the buyer gets. Must be all that the order is owed.
+    pub amount: Money,
+}
+
+impl Checked for PayBackRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        Ok(())
+    }
 }

@@ -19,6 +19,7 @@ use uuid::Uuid;
 use crate::history::order_history;
 use crate::invoices::numbered_order;
 use crate::limits::ORDER_EVENTS_SHOWN_MAX;
+use crate::payments::refunds::sql::hand_refunds::{self, HandPayment, PaidByHand};
 use crate::tickets::{TicketError, TicketService};
 
 statements! {
@@ -41,6 +42,8 @@ ORDER BY t.number";
 SELECT refunded, owed FROM order_summary
 WHERE concert_id = $1 AND entry = $2 AND copied_user IS NOT DISTINCT FROM $3
 ORDER BY region LIMIT 1";
+
+    OWED_BY_HAND finds [] = "SELECT owed_by_hand($1, $2, $3)";
 
     ORDER_CONTACT finds ["contact_pkey(concert_id, entry, user_hash)"]
     returns OrderContact { name: String, email: String, language: String } = "
@@ -119,6 +122,22 @@ impl StaffOrder {
         &self.tickets[0]
     }
 
+    fn copied_user(&self) -> Option<Uuid> {
+        self.is_inherited.then_some(self.first().user_hash)
+    }
+
+    /// Records that the operator has paid back all that the box office owes for it.
+    pub async fn pay_back(
+        &self,
+        db: &Db,
+        amount: i64,
+        operator: &str,
+    ) -> Result<HandPayment, DbError> {
+        let (concert_id, entry) = (self.concert_id, self.first().entry);
+        let paid = PaidByHand::Order { concert_id, entry, copied_user: self.copied_user(), amount };
+        hand_refunds::record_paid(db, paid, operator, None).await
+    }
+
     async fn load_contact(&self, db: &Db) -> Result<Option<OrderContact>, DbError> {
         let SoldTicket { entry, user_hash, .. } = self.first();
         let row = db.query_opt(ORDER_CONTACT.sql, &[&self.concert_id, entry, user_hash]).await?;
@@ -139,7 +158,7 @@ impl StaffOrder {
     ) -> Result<OrderDetails, DbError> {
         let mut details = self.describe(view, concert);
         let (concert_id, entry) = (self.concert_id, details.entry);
-        let copied_user = self.is_inherited.then_some(self.first().user_hash);
+        let copied_user = self.copied_user();
         let row = db.query_opt(RETURNED_MONEY.sql, &[&concert_id, &entry, &copied_user]).await?;
         if let Some(money) = row.as_ref().map(ReturnedMoney::read) {
             (details.refunded.amount, details.owed.amount) = (money.refunded, money.owed);
@@ -148,6 +167,12 @@ impl StaffOrder {
         let due = |it: &SoldTicket| if it.refunded { it.price() } else { it.refunded_parts() };
         let due: i64 = self.tickets.iter().map(due).sum();
         details.owed.amount = details.owed.amount.max(due - details.refunded.amount);
+        // Staff pay this sum out, so it must not lag.
+        if details.paid_by.is_some() {
+            let row = db.query_one(OWED_BY_HAND.sql, &[&concert_id, &entry, &copied_user]).await?;
+            details.owed.amount = row.get(0);
+            details.refunded.amount = due - details.owed.amount;
+        }
         if self.is_inherited {
             return Ok(details);
         }

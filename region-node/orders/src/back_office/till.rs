@@ -1,5 +1,5 @@
-//! What the staff of the box office did lately, by the audit log: the day's money, and the sale
-//! that each of them may undo.
+//! What the staff of the box office did lately: the day's money, and the sale that
+//! each of them may undo.
 
 use region_api::venue_zone::venue_time;
 use region_api::wire::till::{TillReport, TillRow};
@@ -19,9 +19,8 @@ statements! {
         at: OffsetDateTime, operator: String, is_sale: bool, amount: i64, paid_by: String,
         currency: String, time_zone: Option<String>,
     } = "
-SELECT at, operator, action = 'issue tickets' AS is_sale, r.paid_by,
-       coalesce((details -> 'amount' ->> 'amount')::bigint, (details ->> 'amount')::bigint,
-           CASE action WHEN 'issue tickets' THEN r.amount ELSE 0 END) AS amount,
+SELECT at, operator, true AS is_sale, r.paid_by,
+       coalesce((details ->> 'amount')::bigint, r.amount) AS amount,
        t.price_currency AS currency,
        (SELECT time_zone FROM concert c WHERE c.concert_id = r.concert_id)
 FROM operator_action CROSS JOIN LATERAL (
@@ -31,8 +30,12 @@ FROM operator_action CROSS JOIN LATERAL (
 ) r CROSS JOIN LATERAL (
     SELECT * FROM tier t WHERE t.concert_id = r.concert_id AND t.tier = r.tier LIMIT 1
 ) t
-WHERE action IN ('issue tickets', 'refund order', 'refund amount')
-    AND at > now() - interval '49 hours' AND r.paid_by IN ('cash', 'terminal')";
+WHERE action = 'issue tickets' AND at > now() - interval '49 hours'
+    AND r.paid_by IN ('cash', 'terminal')
+UNION ALL
+SELECT done_at, done_by, false, paid_by, amount, currency,
+       (SELECT time_zone FROM concert c WHERE c.concert_id = h.concert_id)
+FROM hand_refund h WHERE done_at > now() - interval '49 hours'";
 
     LAST_SALE finds [] returns LastSale { concert_id: i32, entry: i64 } = "
 SELECT (details ->> 'concert_id')::integer AS concert_id, (details ->> 'entry')::bigint AS entry

@@ -38,10 +38,13 @@ impl PricedTicket {
     }
 }
 
+#[derive(Default)]
 pub(super) struct ExportedOrder {
     pub(super) tickets: Vec<PricedTicket>,
     /// `None` if the money did not go through the provider.
     pub(super) payment: Option<PaymentRecords>,
+    /// Money of the box office that staff have not paid back yet.
+    pub(super) owed_by_hand: i64,
     /// In thousandths of a percent; 0 without tax.
     pub(super) vat_rate: u32,
     /// Its invoices minus its credit notes. `None` if this region has none of them.
@@ -55,6 +58,7 @@ impl ExportedOrder {
         let total: i64 = prices.iter().sum();
         let due: i64 = self.tickets.iter().map(PricedTicket::due).sum();
         let PaymentRecords { reversals, unsent, paid_otherwise } = self.payment.unwrap_or_default();
+        let unsent = unsent + self.owed_by_hand;
 
         // The books have no reversals of the box office, of a lost region or of release 76d8c98.
         let refunded = (reversals.sent() + reversals.lost + paid_otherwise).max(due - unsent);
@@ -117,7 +121,7 @@ mod tests {
     fn order(tickets: &[(i64, ExportedState)], payment: Option<PaymentRecords>) -> ExportedOrder {
         let tickets =
             tickets.iter().map(|&(price, state)| PricedTicket { price, fee: 0, parts: 0, state });
-        ExportedOrder { tickets: tickets.collect(), payment, vat_rate: 19_000, documented: None }
+        ExportedOrder { tickets: tickets.collect(), payment, vat_rate: 19_000, ..Default::default() }
     }
 
     fn paid(refunded: i64, disputed: i64, unsent: i64, otherwise: i64) -> Option<PaymentRecords> {
@@ -143,6 +147,16 @@ mod tests {
             let shares = order(&[(60, states[0]), (30, states[1])], payment).shares();
             let found = shares.iter().map(|it| [it.refunded, it.owed, it.disputed, it.at_provider]);
             assert_eq!(found.collect::<Vec<_>>(), expected, "{case}");
+        }
+    }
+
+    #[test]
+    fn cash_is_owed_until_staff_have_paid_it_back() {
+        for (owed_by_hand, expected) in [(90, [0, 90]), (60, [30, 60]), (0, [90, 0])] {
+            let refunded = order(&[(30, Refunded), (60, Refunded)], None);
+            let shares = ExportedOrder { owed_by_hand, ..refunded }.shares();
+            let sum = |of: fn(&TicketMoney) -> i64| shares.iter().map(of).sum::<i64>();
+            assert_eq!([sum(|it| it.refunded), sum(|it| it.owed)], expected);
         }
     }
 

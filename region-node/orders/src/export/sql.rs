@@ -24,7 +24,8 @@ SELECT t.entry AS position, (SELECT region FROM region) AS region, t.ticket_id, 
        t.voided_at IS NOT NULL AS voided, r.lines -> (t.number - 1) AS line, r.amount,
        r.quantity, r.intent, r.paid_by, r.arrival_ms, NULL::text AS reservation, n.name AS tier,
        n.price_currency AS currency, c.name, c.email, d.invoice, d.documented, t.seat,
-       r.user_hash, r.identity_hash
+       r.user_hash, r.identity_hash,
+       CASE WHEN r.paid_by IS NULL THEN 0 ELSE owed_by_hand($1, t.entry, NULL) END AS owed_by_hand
 FROM page t
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = t.entry LIMIT 1
@@ -68,7 +69,9 @@ SELECT page.position, t.region, t.ticket_id, t.entry, t.number, t.status, t.issu
        t.owner_hash IS NOT NULL AS transferred, t.line, t.amount, t.quantity, t.intent, t.paid_by,
        NULL::bigint AS arrival_ms, t.reservation, t.tier, t.currency, NULL::text AS name,
        NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented, t.seat,
-       t.user_hash, t.identity_hash
+       t.user_hash, t.identity_hash,
+       CASE WHEN t.paid_by IS NULL THEN 0 ELSE owed_by_hand($1, t.entry, t.user_hash) END
+           AS owed_by_hand
 FROM page
 CROSS JOIN LATERAL (SELECT * FROM ticket_copy t WHERE t.ticket_id = page.ticket_id LIMIT 1) t";
 

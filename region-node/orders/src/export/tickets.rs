@@ -125,7 +125,7 @@ impl TicketReader<'_> {
         for row in &rows {
             let (state, payment) = (ExportedState::NoTicket, payment_of(row, &payments));
             let tickets = vec![PricedTicket { price: row.get("amount"), fee: 0, parts: 0, state }];
-            let order = ExportedOrder { tickets, payment, vat_rate: 0, documented: None };
+            let order = ExportedOrder { tickets, payment, ..ExportedOrder::default() };
             for money in order.shares() {
                 if money.at_provider != 0 || money.owed != 0 {
                     lines.push(self.payment_line(row, money)?);
@@ -170,6 +170,7 @@ impl TicketReader<'_> {
         let order = ExportedOrder {
             tickets: lines.iter().map(priced).collect(),
             payment: payment_of(&rows[0], payments),
+            owed_by_hand: rows[0].get("owed_by_hand"),
             vat_rate: lines[0].vat_rate.map_or(0, VatRate::thousandths),
             documented: rows[0].get("documented"),
         };

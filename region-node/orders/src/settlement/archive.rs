@@ -59,6 +59,7 @@ SELECT count(*) FROM batch";
     REFUNDS finds ["refund_concert(concert_id)"] = delete_batch!(
         "refund", "concert_id = ANY ($1) AND done_at IS NOT NULL AND paid_otherwise = 0"
     );
+    HAND_REFUNDS finds [] = delete_batch!("hand_refund");
     REVERSALS finds ["reversal_concert(concert_id)"] = delete_batch!("reversal");
     TICKETS finds ["ticket_concert_id_entry_number_key(concert_id)"] = delete_batch!("ticket");
     CONTACTS finds ["contact_pkey(concert_id)"] = concat!("
@@ -151,6 +152,7 @@ const DELETIONS: &[SaleStatement] = &[
     LIST_ENTRIES,
     PAYMENTS,
     REFUNDS,
+    HAND_REFUNDS,
     REVERSALS,
     TICKETS,
     CONTACTS,

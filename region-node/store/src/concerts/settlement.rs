@@ -64,6 +64,8 @@ SELECT c.concert, c.starts_at, c.ends_at, c.archive_sha256,
         WHERE r.concert_id = c.concert_id) AS refunds,
        (SELECT count(*) FILTER (WHERE done_at IS NULL AND status = 'failed') FROM refund r
         WHERE r.concert_id = c.concert_id) AS failed_refunds,
+       (SELECT count(*) FILTER (WHERE done_at IS NULL) FROM hand_refund h
+        WHERE h.concert_id = c.concert_id) AS hand_refunds,
        (SELECT count(*) FILTER (WHERE status = 'cancelled' AND check_after < 'infinity')
         FROM payment p WHERE p.concert_id = c.concert_id) AS rechecks,
        (SELECT count(*) FILTER (WHERE state = 'waiting') FROM notification n
@@ -154,6 +156,7 @@ fn open_work(row: &Row, stage: SettlementStage) -> Vec<String> {
         ("payments", "open payments"),
         ("refunds", "refunds"),
         ("failed_refunds", "failed refunds (see `ops refund list --failed`)"),
+        ("hand_refunds", "refunds to pay back by hand (see `ops refund list`)"),
         ("owed_copies", "refunds of tickets of written-off regions"),
         ("invoices", "invoices and credit notes (they need the seller's name and address)"),
     ];

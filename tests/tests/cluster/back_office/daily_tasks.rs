@@ -162,6 +162,19 @@ async fn a_seller_undoes_only_the_own_last_sale(office: &Office) {
     wait_for(&admin, &format!("{PAGES}/overview"), "Guests</dt><dd><b>1<").await;
     let unreached = admin.get(&format!("{PAGES}/orders?only=no-address")).await.text;
     assert_eq!(unreached.matches("row-link").count(), 2, "{unreached}");
+
+    // Finance refunds an amount, and the desk pays it out.
+    let order = earlier.trim_end_matches("/undo");
+    let id = uuid::Uuid::new_v4().to_string();
+    let fields = [("amount", "5"), ("reason", "view"), ("ticket-1", "yes"), ("request_id", &id)];
+    admin.post(&format!("{order}/refund-amount"), &fields).await;
+    clerk.get(order).await.assert_shows(200, "Pay back €5.00");
+    let pay_back = format!("{order}/pay-back");
+    clerk.get(&pay_back).await.assert_shows(200, "Record €5.00 as paid back");
+    clerk.post(&pay_back, &[("owed", "400")]).await.assert_shows(409, "is owed €5.00");
+    let paid = clerk.post(&pay_back, &[("owed", "500")]).await;
+    clerk.get(&paid.location).await.assert_shows(200, "Paid back by hand");
+    clerk.get("/console/till").await.assert_shows(200, "€85.00");
 }
 
 async fn an_admin_erases_a_buyer_in_all_regions(

@@ -63,7 +63,7 @@ pub(crate) async fn export_metrics(payments: &PaymentService, shutdown: &Cancell
 
 async fn measure_open_refunds(db: &Db) -> Result<(), DbError> {
     let counts = open_refunds::count(db).await?;
-    for status in OpenRefundStatus::ALL.map(OpenRefundStatus::as_str) {
+    for status in OpenRefundStatus::AT_PROVIDER.map(OpenRefundStatus::as_str) {
         let open = counts.iter().find(|count| count.status == status);
         gauge!("boxoffice_open_refunds", "status" => status)
             .set(open.map_or(0.0, |open| open.refunds as f64));

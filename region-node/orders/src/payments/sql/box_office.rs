@@ -2,13 +2,10 @@
 
 use super::sell::{HoldToSell, sell};
 use super::settle::LOCK_RESERVATION;
-use crate::payments::refunds::sql::price::price_left;
-use region_api::wire::{HandRefund, PaidBy};
-use region_api::{Currency, Money, OrderNumber, RegionName, ReservationId, Timestamp};
+use region_api::wire::PaidBy;
 use sale::reservation_state::ReservationState;
 use serde_json::json;
 use std::iter;
-use store::concerts::ConcertRow;
 use store::concerts::concert_lock::{self, FencingSource};
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, execute, query_one};
@@ -26,38 +23,6 @@ WHERE concert_id = $1 AND entry = $2";
 
     PAID_BY finds ["reservation_pkey(concert_id, entry)"] = "
 SELECT paid_by FROM reservation WHERE concert_id = $1 AND entry = $2";
-
-    /// Ids of refunds grow with time, and the cancellation's is the last of an order.
-    CANCELLED_ORDERS finds [
-        "reservation_pkey(concert_id)", "ticket_concert_id_entry_number_key(concert_id, entry)",
-    ] = concat!("
-SELECT r.signed_id AS reservation, r.paid_by, voided.amount,
-       (SELECT price_currency FROM tier n WHERE n.concert_id = $1 AND n.tier = r.tier) AS currency
-FROM (
-    SELECT entry, tier, signed_id, paid_by, reason, amount, quantity, lines FROM reservation
-    WHERE concert_id = $1 ORDER BY entry OFFSET 0
-) r
-CROSS JOIN LATERAL (
-    SELECT sum(", price_left!("r.lines -> (t.number - 1)", "r"), ")::bigint AS amount
-    FROM (
-        SELECT number, refund_id FROM ticket t WHERE t.concert_id = $1 AND t.entry = r.entry
-        ORDER BY number OFFSET 0
-    ) t GROUP BY refund_id ORDER BY refund_id DESC LIMIT 1
-) voided
-WHERE r.paid_by IS NOT NULL AND r.reason = 'concert_cancelled' AND voided.amount > 0");
-
-    /// A copy that was refunded before the cancellation has the id of that refund. Those of a
-    /// cancelled day are in that day's list.
-    CANCELLED_COPIES finds ["ticket_copy_ended(concert)"] = concat!("
-SELECT reservation, paid_by, currency, sum(", price_left!("line", "t"), ")::bigint AS amount
-FROM (
-    SELECT * FROM ticket_copy
-    WHERE concert = $1 AND status <> 'valid' AND region = $2 AND issued_at <= $3 OFFSET 0
-) t WHERE paid_by IS NOT NULL AND refund_id IS NULL AND (
-    SELECT n.cancelled_at FROM tier n
-    WHERE n.concert_id = (SELECT concert_id FROM concert WHERE concert = $1) AND n.name = t.tier
-) IS NULL
-GROUP BY reservation, paid_by, currency");
 }
 
 /// A hold that the box office sells.
@@ -119,39 +84,4 @@ pub async fn load_paid_by(db: &Db, concert_id: i32, entry: i64) -> Result<Option
 pub(crate) fn read_paid_by(row: &Row) -> Result<Option<PaidBy>, DbError> {
     let parsed = row.get::<_, Option<&str>>("paid_by").map(str::parse::<PaidBy>).transpose();
     parsed.map_err(|error| DbError::Corrupt(format!("paid_by {error}")))
-}
-
-/// What staff have to pay back for a cancelled concert, also for the regions in `written_off`.
-pub(crate) async fn load_hand_refunds(
-    db: &Db,
-    concert: &ConcertRow,
-    written_off: &[(RegionName, Timestamp)],
-) -> Result<Vec<HandRefund>, DbError> {
-    let mut rows = db.query(CANCELLED_ORDERS.sql, &[&concert.concert_id]).await?;
-    for (lost, at) in written_off {
-        let (name, lost, until) = (concert.concert.as_str(), lost.as_str(), at.to_datetime());
-        rows.extend(db.query(CANCELLED_COPIES.sql, &[&name, &lost, &until]).await?);
-    }
-    read_hand_refunds(&rows)
-}
-
-/// Reads the orders that get money back, from `reservation`, `paid_by`, `amount` and `currency`.
-pub(crate) fn read_hand_refunds(rows: &[Row]) -> Result<Vec<HandRefund>, DbError> {
-    let owed = rows.iter().filter(|row| row.get::<_, i64>("amount") > 0);
-    let mut refunds = owed.map(read_hand_refund).collect::<Result<Vec<_>, _>>()?;
-    refunds.sort_by(|one, other| one.order.cmp(&other.order));
-    Ok(refunds)
-}
-
-fn read_hand_refund(row: &Row) -> Result<HandRefund, DbError> {
-    let corrupt =
-        |what: &str| DbError::Corrupt(format!("the {what} of an order of the box office"));
-    let signed_id = row.get::<_, Option<&str>>("reservation").unwrap_or_default();
-    let id = ReservationId::parse_unverified(signed_id).map_err(|_| corrupt("id"))?;
-    let currency = Currency::new(row.get("currency")).map_err(|_| corrupt("currency"))?;
-    Ok(HandRefund {
-        order: OrderNumber::of(&id).to_string(),
-        paid_by: read_paid_by(row)?.ok_or_else(|| corrupt("payment"))?,
-        amount: Money { amount: row.get("amount"), currency },
-    })
 }

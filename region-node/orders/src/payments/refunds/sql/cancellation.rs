@@ -5,10 +5,9 @@
 //! lock. That finds every order: after the cancellation no hold is made or revived, and a hold that
 //! is paid meanwhile is either sold before its batch or refunded as a late payment after it.
 
-use super::day_cancellation;
+use super::{day_cancellation, hand_refunds};
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
 use crate::limits::{CANCELLATION_BATCH_MAX, CANCELLED_ENTRIES_MAX, REFUND_LOCK_WAIT_MAX};
-use crate::payments::sql::box_office::{load_hand_refunds, read_hand_refunds};
 use deadpool_postgres::Transaction;
 use inventory::holds::release::record_release;
 use region_api::wire::{CancellationAccount, Product, RefundTotals, ReservationReason};
@@ -253,11 +252,7 @@ pub async fn load_account(
     let cancelled_at = concert.cancelled_at_ms.map(Timestamp::from_ms);
     let progress = db.query_one(PROGRESS.sql, &[&concert.concert_id]).await?;
     let cause = (ReservationReason::ConcertCancelled, cancelled_at);
-    let mut account = read_account(db, region, concert, written_off, cause, &progress).await?;
-    if account.tickets_voided {
-        account.by_hand = load_hand_refunds(db, concert, written_off).await?;
-    }
-    Ok(account)
+    read_account(db, region, concert, written_off, cause, &progress).await
 }
 
 /// The same for one tier. The refunds include those that other cancelled days had left open.
@@ -272,15 +267,9 @@ pub async fn load_day_account(
     let concert_id = concert.concert_id;
     let progress = db.query_one(day_cancellation::DAY_PROGRESS.sql, &[&concert_id]).await?;
     let cause = (ReservationReason::DayCancelled, day.body.cancelled_at);
-    let mut account = read_account(db, region, concert, written_off, cause, &progress).await?;
-    if account.tickets_voided {
-        account.by_hand =
-            read_hand_refunds(&day_cancellation::find_hand_refunds(db, concert_id, day).await?)?;
-    }
-    Ok(account)
+    read_account(db, region, concert, written_off, cause, &progress).await
 }
 
-/// An account without the orders of the box office.
 async fn read_account(
     db: &Db,
     region: RegionName,
@@ -298,8 +287,12 @@ async fn read_account(
     let since = cancelled_at.map(Timestamp::to_datetime);
     let totals =
         db.query(REFUND_TOTALS.sql, &[&concert.concert_id, &reason.as_str(), &since]).await?;
+    let by_hand = match tickets_voided {
+        true => hand_refunds::load_by_order(db, concert.concert_id).await?,
+        false => Vec::new(),
+    };
     Ok(CancellationAccount {
-        by_hand: Vec::new(),
+        by_hand,
         concert: concert.concert.clone(),
         region,
         cancelled_at,

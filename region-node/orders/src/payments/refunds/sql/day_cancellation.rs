@@ -6,7 +6,6 @@
 
 use super::cancellation::{CancellationBatch, END_HOLDS, LOCK_NEXT};
 use super::part_refunds;
-use super::price::price_left;
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
 use crate::limits::{CANCELLATION_BATCH_MAX, CANCELLED_DAY_COPIES_MAX};
 use deadpool_postgres::Transaction;
@@ -15,8 +14,6 @@ use region_api::{RegionName, Timestamp};
 use store::concerts::load_definition;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, execute, query, query_one, query_opt, to_u64};
-use tokio_postgres::Row;
-use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
 statements! {
@@ -61,37 +58,6 @@ SELECT voiding_due_at IS NULL AS tickets_voided, (
         (SELECT reason FROM reservation r WHERE r.concert_id = $1 AND r.entry = p.entry)
 ) AS open_payments
 FROM concert WHERE concert_id = $1";
-
-    /// The money that staff pay back for the day with the name `$2` and the number `$4`, which was
-    /// cancelled at `$3`. The rest of a pass counts for its last day.
-    ORDERS_OF_BOX_OFFICE finds [
-        "reservation_pkey(concert_id)", "ticket_concert_id_entry_number_key(concert_id, entry)",
-    ] = concat!("
-SELECT r.signed_id AS reservation, r.paid_by, n.price_currency AS currency, (
-    SELECT coalesce(sum(refunded_parts(r.lines -> (t.number - 1), $2) + CASE
-        WHEN t.refund_reason = 'day_cancelled' AND n.cancelled_at = $3
-            AND $4 = ANY (coalesce(r.pools, ARRAY[r.tier]))
-        THEN ", price_left!("r.lines -> (t.number - 1)", "r"), " ELSE 0 END), 0)::bigint
-    FROM ticket t WHERE t.concert_id = $1 AND t.entry = r.entry
-) AS amount
-FROM (
-    SELECT entry, tier, pools, signed_id, paid_by, amount, quantity, lines FROM reservation
-    WHERE concert_id = $1 ORDER BY entry OFFSET 0
-) r
-CROSS JOIN LATERAL (SELECT * FROM tier n WHERE n.concert_id = $1 AND n.tier = r.tier LIMIT 1) n
-WHERE r.paid_by IS NOT NULL");
-
-    /// The same for inherited orders. A copy that was refunded before has the id of that refund.
-    COPIES_OF_BOX_OFFICE finds [
-        "ticket_copy_not_cancelled(concert)", "ticket_copy_ended(concert)",
-    ] = concat!("
-SELECT reservation, paid_by, currency, sum(refunded_parts(line, $2) + CASE
-    WHEN refund_id IS NULL AND (
-        SELECT cancelled_at = $3 AND $4 = ANY (coalesce(takes, ARRAY[n.tier])) FROM tier n
-        WHERE n.concert_id = $1 AND n.name = t.tier)
-    THEN ", price_left!("line", "t"), " ELSE 0 END)::bigint AS amount
-FROM (SELECT * FROM written_off_ticket WHERE concert_id = $1 OFFSET 0) t WHERE paid_by IS NOT NULL
-GROUP BY reservation, paid_by, currency");
 }
 
 /// Deals with the reservations after the entry `after`, and in the end with copied tickets.
@@ -207,18 +173,4 @@ pub(crate) async fn refund_copied_parts(
     }
     tx.commit().await?;
     Ok(true)
-}
-
-/// The orders of the box office, each with the money that it gets back for a day.
-pub(super) async fn find_hand_refunds(
-    db: &Db,
-    concert_id: i32,
-    day: &Product,
-) -> Result<Vec<Row>, DbError> {
-    let (name, number) = (day.body.tier.as_str(), day.number.cast_signed());
-    let cancelled_at = day.body.cancelled_at.map(Timestamp::to_datetime);
-    let values: [&(dyn ToSql + Sync); 4] = [&concert_id, &name, &cancelled_at, &number];
-    let mut rows = db.query(ORDERS_OF_BOX_OFFICE.sql, &values).await?;
-    rows.extend(db.query(COPIES_OF_BOX_OFFICE.sql, &values).await?);
-    Ok(rows)
 }

@@ -1,6 +1,7 @@
 //! Refunds in the database.
 //!
 //! - [`refunds`]: money to send back. [`open_refunds`]: the operators' view of it.
+//!   [`hand_refunds`]: money of the box office, which staff pay back.
 //! - `reconcile`: applies the provider's refunds and disputes, also to the `reversed_order`.
 //!   [`disputes`]: voids the tickets of a disputed payment.
 //! - [`ticket_refunds`]: takes sold tickets back, for [`manual_refund`] (by an operator),
@@ -17,6 +18,7 @@ pub mod cancellation;
 pub mod copy_refund;
 pub(crate) mod day_cancellation;
 pub mod disputes;
+pub mod hand_refunds;
 pub mod manual_refund;
 pub mod open_refunds;
 pub(crate) mod part_refunds;

@@ -1,6 +1,7 @@
 //! Refunds that have not arrived: their list and figures, and the operators' decisions about those
 //! that failed.
 
+use super::hand_refunds::{self, HandPayment, PaidByHand};
 use crate::limits::OPEN_REFUNDS_PAGE;
 use crate::payments::sql::settle::FIND;
 use region_api::wire::reversal::{OpenRefund, OpenRefundList};
@@ -55,6 +56,11 @@ pub async fn list(db: &Db, only_failed: bool, after: Uuid) -> Result<OpenRefundL
     for row in db.query(LIST.sql, &[&only_failed, &after, &OPEN_REFUNDS_PAGE]).await? {
         refunds.push(row.try_get::<_, Json<OpenRefund>>(0)?.0);
     }
+    if !only_failed {
+        refunds.extend(hand_refunds::list(db, after, OPEN_REFUNDS_PAGE).await?);
+        refunds.sort_by_key(|refund| refund.id);
+        refunds.truncate(OPEN_REFUNDS_PAGE as usize);
+    }
     let is_full = refunds.len() as i64 == OPEN_REFUNDS_PAGE;
     let next = refunds.last().filter(|_| is_full).map(|refund| refund.id);
     Ok(OpenRefundList { refunds, next })
@@ -91,14 +97,21 @@ pub enum FailedRefundDecision<'a> {
     PaidOtherwise(&'a str),
 }
 
-/// Applies a decision and records it in the audit log. Returns `false` if there is no such failed
-/// refund, so a request can be repeated.
+/// Applies a decision and records it in the audit log. Returns `false` if no such refund waits
+/// for it, so a request can be repeated.
 pub async fn decide(
     db: &Db,
     refund_id: Uuid,
     decision: FailedRefundDecision<'_>,
     operator: &str,
 ) -> Result<bool, DbError> {
+    if let FailedRefundDecision::PaidOtherwise(how) = decision {
+        let paid = hand_refunds::record_paid(db, PaidByHand::Refund(refund_id), operator, Some(how));
+        if paid.await? == HandPayment::Recorded {
+            return Ok(true);
+        }
+    }
+
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let refund = query_opt(&tx, LOCK.sql, &[&refund_id]).await?;
