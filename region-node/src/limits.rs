@@ -233,6 +233,10 @@ pub(crate) const HUMAN_CHECKS_MAX: usize = 512;
 pub(crate) const HUMAN_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 /// Pause after which a node tries that provider itself. While it is away, no buyer has a token.
 pub(crate) const HUMAN_CHECK_TRIED_EVERY: Duration = Duration::from_secs(60);
+/// Failed tokens in a row that raise an alarm. Buyers' own mistakes are rare.
+pub(crate) const HUMAN_CHECK_FAILURES_MIN: u32 = 20;
+/// How long they count after the last one, so that a bot's visit to a quiet shop is forgotten.
+pub(crate) const HUMAN_CHECK_FAILURES_KEPT: Duration = Duration::from_secs(600);
 /// How long a spent token is remembered: longer than those of both providers last.
 pub(crate) const HUMAN_CHECK_TOKEN_LIFE: Duration = Duration::from_secs(360);
 /// The time in which ended holds are compared with paid ones: three holds of the default length.

@@ -41,7 +41,9 @@ pub(crate) fn judge(name: &str, node: &NodeDiagnosis, regions: &[&RegionName]) -
 fn judge_human_check(name: &str, tried: &ProbeResult) -> CheckLine {
     let check = NamedCheck(BOTS_CHECK, name);
     match tried {
-        Ok(()) => check.ok("the provider refuses a made-up token, and not the secret"),
+        Ok(()) => check.ok(
+            "the provider refuses a made-up token. Only a real one proves the secret, so join once",
+        ),
         Err(error) if error.contains("secret") => check.failed(
             error,
             "write the secret key of human_check.site_key into human_check.secret_file",

@@ -5,7 +5,7 @@
 //! Follows <https://developers.cloudflare.com/turnstile/get-started/server-side-validation/> and
 //! <https://docs.hcaptcha.com/>.
 
-use anyhow::{Context as _, anyhow, bail};
+use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
 use common::http::Refusal;
 use common::reloaded::Reloaded;
@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 use region_api::Code;
 use region_api::wire::session::HumanCheckWidget;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::Instant;
 use tokio::sync::Semaphore;
@@ -41,6 +42,40 @@ pub(crate) struct HumanCheckClient {
     calls: Semaphore,
     /// The time of the last call, if the provider answered it without a fault.
     answered_at: Mutex<Option<Instant>>,
+    failed_tokens: Mutex<FailedTokens>,
+}
+
+/// The tokens since the last one that passed. A made-up token proves little: hCaptcha refuses it
+/// before it looks at the secret, and no provider compares it with the widget or the host.
+#[derive(Default)]
+struct FailedTokens {
+    by_cause: BTreeMap<String, u32>,
+    last_at: Option<Instant>,
+}
+
+impl FailedTokens {
+    fn add(&mut self, cause: String, now: Instant) {
+        self.forget_if_old(now);
+        self.last_at = Some(now);
+        if self.by_cause.len() < limits::HUMAN_CHECK_FAILURES_MIN as usize
+            || self.by_cause.contains_key(&cause)
+        {
+            *self.by_cause.entry(cause).or_default() += 1;
+        }
+    }
+
+    fn forget_if_old(&mut self, now: Instant) {
+        if self.last_at.is_some_and(|at| now - at >= limits::HUMAN_CHECK_FAILURES_KEPT) {
+            *self = Self::default();
+        }
+    }
+
+    fn find_fault(&mut self, now: Instant) -> Option<String> {
+        self.forget_if_old(now);
+        let (cause, _) = self.by_cause.iter().max_by_key(|(_, count)| **count)?;
+        (self.by_cause.values().sum::<u32>() >= limits::HUMAN_CHECK_FAILURES_MIN)
+            .then(|| format!("no token of a buyer passes, mostly because {cause}"))
+    }
 }
 
 #[derive(Deserialize)]
@@ -54,7 +89,8 @@ struct SiteverifyAnswer {
 #[derive(Debug, PartialEq, Eq)]
 enum TokenVerdict {
     Passed,
-    Refused,
+    /// With the provider's first error code.
+    Refused(String),
     OfOtherHost(String),
 }
 
@@ -104,6 +140,7 @@ impl HumanCheckClient {
             client: client.clone(),
             calls: Semaphore::new(limits::HUMAN_CHECKS_MAX),
             answered_at: Mutex::default(),
+            failed_tokens: Mutex::default(),
         })
     }
 
@@ -112,14 +149,23 @@ impl HumanCheckClient {
         let busy = |_| Refusal::overloaded("too many checks for humans wait for their provider");
         let _permit = self.calls.try_acquire().map_err(busy)?;
         let refused = |why: &str| Err(Refusal::new(Code::Forbidden, format!("human_check: {why}")));
+        let failed = |cause| self.failed_tokens.lock().add(cause, Instant::now());
         let (result, outcome) = match self.ask(token, buyer).await {
-            Ok(TokenVerdict::Passed) => ("passed", Ok(())),
-            Ok(TokenVerdict::Refused) => ("refused", refused("is wrong, too old or used")),
+            Ok(TokenVerdict::Passed) => {
+                *self.failed_tokens.lock() = FailedTokens::default();
+                ("passed", Ok(()))
+            }
+            Ok(TokenVerdict::Refused(code)) => {
+                failed(format!("the provider answered {code}"));
+                ("refused", refused("is wrong, too old or used"))
+            }
             Ok(TokenVerdict::OfOtherHost(host)) => {
                 let why = format!("was passed at {host:?}, which is not in human_check.hostnames");
+                failed(format!("it {why}"));
                 ("other_host", refused(&why))
             }
             Err(error) => {
+                failed(error.to_string());
                 let detail = "the provider of the check for humans does not answer";
                 ("unavailable", Err(Refusal::unavailable(detail, format!("{error:#}"))))
             }
@@ -130,16 +176,21 @@ impl HumanCheckClient {
 
     /// Sends a made-up token, which the provider must refuse without an objection to the secret.
     pub(crate) async fn try_secret(&self) -> anyhow::Result<()> {
-        if self.ask("made-up", None).await? != TokenVerdict::Refused {
+        if !matches!(self.ask("made-up", None).await?, TokenVerdict::Refused(_)) {
             *self.answered_at.lock() = None;
             bail!("the provider accepts a made-up token, as it does with a secret for tests");
         }
         Ok(())
     }
 
-    /// Why buyers cannot pass the check. Only this node's own calls decide, so that nobody can
-    /// raise the alarm with a token. One failed call is no fault.
+    /// Why buyers cannot pass the check: many tokens have failed and none has passed, or two calls
+    /// of the node's own have failed.
     pub(crate) async fn find_fault(&self) -> Option<String> {
+        let of_buyers = self.failed_tokens.lock().find_fault(Instant::now());
+        if of_buyers.is_some() {
+            return of_buyers;
+        }
+
         let answered_at = *self.answered_at.lock();
         let is_known = answered_at.is_some_and(|at| at.elapsed() < limits::HUMAN_CHECK_TRIED_EVERY);
         if is_known || self.try_secret().await.is_ok() {
@@ -181,11 +232,12 @@ impl HumanCheckClient {
 impl SiteverifyAnswer {
     fn judge(self, provider: HumanCheckProvider, hosts: &[String]) -> anyhow::Result<TokenVerdict> {
         if !self.success {
-            let fault = self.error_codes.iter().flatten().find(|it| FAULTS.contains(&it.as_str()));
-            return match fault {
-                Some(fault) => Err(anyhow!("the provider answered {fault}")),
-                None => Ok(TokenVerdict::Refused),
-            };
+            let codes = self.error_codes.unwrap_or_default();
+            if let Some(fault) = codes.iter().find(|it| FAULTS.contains(&it.as_str())) {
+                bail!("the provider answered {fault}");
+            }
+            let code = codes.into_iter().next().unwrap_or_else(|| "no reason".to_owned());
+            return Ok(TokenVerdict::Refused(code));
         }
         // hCaptcha leaves the host out while a site has much traffic, so just during a sale.
         let host = self.hostname.unwrap_or_default();
@@ -213,23 +265,36 @@ mod tests {
     use serde_json::json;
 
     #[test]
+    fn many_failed_tokens_are_a_fault_with_their_commonest_cause_until_they_are_old() {
+        let (mut failed, now) = (FailedTokens::default(), Instant::now());
+        failed.add("rare".to_owned(), now);
+        for _ in 1..limits::HUMAN_CHECK_FAILURES_MIN {
+            assert_eq!(failed.find_fault(now), None);
+            failed.add("common".to_owned(), now);
+        }
+        assert!(failed.find_fault(now).unwrap().ends_with("because common"));
+        assert_eq!(failed.find_fault(now + limits::HUMAN_CHECK_FAILURES_KEPT), None);
+    }
+
+    #[test]
     fn only_a_success_at_a_host_of_the_shop_passes_and_a_wrong_secret_is_a_fault() {
         let at = |host: &str| json!({ "success": true, "hostname": host, "error-codes": [] });
         let error = |code: &str| json!({ "success": false, "error-codes": [code] });
+        let refused = |code: &str| Some(Refused(code.to_owned()));
         let other = |host: &str| Some(OfOtherHost(host.to_owned()));
         for (provider, answer, expected) in [
             (Turnstile, at("Shop.example"), Some(Passed)),
             (Turnstile, at("a.shop.example"), other("a.shop.example")),
             (Turnstile, at("not-provided"), other("not-provided")),
             (Turnstile, json!({ "success": true }), other("")),
-            (Turnstile, error("timeout-or-duplicate"), Some(Refused)),
+            (Turnstile, error("timeout-or-duplicate"), refused("timeout-or-duplicate")),
             (Turnstile, error("invalid-input-secret"), None),
             (Turnstile, error("internal-error"), None),
             (Hcaptcha, at("not-provided"), Some(Passed)),
             (Hcaptcha, at("other.example"), other("other.example")),
-            (Hcaptcha, error("already-seen-response"), Some(Refused)),
+            (Hcaptcha, error("already-seen-response"), refused("already-seen-response")),
             (Hcaptcha, error("sitekey-secret-mismatch"), None),
-            (Hcaptcha, json!({ "success": false, "hostname": "shop.example" }), Some(Refused)),
+            (Hcaptcha, json!({ "success": false, "hostname": "shop.example" }), refused("no reason")),
         ] {
             let read = SiteverifyAnswer::deserialize(&answer).unwrap();
             assert_eq!(

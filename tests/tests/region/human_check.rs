@@ -152,15 +152,20 @@ async fn alarms_advise_the_check_against_unpaid_holds_and_its_end_while_the_prov
     let end_holds = "UPDATE reservation SET hold_expires_at = now() WHERE state = 'held'";
     region.sql().await.unwrap().batch_execute(end_holds).await.unwrap();
     let said = advice_for(&region, ServerFindingKind::UnpaidHolds).await;
-    for words in
-        ["holds of 40 tickets", "concert change demo --human-check", "invalid-input-secret"]
-    {
+    for words in ["holds of 40 tickets", "concert change demo --human-check", "so join once"] {
         assert!(said.contains(words), "{words}: {said}");
     }
 
+    // Only the tokens of buyers show that the secret is wrong.
+    set_check(&region, true).await;
+    for _ in 0..20 {
+        assert_eq!(send_token(&region, &new_token(&region).await).await.status, 503);
+    }
+    let said = advice_for(&region, ServerFindingKind::HumanCheck).await;
+    assert!(said.contains("invalid-input-secret"), "{said}");
+
     // The right secret needs no restart.
     std::fs::write(&secret, read_secret(&region.own_secrets().payment_key).unwrap()).unwrap();
-    set_check(&region, true).await;
     assert_gets_no_place(&Buyer::new(&region).await, "a program").await;
     wait_until("the node has the secret, and no alarm", async || {
         send_token(&region, &new_token(&region).await).await.status == 201

@@ -1,5 +1,6 @@
 //! Imitates Cloudflare Turnstile at the provider's address: a widget that lets everybody pass, and
-//! a `siteverify` whose tokens work once, for 300 seconds. The secrets are the API keys.
+//! a `siteverify` whose tokens work once, for 300 seconds. The secrets are the API keys. Like
+//! hCaptcha, it refuses a malformed token before it looks at the secret.
 //!
 //! A program gets a token from `POST /human-check/token`, with the form field `hostname`. With
 //! `age_s`, the token is that old.
@@ -113,13 +114,13 @@ async fn verify(
     let refuse = |status: StatusCode, code: &str| {
         (status, Json(json!({ "success": false, "error-codes": [code] }))).into_response()
     };
-    if !sandbox.config.is_api_key(&form.secret) {
-        return refuse(StatusCode::BAD_REQUEST, "invalid-input-secret");
-    }
     let parts = form.response.split_once('.');
     let Some(key) = parts.and_then(|(at, it)| at.parse::<u64>().ok().zip(it.parse().ok())) else {
         return refuse(StatusCode::OK, "invalid-input-response");
     };
+    if !sandbox.config.is_api_key(&form.secret) {
+        return refuse(StatusCode::BAD_REQUEST, "invalid-input-secret");
+    }
     let hostname = tokens.lock().remove(&key);
     match hostname.filter(|_| clock_ms().saturating_sub(key.0) < HUMAN_CHECK_TOKEN_MS) {
         Some(hostname) => Json(json!({ "success": true, "hostname": hostname, "error-codes": [] }))
