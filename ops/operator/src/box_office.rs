@@ -12,7 +12,8 @@ const RECORD_HINT: &str = "It stays in `ops refund list` until `ops refund paid`
 /// Prints the sums of the box office, if it has sold anything.
 pub(crate) fn print_accounts<'a>(accounts: impl IntoIterator<Item = &'a BoxOfficeAccount>) {
     let tickets = ["concert", "box office", "tickets sold", "refunded"];
-    let mut table = output::table(&[&tickets[..], &["received", "refunded or owed", "kept"]].concat());
+    let mut table =
+        output::table(&[&tickets[..], &["received", "refunded or owed", "kept"]].concat());
     for it in accounts {
         let money = |amount| amount_text(amount, &it.currency);
         table.add_row([

@@ -128,7 +128,8 @@ fn print_list(context: &CommandContext, found: &[RegionOpenRefund<'_>]) -> Resul
         output::line("no such refunds");
         return Ok(());
     }
-    let headings = ["refund", "region", "concert", "payment or order", "owed", "since", "status", "failure"];
+    let headings =
+        ["refund", "region", "concert", "payment or order", "owed", "since", "status", "failure"];
     let mut table = output::table(&headings);
     for RegionOpenRefund { region, refund, .. } in found {
         table.add_row([
@@ -179,7 +180,9 @@ async fn record_paid(
     confirmation: Confirmation,
 ) -> Result<()> {
     let mut open = fetch(regions, false).await?;
-    open.retain(|it| matches!(it.refund.status, OpenRefundStatus::Failed | OpenRefundStatus::ByHand));
+    open.retain(|it| {
+        matches!(it.refund.status, OpenRefundStatus::Failed | OpenRefundStatus::ByHand)
+    });
     let found = open.into_iter().find(|found| found.refund.id == id);
     let RegionOpenRefund { client, refund, .. } = found.ok_or_else(|| not_failed(id))?;
     let (owed, intent) = (refund.owed, refund.payment_or_order());

@@ -8,7 +8,7 @@ use crate::problems::ProblemList;
 use crate::proof::{self, LostRegions};
 use crate::replay::legacy::won_in_disputes;
 use region_api::money::amount_text;
-use region_api::payment_provider::ProviderPayment;
+use region_api::payment_provider::{ProviderPayment, STRIPE_TEST_PROVIDER};
 use region_api::wire::ledger::{PaymentStatus, RefundRow, ReservationRowState};
 use region_api::wire::reversal::ReversalSums;
 use std::collections::HashMap;
@@ -109,6 +109,7 @@ pub fn invariant_provider(
         let difference = match order.provider {
             Some(payment) if is_in_books => compare_payment(&order, payment),
             Some(payment) => compare_unknown_payment(&order, payment, lost_regions),
+            None if order.own.is_some_and(|(row, _)| row.provider == STRIPE_TEST_PROVIDER) => None,
             None => order.own.map(|_| format!("{intent} is unknown to the provider")),
         };
         if let Some(detail) = difference {

@@ -12,6 +12,9 @@ use std::collections::BTreeMap;
 /// The version of Stripe's API that all requests name and all response types follow.
 pub const STRIPE_API_VERSION: &str = "2024-06-20";
 
+/// The provider in the books for a payment with Stripe's test key. The live key does not find it.
+pub const STRIPE_TEST_PROVIDER: &str = "stripe_test";
+
 /// The events for a webhook endpoint. Those that begin with `refund.` are optional.
 pub const WEBHOOK_EVENTS: [&str; 11] = [
     "payment_intent.succeeded",

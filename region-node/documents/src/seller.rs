@@ -19,11 +19,26 @@ pub struct Seller {
     /// Whether invoices also exist as XML.
     #[doc(hidden)]
     pub e_invoices: bool,
+    /// Whether buyers pay with test cards.
+    pub is_test: bool,
 }
 
 impl Seller {
     fn lines(&self) -> impl Iterator<Item = String> {
         [&self.name, &self.address, &self.contact].into_iter().flatten().map(|line| isolate(line))
+    }
+
+    /// The title of a ticket or the subject of a mail, which says if it is a test.
+    pub fn mark_test(&self, language: &PageLanguage, title: &str) -> String {
+        match self.is_test {
+            true => format!("[{}] {title}", language.say("seller-test").to_plain_text()),
+            false => title.to_owned(),
+        }
+    }
+
+    /// What a test means for the buyer.
+    pub fn explain_test(&self, language: &PageLanguage) -> Option<String> {
+        self.is_test.then(|| language.say("seller-test-why").to_plain_text())
     }
 
     /// Name, address and contact in one line, for pages and tickets. `None` without all three.

@@ -104,7 +104,7 @@ impl TicketPdf {
         let order = &self.order_texts(language);
         for (ticket, number) in self.tickets.iter().zip(self.first_number..) {
             let admission = match ticket.status {
-                TicketStatus::Valid => admission(language, ticket)?,
+                TicketStatus::Valid => self.admission(language, ticket)?,
                 TicketStatus::Used | TicketStatus::Void => {
                     let why = state.explain_invalid(language, ticket, number).to_plain_text();
                     TicketAdmission::Refused(ShapedText::new(&why, Bold, language))
@@ -151,21 +151,27 @@ impl TicketPdf {
         let seller = self.seller.sold_by(language).map(|text| text.to_plain_text());
         let number = self.tickets.first().and_then(|it| name_order(language, &it.reservation));
         let number = number.map(|text| text.to_plain_text());
+        let title = self.seller.mark_test(language, &self.concert.title);
         OrderTexts {
             order_number: ShapedText::new(&number.unwrap_or_default(), Regular, language),
-            title: ShapedText::new(&self.concert.title, Bold, language),
+            title: ShapedText::new(&title, Bold, language),
             seller: ShapedText::new(&seller.unwrap_or_default(), Regular, language),
             day: ShapedText::new(&day.unwrap_or_default(), Regular, language),
             address: ShapedText::new(&schedule.address, Regular, language),
             venue: ShapedText::new(&schedule.venue, Regular, language),
         }
     }
-}
 
-fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission, TicketPdfError> {
-    let how_to_use = language.fill("sold-how", [("quantity", 1_u64.into())]);
-    let how_to_use = ShapedText::new(&how_to_use.to_plain_text(), Regular, language);
-    Ok(TicketAdmission::Code { code: QrSymbol::shared(&ticket.code)?, how_to_use })
+    fn admission(
+        &self,
+        language: &PageLanguage,
+        ticket: &Ticket,
+    ) -> Result<TicketAdmission, TicketPdfError> {
+        let usual = || language.fill("sold-how", [("quantity", 1_u64.into())]).to_plain_text();
+        let how_to_use = self.seller.explain_test(language).unwrap_or_else(usual);
+        let how_to_use = ShapedText::new(&how_to_use, Regular, language);
+        Ok(TicketAdmission::Code { code: QrSymbol::shared(&ticket.code)?, how_to_use })
+    }
 }
 
 #[cfg(test)]
@@ -321,6 +327,16 @@ mod tests {
         assert!(text.contains(&concert.address), "{text}");
         assert!(text.contains("Seller: \"Tide\" <i> &lt; · help@tickets.example"), "{text}");
         assert!(!read_text(&render("en", &concert, &tickets)).contains("Seller"));
+    }
+
+    #[test]
+    fn a_ticket_of_a_shop_with_a_test_key_says_so() {
+        let (concert, tickets) = (sample::concert(), [ticket("A", TicketStatus::Valid)]);
+        for is_test in [true, false] {
+            let seller = Seller { is_test, ..Seller::default() };
+            let text = read_text(&render_for(seller, "en", &concert, &tickets));
+            assert_eq!(["[Test]", "test mode"].map(|it| text.contains(it)), [is_test; 2], "{text}");
+        }
     }
 
     #[test]

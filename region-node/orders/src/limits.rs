@@ -255,6 +255,8 @@ pub(crate) const NAME_WORD_MAX_CHARS: usize = 40;
 pub(crate) const SHORT_NAME_MAX_BYTES: usize = 3;
 /// Parts of a pasted text that are tried as a number or id. Each costs up to three queries.
 pub(crate) const PASTED_NUMBERS_MAX: usize = 6;
+/// How soon tickets that were paid with a test key stop admitting, once the key is live.
+pub(crate) const TEST_ORDERS_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// How long the box office can undo its last sale: while the customer is still near.
 pub(crate) const UNDO_SALE_MINUTES: i32 = 30;
 /// Matches that a search counts for each typed word to choose the rarest: a few milliseconds.

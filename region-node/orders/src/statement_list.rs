@@ -88,6 +88,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("payments::saved_cards", crate::payments::cards::sql::saved_cards::STATEMENTS),
     ("payments::sell", crate::payments::sql::sell::STATEMENTS),
     ("payments::settle", crate::payments::sql::settle::STATEMENTS),
+    ("payments::test_orders", crate::payments::test_orders::STATEMENTS),
     ("payments::ticket_refunds", crate::payments::refunds::sql::ticket_refunds::STATEMENTS),
     ("payments::unsold", crate::payments::sql::unsold::STATEMENTS),
     ("payments::waiting_buyers", crate::payments::refunds::sql::waiting_buyers::STATEMENTS),

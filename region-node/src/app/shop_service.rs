@@ -47,7 +47,8 @@ impl ShopService {
 impl AppState {
     /// The seller as documents name it now.
     pub(crate) fn seller(&self) -> Seller {
-        self.pages.brand().config.seller()
+        let is_test = self.payments.provider().has_test_key();
+        Seller { is_test, ..self.pages.brand().config.seller() }
     }
 
     /// Obeys the settings that the region has stored.

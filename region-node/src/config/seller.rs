@@ -75,7 +75,7 @@ impl SellerConfig {
     /// The facts that documents name.
     pub fn seller(&self) -> Seller {
         let Self { name, address, vat_id, contact, country, e_invoices, .. } = self.clone();
-        Seller { name, address, vat_id, contact, country, e_invoices }
+        Seller { name, address, vat_id, contact, country, e_invoices, is_test: false }
     }
 
     /// Checks that the seller has what e-invoices need, if they are on.

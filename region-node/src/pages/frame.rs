@@ -89,6 +89,8 @@ pub(crate) struct PageRequest<'a> {
     has_chosen_language: bool,
     is_updating: bool,
     is_timeless: bool,
+    /// Whether buyers pay with test cards.
+    is_test: bool,
     /// Whether the page belongs to a gate, and speaks of a visit instead of tickets.
     is_gate: bool,
     contact_form: Option<ContactForm>,
@@ -125,6 +127,7 @@ impl<'a> PageRequest<'a> {
             has_chosen_language: chosen.is_some(),
             is_updating: query_value(parts, "updates").is_none_or(|value| value != "off"),
             is_timeless: false,
+            is_test: app.payments.provider().has_test_key(),
             is_gate: false,
             contact_form: ContactForm::of(app, parts),
             draft: parts.extensions.get(),
@@ -294,6 +297,7 @@ impl<'a> PageRequest<'a> {
             has_chosen_language,
             is_updating: true,
             is_timeless: false,
+            is_test: false,
             is_gate: false,
             contact_form: path.starts_with("/r/").then_some(ContactForm::Open),
             draft: None,
@@ -495,6 +499,9 @@ impl<'a> PageFrame<'a> {
     }
     pub(crate) fn is_preview(&self) -> bool {
         self.request.preview_key.is_some()
+    }
+    pub(crate) fn is_test(&self) -> bool {
+        self.request.is_test && !self.request.is_gate
     }
     pub(crate) fn is_timeless(&self) -> bool {
         self.request.is_timeless

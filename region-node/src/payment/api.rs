@@ -36,8 +36,11 @@ pub(crate) async fn start_payment(
     change_owned(&app, &text, &parts, body.clone(), async |owned| {
         let return_urls = parse_return_url(&body)?;
         let started = open_payment(&app, &owned, &text, return_urls.as_ref(), None, None).await?;
-        let provider =
-            if started.provider == "stripe" { ProviderName::Stripe } else { ProviderName::Sandbox };
+        let provider = if started.provider.starts_with("stripe") {
+            ProviderName::Stripe
+        } else {
+            ProviderName::Sandbox
+        };
         let has_intent = started.checkout_url.is_none();
         let payment = PaymentAnswer {
             provider,

@@ -294,7 +294,11 @@ mod tests {
             (Hcaptcha, at("other.example"), other("other.example")),
             (Hcaptcha, error("already-seen-response"), refused("already-seen-response")),
             (Hcaptcha, error("sitekey-secret-mismatch"), None),
-            (Hcaptcha, json!({ "success": false, "hostname": "shop.example" }), refused("no reason")),
+            (
+                Hcaptcha,
+                json!({ "success": false, "hostname": "shop.example" }),
+                refused("no reason"),
+            ),
         ] {
             let read = SiteverifyAnswer::deserialize(&answer).unwrap();
             assert_eq!(

@@ -102,6 +102,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V45__hand_refunds_compatible",
         include_str!("../../../migrations/V45__hand_refunds_compatible.sql"),
     ),
+    (
+        "V46__test_payments_compatible",
+        include_str!("../../../migrations/V46__test_payments_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -11,8 +11,8 @@ use tests::raw_http::{ask, assert_refused, call};
 use tests::wait_until;
 use uuid::Uuid;
 
-use super::copied_tickets::{codes, decided};
 use super::box_office::pay_back_all;
+use super::copied_tickets::{codes, decided};
 use super::export::{assert_revenue_equals, cells, export};
 use super::fixtures::*;
 use super::invoices::SELLER;

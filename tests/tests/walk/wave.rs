@@ -184,7 +184,9 @@ impl WalkCluster {
             let open = self.clients.ops("refund list --json").await?;
             let open: serde_json::Value = serde_json::from_str(&open).unwrap();
             for refund in open["refunds"].as_array().unwrap() {
-                if let (Some("by_hand"), Some(id)) = (refund["status"].as_str(), refund["id"].as_str()) {
+                if let (Some("by_hand"), Some(id)) =
+                    (refund["status"].as_str(), refund["id"].as_str())
+                {
                     self.clients.ops(&format!("refund paid {id} --reason cash --yes")).await?;
                 }
             }

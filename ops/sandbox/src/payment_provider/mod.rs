@@ -58,7 +58,7 @@ pub struct SandboxConfig {
     /// Public base URL without a trailing slash.
     pub base_url: String,
     /// The seller's API keys, `sk_…`: that of the operators, and one for each region.
-    api_keys: Vec<Reloaded<SecretVersions>>,
+    pub api_keys: Vec<Reloaded<SecretVersions>>,
     /// Bearer token of the control interface; must differ from the API keys.
     pub control_token: String,
     /// Receivers of events.

@@ -6,6 +6,7 @@ use super::limits::CODES_MAX;
 use crate::concert_times::VenueClock;
 use crate::price_texts::{product_title, proof_text, ticket_price, tier_and_category};
 use crate::seat_texts::SeatTexts;
+use crate::seller::Seller;
 use crate::texts::{HtmlText, PageLanguage, isolate};
 use crate::ticket_pdf::TicketPdf;
 use region_api::wire::ticket_schedule::TicketSchedule;
@@ -88,6 +89,18 @@ impl BuyerMail {
     pub fn new(language: &PageLanguage, heading: String, concert: MailedConcert) -> Self {
         let subject = format!("{heading} – {}", concert.title);
         Self { language: language.tag.clone(), subject, heading, concert, ..Self::default() }
+    }
+
+    /// Says so in subject and text if buyers pay with test cards.
+    #[must_use]
+    pub fn marking_test(mut self, seller: &Seller) -> Self {
+        let language = PageLanguage::or_default(&self.language);
+        if let Some(why) = seller.explain_test(language) {
+            self.subject = seller.mark_test(language, &self.subject);
+            self.heading = seller.mark_test(language, &self.heading);
+            self.notes.insert(0, why);
+        }
+        self
     }
 
     /// The plain text. Each address has its own line, so that mail programs recognise it.

@@ -111,3 +111,14 @@ fn logo_and_poster_are_scaled_and_a_transparent_logo_is_on_white() {
     }
     assert!(MailPicture::logo(b"<svg xmlns='http://www.w3.org/2000/svg'/>").is_err());
 }
+
+#[test]
+fn a_mail_of_a_shop_with_a_test_key_says_so() {
+    let concert = MailedConcert::new("a", "A");
+    let mail = BuyerMail::new(PageLanguage::or_default("en"), "Paid".into(), concert);
+    assert_eq!(mail.clone().marking_test(&Seller::default()), mail);
+
+    let marked = mail.marking_test(&Seller { is_test: true, ..Seller::default() });
+    assert_eq!(marked.subject, "[Test] Paid – A");
+    assert!(marked.text().contains("will not admit"), "{}", marked.text());
+}

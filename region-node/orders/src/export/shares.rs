@@ -121,7 +121,12 @@ mod tests {
     fn order(tickets: &[(i64, ExportedState)], payment: Option<PaymentRecords>) -> ExportedOrder {
         let tickets =
             tickets.iter().map(|&(price, state)| PricedTicket { price, fee: 0, parts: 0, state });
-        ExportedOrder { tickets: tickets.collect(), payment, vat_rate: 19_000, ..Default::default() }
+        ExportedOrder {
+            tickets: tickets.collect(),
+            payment,
+            vat_rate: 19_000,
+            ..Default::default()
+        }
     }
 
     fn paid(refunded: i64, disputed: i64, unsent: i64, otherwise: i64) -> Option<PaymentRecords> {

@@ -169,6 +169,11 @@ impl BuyerMailer {
         Self { provider: Some(provider), ..self }
     }
 
+    fn seller(&self) -> Seller {
+        let is_test = self.provider.as_ref().is_some_and(|provider| provider.has_test_key());
+        Seller { is_test, ..self.frame.load().brand.seller.clone() }
+    }
+
     /// Draws and encodes the mail on a thread that may block, so that no buyer waits for it.
     pub(super) async fn send(
         &self,
@@ -182,6 +187,7 @@ impl BuyerMailer {
         let is_broadcast = matches!(event, ConcertMessage | ListMessage | OwnerMessage);
         let poster = self.posters.of(&self.db, &self.catalog, &mail.concert.name).await;
         let (frame, to) = (self.frame.load_full(), to.to_owned());
+        let mail = mail.marking_test(&self.seller());
         let build = move || frame.build(id, &to, &mail, &poster, files);
         match self.drawing.run(async { tokio::task::spawn_blocking(build).await }).await {
             Ok(Ok(mut message)) => {
@@ -448,7 +454,7 @@ impl BuyerMailer {
             language: order.language.clone(),
             time_zone: self.time_zone.clone(),
             concert,
-            seller: self.frame.load().brand.seller.clone(),
+            seller: self.seller(),
             buyer: order.is_of_box_office.then(|| order.contact.name.clone()),
             tickets,
             amount: order.amount,

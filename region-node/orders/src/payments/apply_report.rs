@@ -48,7 +48,7 @@ impl PaymentService {
     ) -> BoxFuture<'a, Result<SettleOutcome, SettleError>> {
         Box::pin(async move {
             let inner = &*self.0;
-            let provider = inner.provider.name();
+            let provider = inner.provider.stored_name();
             let mut outcome =
                 settle::settle(&inner.db, report, SettleMode::Unlocked, &*inner.context, provider)
                     .await?;
@@ -136,7 +136,7 @@ impl PaymentService {
             SettleMode::LockedWithoutRevival
         };
         fail::fail_point!("payments.settle.before_lock");
-        let provider = inner.provider.name();
+        let provider = inner.provider.stored_name();
         Ok(settle::settle(&inner.db, report, mode, &*inner.context, provider).await?)
     }
 

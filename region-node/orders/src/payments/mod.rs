@@ -26,6 +26,7 @@ mod sales_speed;
 mod service;
 pub mod sql;
 mod start;
+pub(crate) mod test_orders;
 mod webhook;
 
 pub use context::{PaymentContext, RevivalPermit};

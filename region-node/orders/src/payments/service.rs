@@ -7,7 +7,7 @@ use super::event_store::EventStore;
 use super::refunds::{cancellation, reconcile, sender};
 use super::sales_speed::SalesSpeed;
 use super::sql::{AttachOutcome, PayableLookup, PaymentToAttach, RecheckSchedule};
-use super::{batch_sale, cards, expiry, payer_search, restore_search, start, webhook};
+use super::{batch_sale, cards, expiry, payer_search, restore_search, start, test_orders, webhook};
 use crate::provider::ProviderPayment;
 use crate::provider::provider_event::{PaymentMetadata, ProviderEvent};
 use crate::provider::stripe::StripeClient;
@@ -125,7 +125,7 @@ impl PaymentService {
     /// The provider's name in the rows of payments.
     #[doc(hidden)]
     pub fn provider_name(&self) -> &'static str {
-        self.0.provider.name()
+        self.0.provider.stored_name()
     }
 
     /// Creates the service and starts the tasks that store payments and webhooks.
@@ -188,6 +188,7 @@ impl PaymentService {
             expiry::run(self, &backlog, &shutdown),
             restore_search::run(self, &shutdown),
             payer_search::run(self, &shutdown),
+            test_orders::run(self, &shutdown),
             cancellation::run(self, &shutdown),
             cards::jobs::run(self, &shutdown),
             sender::run(self, &shutdown)

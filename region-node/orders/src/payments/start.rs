@@ -288,7 +288,7 @@ impl PaymentService {
             return Err(PaymentStartError::NotHeld);
         }
         Ok(StartedPayment {
-            provider: inner.provider.name().to_owned(),
+            provider: inner.provider.stored_name().to_owned(),
             intent: region_api::wire::PaymentAnswer::FREE.to_owned(),
             client_secret: String::new(),
             checkout_url: None,
@@ -339,7 +339,7 @@ impl PaymentService {
         })?;
         Ok(OpenedPayment {
             intent: payment.id,
-            provider: inner.provider.name().to_owned(),
+            provider: inner.provider.stored_name().to_owned(),
             client_secret: payment.client_secret,
             checkout_url: payment.checkout_url,
             open: true,

@@ -174,6 +174,7 @@ impl PaymentRegion {
         let hooks = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         let mut sandbox = SandboxConfig::new(&url, "sk_test", "control");
+        sandbox.api_keys.push(Reloaded::fixed(SecretVersions::single("sk_test_1")));
         // These tests are not about the pace of payments.
         sandbox.has_rate_limits = false;
         sandbox.add_webhook(None, format!("http://{}/hook", hooks.local_addr().unwrap()), SECRET);

@@ -17,13 +17,16 @@ use uuid::Uuid;
 const POSTPONE_REFUNDS: &str = "ALTER TABLE refund ALTER try_after SET DEFAULT 'infinity'";
 
 /// Runs the background work against the region's sandbox, with this provider name and API key.
-fn start_node(region: &PaymentRegion, name: &'static str, api_key: &'static str) -> DropGuard {
+fn new_node(region: &PaymentRegion, name: &'static str, api_key: &'static str) -> PaymentService {
     let fixed = |secret: &'static str| Reloaded::fixed(SecretVersions::single(secret));
     let provider = StripeClient::new(name, region.url.parse().unwrap(), fixed(api_key)).unwrap();
     let mut config = PaymentsConfig::new(east(), fixed(SECRET));
     shorten_timeouts(&mut config);
-    let payments = PaymentService::new(region.db.clone(), provider, region.context.clone(), config);
+    PaymentService::new(region.db.clone(), provider, region.context.clone(), config)
+}
 
+fn start_node(region: &PaymentRegion, name: &'static str, api_key: &'static str) -> DropGuard {
+    let payments = new_node(region, name, api_key);
     let stop = region.stop.child_token();
     let guard = stop.clone().drop_guard();
     tokio::spawn(async move { payments.run(stop).await });
@@ -253,6 +256,22 @@ async fn a_refund_gets_a_new_key_after_an_error_that_the_provider_has_stored() {
         order.expect(0, PRICE, &[]).await;
         assert_eq!(region.query_number("SELECT sum(spent_keys) FROM refund").await, spent_keys);
     }
+}
+
+#[tokio::test]
+async fn only_the_tickets_that_a_test_key_has_sold_end_with_the_live_key() {
+    let mut region = PaymentRegion::new(3).await;
+    let real = region.buy(1).await.entry;
+    region.payments = new_node(&region, "stripe", "sk_test_1");
+    let test = region.buy(2).await;
+    assert_eq!(test.count_tickets("status = 'valid'").await, 2);
+
+    let _node = start_node(&region, "stripe", "sk_live_1");
+    region.wait_for_state(test.entry, "refunded").await;
+    assert_eq!(test.count_tickets("status = 'void'").await, 2);
+    region.wait_for_state(real, "sold").await;
+    assert_eq!(region.query_number("SELECT sum(refunded)::bigint FROM quota").await, 2);
+    assert_eq!(region.open_refunds().await, []);
 }
 
 #[tokio::test]

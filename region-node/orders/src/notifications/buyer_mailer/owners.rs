@@ -42,7 +42,7 @@ impl BuyerMailer {
                 language: owner.language.clone(),
                 time_zone: self.time_zone.clone(),
                 concert,
-                seller: self.frame.load().brand.seller.clone(),
+                seller: self.seller(),
                 buyer: None,
                 tickets: vec![self.tickets.show_with_code(&sold).await?],
                 amount: Money { amount: sold.amount, currency: sold.currency },

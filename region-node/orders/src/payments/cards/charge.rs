@@ -79,8 +79,12 @@ impl PaymentService {
         fail::fail_point!("cards.charge.after_intent");
 
         let signed_id = inner.config.keys.as_ref().map(|keys| due.id.sign(&keys.load()));
-        let payment =
-            ChargePayment { intent: &intent, provider: inner.provider.name(), hold, signed_id };
+        let payment = ChargePayment {
+            intent: &intent,
+            provider: inner.provider.stored_name(),
+            hold,
+            signed_id,
+        };
         if !charges::attach(&inner.db, due.concert_id, payment).await? {
             return Ok(());
         }

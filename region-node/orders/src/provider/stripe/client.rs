@@ -11,7 +11,8 @@ use axum::body::{Body, to_bytes};
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
 use futures::future::BoxFuture;
-use region_api::payment_provider::STRIPE_API_VERSION;
+use region_api::payment_provider::{STRIPE_API_VERSION, STRIPE_TEST_PROVIDER};
+use region_api::wire::diagnosis::ProviderKeyMode;
 use std::time::{Duration, Instant};
 use url::Url;
 
@@ -134,7 +135,17 @@ impl StripeClient {
         Err(refusal(status.as_u16(), &body))
     }
 
-    /// The provider's name in the API and the database.
+    /// The provider's name in the rows of payments.
+    pub fn stored_name(&self) -> &'static str {
+        if self.has_test_key() { STRIPE_TEST_PROVIDER } else { self.name }
+    }
+
+    /// Whether buyers pay at Stripe with test cards.
+    pub fn has_test_key(&self) -> bool {
+        self.name == "stripe" && self.key_mode() == ProviderKeyMode::Test
+    }
+
+    /// The provider's name in the configuration.
     pub fn name(&self) -> &'static str {
         self.name
     }
@@ -146,7 +157,7 @@ impl StripeClient {
 
     /// Whether payments move real money. Stripe's keys say so in their prefix.
     pub fn is_live(&self) -> bool {
-        self.name == "stripe" && self.key.load().active().reveal().get(2..8) == Some("_live_")
+        self.name == "stripe" && self.key_mode() == ProviderKeyMode::Live
     }
 
     /// Reads an event, in the same form as the body of its webhook.

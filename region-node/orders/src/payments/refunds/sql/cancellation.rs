@@ -5,8 +5,8 @@
 //! lock. That finds every order: after the cancellation no hold is made or revived, and a hold that
 //! is paid meanwhile is either sold before its batch or refunded as a late payment after it.
 
-use super::{day_cancellation, hand_refunds};
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
+use super::{day_cancellation, hand_refunds};
 use crate::limits::{CANCELLATION_BATCH_MAX, CANCELLED_ENTRIES_MAX, REFUND_LOCK_WAIT_MAX};
 use deadpool_postgres::Transaction;
 use inventory::holds::release::record_release;

@@ -92,7 +92,12 @@ pub(super) async fn load_by_order(db: &Db, concert_id: i32) -> Result<Vec<HandRe
 pub enum PaidByHand {
     Refund(Uuid),
     /// All of an order, if they add up to `amount`. `copied_user` is the buyer of an inherited one.
-    Order { concert_id: i32, entry: i64, copied_user: Option<Uuid>, amount: i64 },
+    Order {
+        concert_id: i32,
+        entry: i64,
+        copied_user: Option<Uuid>,
+        amount: i64,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -106,7 +106,8 @@ pub async fn decide(
     operator: &str,
 ) -> Result<bool, DbError> {
     if let FailedRefundDecision::PaidOtherwise(how) = decision {
-        let paid = hand_refunds::record_paid(db, PaidByHand::Refund(refund_id), operator, Some(how));
+        let paid =
+            hand_refunds::record_paid(db, PaidByHand::Refund(refund_id), operator, Some(how));
         if paid.await? == HandPayment::Recorded {
             return Ok(true);
         }
