@@ -88,6 +88,8 @@ cat >shared/rclone.conf <<END
 type = s3
 provider = Other
 endpoint = https://store.example.org:8333
+no_head = true
+no_check_bucket = true
 access_key_id = drill
 secret_access_key = $(cat /vault/s3-secret)
 END

@@ -105,7 +105,7 @@ impl ArchivedDatabase {
         if let Err(error) =
             run(self.pgbackrest(store, &path, "stanza-create")?, STORE_TIMEOUT).await
         {
-            let _ = store.remove_path(&path).await;
+            store.remove_path(&path).await;
             return Err(error);
         }
         change_setting(&self.client, "archive_timeout", &format!("{LOG_SWITCH_S}s")).await?;

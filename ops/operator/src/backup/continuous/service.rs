@@ -270,7 +270,7 @@ impl<'a> Uploader<'a> {
 
         if copies.len() >= usize::from(plan.keep_days.get()) {
             for former in listing.of(POSTGRES).into_iter().filter(|other| *other < path.as_str()) {
-                store.remove_path(former).await?;
+                store.remove_path(former).await;
             }
         }
         Ok(!copies.is_empty())

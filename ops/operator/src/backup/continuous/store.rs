@@ -100,7 +100,9 @@ impl OpenStore {
         let copied = run(self.rclone(&["copyto", &file.to_string_lossy(), &to]), STORE_TIMEOUT);
         copied.await.with_context(|| format!("uploading {part}"))?;
         for old in listing.of(part).into_iter().skip(UPLOADS_KEPT - 1) {
-            run(self.rclone(&["deletefile", &self.remote(old)]), STORE_TIMEOUT).await?;
+            if !self.clean_up("deletefile", old, STORE_TIMEOUT).await {
+                break;
+            }
         }
         Ok(())
     }
@@ -126,11 +128,28 @@ impl OpenStore {
             }
             output::note(format_args!("! {name} is incomplete or damaged: taking an earlier one"));
         }
-        bail!("the store has no {} of this installation", part.display())
+        bail!(
+            "the store has no {} of this installation. If it was deleted from a bucket with \
+             versions, see \"Bring deleted files back\" in backups.md",
+            part.display()
+        )
     }
 
-    pub(super) async fn remove_path(&self, path: &str) -> Result<()> {
-        run(self.rclone(&["purge", &self.remote(path)]), COPY_TIMEOUT).await.map(drop)
+    pub(super) async fn remove_path(&self, path: &str) {
+        // In a bucket, `purge` would delete the old versions too, and `delete` only adds markers.
+        let task = if self.folder().is_some() { "purge" } else { "delete" };
+        // Without the slash, rclone takes a folder of SeaweedFS for a file.
+        self.clean_up(task, &format!("{path}/"), COPY_TIMEOUT).await;
+    }
+
+    /// Returns whether the entry is gone. One that stays costs only space, so the backup does not
+    /// count as failing, which would hide a real fault.
+    async fn clean_up(&self, task: &str, name: &str, limit: Duration) -> bool {
+        let result = run(self.rclone(&[task, &self.remote(name)]), limit).await;
+        if let Err(error) = &result {
+            output::note(format_args!("backup.not_removed name={name} error={error:#}"));
+        }
+        result.is_ok()
     }
 
     /// Writes pgBackRest's configuration for the database in `data`.
@@ -200,7 +219,9 @@ impl OpenStore {
     pub(super) async fn contents(&self, path: &str) -> Result<PathContents> {
         let mut info = Command::new("pgbackrest");
         info.args(self.path_arguments(path)).args(["--output=json", "info"]);
-        let info: Value = serde_json::from_str(&run(info, STORE_TIMEOUT).await?)?;
+        // Since 2.59, pgBackRest refuses root.
+        let info = run(self.as_postgres(info, path)?, STORE_TIMEOUT).await?;
+        let info: Value = serde_json::from_str(&info)?;
         let (info, status) = (&info[0], &info[0]["repo"][0]["status"]);
         // The command succeeds although it cannot reach the store.
         ensure!(status["code"] != 99, "reading {path}: {}", status["message"]);
@@ -241,6 +262,9 @@ impl OpenStore {
         rclone.args(["--config=/dev/null", "--quiet", "--retries=1", "--low-level-retries=1"]);
         rclone.args(["--contimeout=5s", "--timeout=20s"]);
         if let BackupStore::Bucket(login) = &self.store {
+            // After an upload, rclone 1.60 would ask for the new version. That needs a further
+            // right at AWS, and fails at Cloudflare R2.
+            rclone.arg("--s3-no-head");
             rclone.args(["--s3-provider=Other", "--s3-no-check-bucket", "--s3-region"]);
             rclone.arg(&login.region);
             rclone.arg(format!("--s3-endpoint=https://{}:{}", login.host, login.port));

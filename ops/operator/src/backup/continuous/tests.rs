@@ -1,5 +1,7 @@
 //! Runs the uploader with a real PostgreSQL, pgBackRest and rclone, and a folder as the store.
 
+mod bucket;
+
 use super::service::{Uploader, watch_log};
 use super::store::POSTGRES;
 use super::*;
@@ -20,17 +22,20 @@ const PASSWORD: &str = "a-password";
 const NOTE: &str = "a-note-in-the-database";
 
 fn create_home(folder: &Path) -> ClusterHome {
+    let store = folder.join("store");
+    std::fs::create_dir(&store).unwrap();
+    std::fs::set_permissions(&store, std::fs::Permissions::from_mode(0o755)).unwrap();
+    create_home_with(folder, &BackupStore::Folder(store.to_str().unwrap().to_owned()))
+}
+
+fn create_home_with(folder: &Path, store: &BackupStore) -> ClusterHome {
     let home = ClusterHome::new(Some(folder.join("home"))).unwrap();
     home.create().unwrap();
     let plan = json!({
         "folder": folder.join("daily"), "keep_days": 1, "skip_regions": [],
         "archived_region": "east",
     });
-    let store = folder.join("store");
-    std::fs::create_dir(&store).unwrap();
-    std::fs::set_permissions(&store, std::fs::Permissions::from_mode(0o755)).unwrap();
-    let store = BackupStore::Folder(store.to_str().unwrap().to_owned());
-    serde_json::from_value::<BackupPlan>(plan).unwrap().set_up(&home, Some(&store)).unwrap();
+    serde_json::from_value::<BackupPlan>(plan).unwrap().set_up(&home, Some(store)).unwrap();
     home
 }
 
@@ -63,6 +68,13 @@ async fn start(home: &ClusterHome, folder: PathBuf) -> (LocalPostgres, Client) {
     std::fs::write(home.cluster_file(), json!({ "regions": [east] }).to_string()).unwrap();
     let sql = server.superuser("postgres").connect().await.unwrap();
     (server, sql)
+}
+
+async fn create_tables(sql: &Client) {
+    let schema = include_str!("../../../../../migrations/V1__region.sql");
+    let rows = "INSERT INTO region (region, copy_id) VALUES ('east', gen_random_uuid());
+                CREATE TABLE note (number integer, text text)";
+    sql.batch_execute(&format!("{schema};{rows}")).await.unwrap();
 }
 
 async fn wait_until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
@@ -119,10 +131,7 @@ async fn the_log_outlasts_an_outage_of_the_store_a_full_disk_and_two_lost_machin
     let folder = folder.path().canonicalize().unwrap();
     let (home, work) = (create_home(&folder), folder.join("work"));
     let (mut first, sql) = start(&home, folder.join("first")).await;
-    let schema = include_str!("../../../../../migrations/V1__region.sql");
-    let rows = "INSERT INTO region (region, copy_id) VALUES ('east', gen_random_uuid());
-                CREATE TABLE note (number integer, text text)";
-    sql.batch_execute(&format!("{schema};{rows}")).await.unwrap();
+    create_tables(&sql).await;
     let mut uploader = Uploader::new(&home, &work);
     complete(&mut uploader).await;
     commit(&sql, 1).await;
@@ -193,6 +202,14 @@ async fn the_log_outlasts_an_outage_of_the_store_a_full_disk_and_two_lost_machin
     let path = folder.join("store").join(paths().await);
     let index = std::fs::read(path.join("backup/boxoffice/backup.info")).unwrap();
     assert!(index.starts_with(b"Salted__"));
+
+    // Root would read the closed folder, but newer versions of pgBackRest refuse root.
+    let name = paths().await;
+    let has_copy = async || store.contents(&name).await.is_ok_and(|it| !it.copies.is_empty());
+    assert!(has_copy().await);
+    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o000)).unwrap();
+    assert!(!has_copy().await);
+    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o750)).unwrap();
 }
 
 #[tokio::test]
@@ -223,6 +240,14 @@ async fn the_newest_whole_home_is_restored_and_only_own_old_uploads_are_removed(
     store.download_newest(&listing, &folder.join(HOME_FILE)).await.unwrap();
     crate::backup::restore(&folder.join(HOME_FILE), &recovery_file(&home), folder).unwrap();
     assert_eq!(std::fs::read_to_string(folder.join("steps.txt")).unwrap().len(), 11);
+
+    // An old upload that cannot be removed is no failure of the backup.
+    let oldest = folder.join("store").join(names[9]);
+    std::fs::remove_file(&oldest).unwrap();
+    std::fs::create_dir_all(oldest.join("obstacle")).unwrap();
+    std::fs::write(home.path().join("steps.txt"), "a change").unwrap();
+    assert!(uploader.round().await);
+    assert_eq!(store.list().await.unwrap().of(HOME_FILE).len(), 11);
 
     let refused = OpenStore::new(&home.secrets().join("backup.key"), folder).err().unwrap();
     assert!(refused.to_string().contains("is no recovery file"));
