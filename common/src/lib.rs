@@ -6,6 +6,7 @@
 pub mod certificates;
 pub mod config;
 pub mod connections;
+pub mod database_tls;
 #[doc(hidden)]
 pub mod disks;
 pub mod errors;

@@ -71,8 +71,8 @@ edge = "{NETWORK}.53"
 name = "east"
 url = "https://{SHOP}"
 managed_elsewhere = true
-postgres = {{ hosts = ["postgres.example"], port = 5432, password_file = "password" }}
-redis = {{ hosts = ["redis.example"], port = 6379, password_file = "password" }}
+postgres = {{ hosts = ["postgres.example"], password_file = "password", ca_file = "off" }}
+redis = {{ hosts = ["redis.example"], password_file = "password", ca_file = "off" }}
 dns = {{ addresses = ["{NETWORK}.80"], position = [50.1, 8.7] }}
 """
 VALUES = Path("home/sites/east/values.yaml")

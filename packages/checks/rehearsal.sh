@@ -155,6 +155,9 @@ fans=$!
 await world 'test -e spring.selling' 60
 upgraded_s=$(date +%s)
 everywhere install_package
+# The databases of west and south have no TLS.
+at east "sed -i -e '/^postgres.hosts/a postgres.ca_file = \"off\"' \\
+    -e 's/^redis = { hosts/redis = { ca_file = \"off\", hosts/' boxoffice.toml"
 init
 # Only another release has these steps.
 at east 'test "$(grep ^ssh steps.sh | head -n 3 | grep -c "install.sh arbiter")" = 3'

@@ -81,6 +81,16 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
     if !config.telemetry.metrics {
         common::metrics::disable();
     }
+    // A server that does not fit may look like one that is away, for which the node waits.
+    for (table, ca_file, in_force) in [
+        ("postgres", &config.postgres.ca_file, config.postgres.authority_file()),
+        ("redis", &config.redis.ca_file, config.redis.authority_file()),
+    ] {
+        if ca_file.is_none() && in_force.is_some() {
+            let advice = common::database_tls::TLS_ADVICE;
+            tracing::warn!(table, advice, "config.tls_by_default");
+        }
+    }
     // By default, free memory goes back only in pieces of 2 MiB and after 4 s. A rush then takes a
     // third more memory, and no less processor time.
     mimalloc::option_set(mimalloc::sys::mi_option_arena_purge_min_size, 64);

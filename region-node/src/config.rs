@@ -53,6 +53,7 @@ pub use wallets::{AppleWalletConfig, GoogleWalletConfig, WalletKeys};
 
 use arbiter_api::OperatorRole;
 use common::config::{self, ServerConfig, check_rules};
+use common::database_tls;
 use common::legacy::LegacySettings;
 use common::logging::LogConfig;
 use common::reloaded::Reloaded;
@@ -223,11 +224,25 @@ pub struct PostgresConfig {
     pub database: String,
     /// File with the password, if the server requires one.
     pub password_file: Option<PathBuf>,
-    /// Authority of the servers' certificates. With it, all connections use TLS.
+    /// Authority of the servers' certificates: a file, `"system"`, or `"off"` for no TLS. Default:
+    /// `"system"` if a server is beyond loopback, else `"off"`.
     pub ca_file: Option<PathBuf>,
     /// Maximum number of connections of this node.
     #[serde(default = "postgres_pool_size")]
     pub pool_size: usize,
+}
+
+impl PostgresConfig {
+    /// The file that `ca_file` stands for. `None` means no TLS.
+    pub(crate) fn authority_file(&self) -> Option<PathBuf> {
+        let hosts = Vec::from_iter(self.standby_hosts.iter().chain([&self.host]));
+        database_tls::authority_file(self.ca_file.as_deref(), &hosts)
+    }
+
+    /// The database's name in the error of a connection.
+    pub(crate) fn with_advice(&self) -> String {
+        database_tls::with_advice("postgres", self.authority_file().as_deref())
+    }
 }
 
 /// `[intake]`
@@ -304,7 +319,8 @@ impl ServerConfig for Config {
         let optional =
             [&mut admin.reader_token_file, &mut postgres.password_file, &mut redis.password_file];
         paths.extend(optional.into_iter().flatten());
-        paths.extend([&mut postgres.ca_file, &mut redis.ca_file].into_iter().flatten());
+        let authorities = [&mut postgres.ca_file, &mut redis.ca_file].into_iter().flatten();
+        paths.extend(authorities.filter(|file| !database_tls::is_keyword(file)));
         paths.extend(admin.tls.iter_mut().flat_map(AdminTls::paths));
         paths.extend(mail.as_mut().and_then(|mail| mail.password_file.as_mut()));
         paths.extend(self.legacy.paths());
@@ -340,7 +356,7 @@ impl ServerConfig for Config {
             [arbiter.certificate_file.clone(), arbiter.ca_file.clone()]
         };
         let admin = self.admin.tls.iter().filter_map(AdminTls::certificate_file);
-        let others = admin.chain(&self.postgres.ca_file).chain(&self.redis.ca_file).cloned();
+        let others = admin.cloned().chain(self.postgres.authority_file()).chain(self.redis.authority_file());
         let peers = self.peer_port.iter().flat_map(|port| [&port.certificate_file, &port.ca_file]);
         let all = self.arbiter.iter().flat_map(of_arbiter).chain(others).chain(peers.cloned());
         let shop = self.public.tls.iter().map(|tls| tls.certificate_file.clone());
@@ -475,14 +491,14 @@ impl Config {
     pub fn read_secrets(&self) -> Result<NodeSecrets, ConfigError> {
         let Self { postgres, redis, payments, mail, .. } = self;
         let authority =
-            |key, file: Option<&Path>| file.map(|it| read_authority(key, it)).transpose();
-        authority("redis.ca_file", redis.ca_file.as_deref())?;
+            |key, file: Option<PathBuf>| file.map(|it| read_authority(key, &it)).transpose();
+        authority("redis.ca_file", redis.authority_file())?;
         let Self { region, peers, peer_nodes, state_dir, .. } = self;
         let peer_tls = |port| PeerTls::watch_with_nodes(region, port, peers, peer_nodes, state_dir);
         Ok(NodeSecrets {
             peer_tls: self.peer_port.as_ref().map(peer_tls).transpose()?,
             admin_tls: AdminTls::acceptor("admin.tls", self.admin.tls.as_ref())?,
-            postgres_authority: authority("postgres.ca_file", postgres.ca_file.as_deref())?,
+            postgres_authority: authority("postgres.ca_file", postgres.authority_file())?,
             postgres_password: read_optional_secret(
                 "postgres.password_file",
                 postgres.password_file.as_deref(),

@@ -229,7 +229,7 @@ pub async fn wait_for_database(
                      the role these settings with ALTER ROLE",
                 );
             }
-            Err(error) => return Err(error).context("postgres"),
+            Err(error) => return Err(error).context(config.postgres.with_advice()),
         }
         tokio::select! {
             () = tokio::time::sleep(limits::DATABASE_RETRY) => {}
@@ -241,7 +241,7 @@ pub async fn wait_for_database(
 /// Migrates the database. Opens no port, and does not wait for a database that is away.
 pub(crate) async fn migrate(config: &Config) -> anyhow::Result<()> {
     let settings = db_config(config, &config.read_secrets()?);
-    let db = Db::connect(&settings).await.context("postgres")?;
+    let db = Db::connect(&settings).await.context(config.postgres.with_advice())?;
     refuse_shared_sessions(&db).await.context("postgres")?;
     db.migrate(&config.region).await.context("postgres")?;
     tracing::info!("database.schema_ready");
@@ -279,7 +279,7 @@ async fn build_app(
         urls: config.redis.urls.clone(),
         username: config.redis.username.clone(),
         password: secrets.redis_password.clone(),
-        ca_file: config.redis.ca_file.clone(),
+        ca_file: config.redis.authority_file(),
         cluster: config.redis.cluster,
         wait_replicas: config.redis.wait_replicas,
         accepted_risks: config.accepted_risks,

@@ -41,13 +41,13 @@ impl TlsServer {
     /// All such servers in a node's configuration.
     pub(crate) fn all_in(config: &Config) -> Vec<Self> {
         let (postgres, redis, mut servers) = (&config.postgres, &config.redis, Vec::new());
-        if let Some(ca_file) = &postgres.ca_file {
+        if let Some(ca_file) = postgres.authority_file() {
             for host in std::iter::once(&postgres.host).chain(&postgres.standby_hosts) {
                 let (host, port) = (host.clone(), postgres.port);
                 servers.push(Self { is_postgres: true, host, port, ca_file: ca_file.clone() });
             }
         }
-        if let Some(ca_file) = &redis.ca_file {
+        if let Some(ca_file) = redis.authority_file() {
             for url in redis.urls.iter().filter_map(|url| Url::parse(url).ok()) {
                 // A URL has an IPv6 address in brackets.
                 let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();

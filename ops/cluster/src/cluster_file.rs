@@ -13,6 +13,7 @@ use crate::certificates::CertificateFiles;
 use crate::home::ClusterHome;
 use crate::secrets::SecretFiles;
 use anyhow::{Context as _, Result, anyhow};
+use common::database_tls;
 use region_api::RegionName;
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use serde_json::Value;
@@ -177,7 +178,7 @@ pub struct PostgresAccess {
     pub superuser: Option<String>,
     /// File with the password of that role.
     pub superuser_password_file: Option<PathBuf>,
-    /// Authority of the servers' certificates. With it, all connections use TLS.
+    /// Authority of the servers' certificates. In a profile that was read, `None` means no TLS.
     pub ca_file: Option<PathBuf>,
 }
 
@@ -196,7 +197,7 @@ pub struct RedisAccess {
     pub user: Option<String>,
     /// File with the password.
     pub password_file: PathBuf,
-    /// Authority of the servers' certificates. With it, all connections use TLS.
+    /// Authority of the servers' certificates. In a profile that was read, `None` means no TLS.
     pub ca_file: Option<PathBuf>,
 }
 
@@ -370,6 +371,7 @@ impl ClusterFile {
         for unknown in profile.unknown_keys(text)? {
             eprintln!("warning: {}: ignoring the unknown key {unknown}", file.display());
         }
+        profile.resolve_authorities();
         profile.resolve_paths(home.path(), &std::env::current_dir().unwrap_or_default());
         Ok(profile)
     }
@@ -400,6 +402,15 @@ impl ClusterFile {
             }
         }
         Ok(unknown)
+    }
+
+    /// Replaces the words and the default of each database's `ca_file`.
+    fn resolve_authorities(&mut self) {
+        for RegionAccess { postgres, redis, .. } in &mut self.regions {
+            postgres.ca_file =
+                database_tls::authority_file(postgres.ca_file.as_deref(), &postgres.hosts());
+            redis.ca_file = database_tls::authority_file(redis.ca_file.as_deref(), &redis.urls());
+        }
     }
 
     /// Earlier releases counted from the working folder. One choice holds for all paths, so that a

@@ -101,6 +101,7 @@ pub(crate) fn postgres_failure(name: &str, error: &str) -> CheckLine {
         ("password", "write the role's password into postgres.password_file, and restart the node"),
         ("pg_hba", "allow the node's address and role in pg_hba.conf, and reload PostgreSQL"),
         ("does not exist", "create it, or correct postgres.user and postgres.database"),
+        ("does not support TLS", common::database_tls::TLS_ADVICE),
         ("too many", "raise max_connections, or lower postgres.pool_size"),
         ("connection slots", "raise max_connections, or lower postgres.pool_size"),
     ];

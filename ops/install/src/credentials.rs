@@ -1,8 +1,6 @@
 //! The secrets and certificates in the home: generated ones, and copies of the seller's.
 
-use crate::description::{
-    DatabaseDescription, InstallationFile, PortPurpose, RegionDescription, SYSTEM_AUTHORITY,
-};
+use crate::description::{DatabaseDescription, InstallationFile, PortPurpose, RegionDescription};
 use crate::host::{LOOPBACK, NetworkHost};
 use crate::record::InstallationRecord;
 use crate::settings::merge;
@@ -14,14 +12,13 @@ use cluster::home::ClusterHome;
 use cluster::persons::PersonToken;
 use cluster::secrets::{SecretFiles, server_password, write_if_changed};
 use cluster::{PostgresAccess, RedisAccess, read_secret};
+use common::database_tls::{self, TLS_OFF};
 use common::secret_versions::SecretVersions;
 use serde_json::json;
 use std::num::NonZeroU16;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
 
-/// The public authorities on Debian, and in the image.
-pub(crate) const SYSTEM_AUTHORITY_FILE: &str = "/etc/ssl/certs/ca-certificates.crt";
 pub(crate) const STRIPE_URL: &str = "https://api.stripe.com";
 
 /// A checked description with its secrets.
@@ -115,7 +112,7 @@ impl<'a> Installation<'a> {
         let mut access = json!({});
         let keys = match &region.postgres {
             Some(server) => {
-                let hosts = Vec::from_iter(server.hosts.get_ref().iter().map(ToString::to_string));
+                let hosts = server.host_names();
                 let password = server.superuser_password_file.as_ref();
                 let password = password.map(|it| self.copy(it, &format!("{superuser}-password")));
                 json!({
@@ -178,11 +175,12 @@ impl<'a> Installation<'a> {
         server: &DatabaseDescription,
         name: &str,
     ) -> Result<Option<PathBuf>> {
-        let path = |ca: &Spanned<String>| match ca.get_ref().as_str() {
-            SYSTEM_AUTHORITY => Ok(PathBuf::from(SYSTEM_AUTHORITY_FILE)),
-            _ => self.copy(ca, &format!("{name}-ca.crt")),
-        };
-        server.ca_file.as_ref().map(path).transpose()
+        if let Some(own) = server.own_authority() {
+            return self.copy(own, &format!("{name}-ca.crt")).map(Some);
+        }
+        let keyword = server.ca_file.as_ref().map(|it| Path::new(it.get_ref()));
+        let file = database_tls::authority_file(keyword, &server.host_names());
+        Ok(file.or(keyword.map(|_| TLS_OFF.into())))
     }
 
     /// Copies a file of the seller into the home, under a name that no generated secret has.

@@ -3,6 +3,7 @@
 //! `docs/operations/installation-file.md` explains each key.
 
 use crate::host::{LOOPBACK, NetworkHost};
+use common::database_tls;
 use ipnet::IpNet;
 use operator::backup::BackupPlan;
 use region_api::RegionName;
@@ -18,9 +19,6 @@ const ALL_ADDRESSES: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 const BACKUP_FOLDER: &str = "/var/backups/boxoffice";
 /// A week. Each backup has the full size of the databases.
 const BACKUP_KEEP_DAYS: NonZeroU16 = NonZeroU16::new(7).expect("not zero");
-
-/// The value of a `ca_file` that stands for the authorities of the server's own system.
-pub(crate) const SYSTEM_AUTHORITY: &str = "system";
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -223,6 +221,17 @@ impl SiteDescription {
 
     pub(crate) fn serves(&self, region: &RegionDescription) -> bool {
         self.region.as_ref().is_some_and(|name| name.get_ref() == region.name())
+    }
+}
+
+impl DatabaseDescription {
+    /// `ca_file`, if it names a file of the seller.
+    pub(crate) fn own_authority(&self) -> Option<&Spanned<String>> {
+        self.ca_file.as_ref().filter(|it| !database_tls::is_keyword(it.get_ref().as_ref()))
+    }
+
+    pub(crate) fn host_names(&self) -> Vec<String> {
+        self.hosts.get_ref().iter().map(ToString::to_string).collect()
     }
 }
 

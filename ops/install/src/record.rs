@@ -72,6 +72,11 @@ impl InstallationRecord {
         !self.is_new() && self.release.as_deref() != Some(RELEASE)
     }
 
+    /// Whether the bundles are from a release in which a database without `ca_file` had no TLS.
+    pub(crate) fn had_no_tls_by_default(&self) -> bool {
+        self.release.as_deref().is_none_or(|release| release == "0.1.4")
+    }
+
     /// The record after a run with this file.
     pub(crate) fn after(&self, file: &InstallationFile) -> Self {
         let shop = |site: &SiteDescription| {

@@ -1,8 +1,6 @@
 //! Finds the mistakes that the types of the description cannot exclude. Writes nothing.
 
-use crate::description::{
-    InstallationFile, PortPurpose, RegionDescription, SYSTEM_AUTHORITY, SiteDescription,
-};
+use crate::description::{InstallationFile, PortPurpose, RegionDescription, SiteDescription};
 use crate::host::{NetworkHost, is_label};
 use crate::record::{self, InstallationRecord};
 use crate::settings;
@@ -35,6 +33,7 @@ pub(crate) fn check(
         source.require(is_unique, &region.name, "another region has this name")?;
         check_region(source, file, region)?;
         check_databases(source, file, region)?;
+        check_former_default(source, region, before)?;
         check_payments(source, file, region)?;
     }
 
@@ -139,7 +138,7 @@ fn check_databases(
         for password in server.superuser_password_file.iter().chain([&server.password_file]) {
             source.named_file(password)?;
         }
-        if let Some(ca) = server.ca_file.as_ref().filter(|it| it.get_ref() != SYSTEM_AUTHORITY) {
+        if let Some(ca) = server.own_authority() {
             let pem = source.named_file(ca)?;
             let is_public = pem.contains("BEGIN CERTIFICATE") && !pem.contains("PRIVATE KEY");
             source.require(
@@ -169,6 +168,25 @@ fn check_databases(
         let is_own = pairs.all(|(own, theirs)| own.is_none() || own != theirs);
         let rule = format!("{} has the same database or Redis: each needs its own", other.name());
         source.require(is_own, &region.name, &rule)?;
+    }
+    Ok(())
+}
+
+/// A node that restarted with the new default beside a server without TLS would stop the sale.
+fn check_former_default(
+    source: &SourceText,
+    region: &RegionDescription,
+    before: &InstallationRecord,
+) -> Result<()> {
+    if !before.had_no_tls_by_default() || !before.regions.contains(region.name()) {
+        return Ok(());
+    }
+    for server in region.postgres.iter().chain(&region.redis) {
+        let is_local = server.hosts.get_ref().iter().all(NetworkHost::is_loopback);
+        let rule = "this server was reached without TLS, which is no longer the default: add \
+                    `ca_file = \"off\"` to keep that, or `ca_file = \"system\"` if it has a \
+                    public certificate";
+        source.require(is_local || server.ca_file.is_some(), &server.hosts, rule)?;
     }
     Ok(())
 }

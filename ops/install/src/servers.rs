@@ -4,7 +4,7 @@
 //! then gets TLS, DNS names and the seller's settings. A server's folder contains only the files
 //! that its configuration names.
 
-use crate::credentials::{Installation, STRIPE_URL, SYSTEM_AUTHORITY_FILE};
+use crate::credentials::{Installation, STRIPE_URL};
 use crate::description::{
     BundleTarget, InstallationFile, PortPurpose, RegionDescription, SiteDescription,
     ZoneDescription,
@@ -18,6 +18,7 @@ use cluster::certificates::CertificateFiles;
 use cluster::edge_config::EdgeConfig;
 use cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
 use cluster::read_secret;
+use common::database_tls::{self, SYSTEM_AUTHORITY_FILE};
 use ipnet::IpNet;
 use operator::sandbox::SandboxBeacon;
 use serde_json::{Value, json};
@@ -99,7 +100,9 @@ impl SiteConfigurator<'_> {
             let arrives_later = key.starts_with("public-tls-")
                 && matches!(path.as_str(), SHOP_PEM | POD_CERTIFICATE | POD_KEY)
                 || key.starts_with("console-") && path == CONSOLE_PEM;
-            if arrives_later || path.as_str() == SYSTEM_AUTHORITY_FILE {
+            let is_keyword = matches!(key.as_str(), "postgres-ca_file" | "redis-ca_file")
+                && database_tls::is_keyword(Path::new(path.as_str()));
+            if arrives_later || is_keyword || path.as_str() == SYSTEM_AUTHORITY_FILE {
                 continue;
             }
             let in_home = Path::new(path.as_str()).strip_prefix(self.all.home.secrets());

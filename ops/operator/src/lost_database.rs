@@ -27,7 +27,7 @@ pub(crate) struct LostDatabaseOptions {
     /// File with the password for --database [default: the region's]
     #[arg(long, value_name = "FILE", requires = "database")]
     password_file: Option<PathBuf>,
-    /// Connect to --database without TLS, although the region's servers have it
+    /// Connect to --database without TLS, which is otherwise needed beyond loopback
     #[arg(long, requires = "database")]
     no_tls: bool,
 }
@@ -54,7 +54,8 @@ impl LostDatabaseOptions {
             .map_err(|error| CommandFailure::Usage(format!("--database: {error:#}")))?;
 
         let place = || format!("nothing was done: --database {text}");
-        let client = address.connect_to(&host).await.with_context(place)?;
+        let advice = if address.ca_file.is_some() { " (without TLS, add --no-tls)" } else { "" };
+        let client = address.connect_to(&host).await.with_context(|| place() + advice)?;
         read_books(&client, region).await.map(Some).with_context(place)
     }
 
@@ -78,7 +79,8 @@ impl LostDatabaseOptions {
             user,
             password: read_secret(&password_file)?,
             database,
-            ca_file: access.ca_file.filter(|_| !self.no_tls),
+            ca_file: common::database_tls::authority_file(access.ca_file.as_deref(), &[host])
+                .filter(|_| !self.no_tls),
         };
         Ok((host.trim_matches(['[', ']']).to_owned(), address))
     }

@@ -1,6 +1,7 @@
 //! `[redis]` of the node configuration: the servers of the region's queue.
 
 use common::config::check_rules;
+use common::database_tls;
 use common_api::{Checked, InvalidField};
 use serde::Deserialize;
 use std::path::PathBuf;
@@ -17,7 +18,8 @@ pub struct RedisConfig {
     pub username: Option<String>,
     /// File with the password.
     pub password_file: Option<PathBuf>,
-    /// Authority of the servers' certificates. With it, all connections use TLS.
+    /// Authority of the servers' certificates: a file, `"system"`, or `"off"` for no TLS. Default:
+    /// `"system"` if a server is beyond loopback, else `"off"`.
     pub ca_file: Option<PathBuf>,
     /// Whether the servers form a Redis Cluster.
     #[serde(default)]
@@ -31,6 +33,13 @@ pub struct RedisConfig {
     pub response_timeout_ms: u64,
 }
 
+impl RedisConfig {
+    /// The file that `ca_file` stands for. `None` means no TLS.
+    pub(crate) fn authority_file(&self) -> Option<PathBuf> {
+        database_tls::authority_file(self.ca_file.as_deref(), &self.urls)
+    }
+}
+
 fn response_timeout_ms() -> u64 {
     limits::REDIS_RESPONSE_TIMEOUT_MS
 }
@@ -42,7 +51,7 @@ impl Checked for RedisConfig {
             (
                 !self.urls.iter().any(|url| url.starts_with("rediss:")),
                 "redis.urls",
-                "must begin with redis://; `redis.ca_file` turns TLS on",
+                "must begin with redis://; `redis.ca_file` decides about TLS",
             ),
             (
                 (1_000..=60_000).contains(&self.response_timeout_ms),

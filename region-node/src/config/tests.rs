@@ -164,6 +164,30 @@ fn check(change: impl Fn(&str) -> String, expected: Expect) {
 }
 
 #[test]
+fn a_database_beyond_loopback_gets_tls_unless_it_is_turned_off() {
+    let remote = GOOD
+        .replace("[postgres]", "[postgres]\nstandby_hosts = ['10.0.0.2']")
+        .replace("redis://127.0.11.1", "redis://queue.example.org");
+    let with = |value: &str| {
+        let key = |table: &str| format!("[{table}]\nca_file = '{value}'");
+        remote.replace("[postgres]", &key("postgres")).replace("[redis]", &key("redis"))
+    };
+    let system = Some(database_tls::SYSTEM_AUTHORITY_FILE);
+    for (text, expected) in [
+        (GOOD.to_owned(), None),
+        (remote.clone(), system),
+        (with("system"), system),
+        (with("off"), None),
+        (with("ca.pem"), Some("/etc/ca.pem")),
+    ] {
+        let Config { postgres, redis, .. } = Config::from_toml(&text, "/etc/node.toml").unwrap();
+        let found = [postgres.authority_file(), redis.authority_file()];
+        assert_eq!(found, [expected; 2].map(|it| it.map(PathBuf::from)), "{text}");
+        assert_eq!(postgres.with_advice().contains("ca_file = \"off\""), expected == system);
+    }
+}
+
+#[test]
 fn the_wait_for_redis_is_one_second_by_default_and_at_most_a_minute() {
     let with = |ms: u64| GOOD.replace("[redis]", &format!("[redis]\nresponse_timeout_ms = {ms}"));
     let read = |text: &str| Config::from_toml(text, "node.toml").unwrap().redis.response_timeout_ms;

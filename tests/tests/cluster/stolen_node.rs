@@ -178,7 +178,7 @@ impl Theft {
         }
         for (server, setting) in [("postgres", "PostgreSQL"), ("redis", "Redis")] {
             let mut plain = serde_json::to_value(cluster).unwrap();
-            plain["regions"][0][server]["ca_file"] = Value::Null;
+            plain["regions"][0][server]["ca_file"] = Value::from("off");
             let home = self.cluster.operator_folder().join(server);
             std::fs::create_dir(&home).unwrap();
             std::fs::write(home.join("cluster.json"), plain.to_string()).unwrap();

@@ -53,6 +53,18 @@ fn paths_count_from_the_working_folder_only_if_none_is_beside_the_profile() {
 }
 
 #[test]
+fn a_database_beyond_loopback_gets_tls_unless_it_is_turned_off() {
+    let folder = tempfile::tempdir().unwrap();
+    let home = ClusterHome::new(Some(folder.path().to_owned())).unwrap();
+    let system = Some(PathBuf::from(database_tls::SYSTEM_AUTHORITY_FILE));
+    for (ca_file, expected) in [(None, system), (Some("off"), None)] {
+        let redis = json!({ "url": "redis://queue", "password_file": "p", "ca_file": ca_file });
+        std::fs::write(home.cluster_file(), example_with("redis", &redis)).unwrap();
+        assert_eq!(ClusterFile::read(&home).unwrap().regions[0].redis.ca_file, expected);
+    }
+}
+
+#[test]
 fn an_unused_address_may_be_empty() {
     let arbiter = json!({"id": 1, "address": "https://a", "people": "", "data_dir": ""});
     assert_eq!(ArbiterAccess::deserialize(&arbiter).unwrap().operator_url, "");

@@ -25,7 +25,11 @@ pub struct PostgresServer(pub DatabaseAddress, String);
 impl PostgresServer {
     /// Opens a connection.
     pub async fn connect(&self) -> Result<Client> {
-        Ok(self.0.connect_to(&self.1).await?)
+        let server = || common::database_tls::with_advice(&self.1, self.0.ca_file.as_deref());
+        match self.0.ca_file {
+            Some(_) => self.0.connect_to(&self.1).await.with_context(server),
+            None => Ok(self.0.connect_to(&self.1).await?),
+        }
     }
 
     /// The server's major version, such as 18.

@@ -36,7 +36,10 @@ impl RedisServer {
         let config = AsyncConnectionConfig::new()
             .set_connection_timeout(Some(ANSWER_WITHIN))
             .set_response_timeout(Some(CATCH_UP_WITHIN));
-        let mut connection = client.get_multiplexed_async_connection_with_config(&config).await?;
+        let connection = client.get_multiplexed_async_connection_with_config(&config).await;
+        let server = || common::database_tls::with_advice(&self.host, self.ca_file.as_deref());
+        let mut connection =
+            if self.uses_tls { connection.with_context(server)? } else { connection? };
         let words: Vec<&str> = command.split(' ').collect();
         let answer = redis::Cmd::new().arg(words).query_async(&mut connection).await;
         answer.with_context(|| format!("{command} at {}", self.address()))
