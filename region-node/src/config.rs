@@ -356,7 +356,8 @@ impl ServerConfig for Config {
             [arbiter.certificate_file.clone(), arbiter.ca_file.clone()]
         };
         let admin = self.admin.tls.iter().filter_map(AdminTls::certificate_file);
-        let others = admin.cloned().chain(self.postgres.authority_file()).chain(self.redis.authority_file());
+        let others =
+            admin.cloned().chain(self.postgres.authority_file()).chain(self.redis.authority_file());
         let peers = self.peer_port.iter().flat_map(|port| [&port.certificate_file, &port.ca_file]);
         let all = self.arbiter.iter().flat_map(of_arbiter).chain(others).chain(peers.cloned());
         let shop = self.public.tls.iter().map(|tls| tls.certificate_file.clone());

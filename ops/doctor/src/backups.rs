@@ -4,7 +4,9 @@
 //! The programs and logins of the daily backup must work, and the newest complete one must be at
 //! most 30 hours old. The check warns until the first one is due, while that backup or its key is
 //! only on this machine, and about regions with only a daily backup. The continuous backup must be
-//! current, and the recovery file must open its store. A home that is not from `init` is skipped.
+//! current, and the recovery file must open its store. With a live key, the check fails without a
+//! copy away from the machine, a copy of the key, or a receiver of alerts. A home that is not from
+//! `init` is skipped.
 
 use crate::check::{CheckLine, NamedCheck};
 use anyhow::Result;
@@ -53,6 +55,10 @@ async fn examine(home: &ClusterHome, profile: &ClusterFile) -> Result<Vec<CheckL
     of_stored.retain(|it| it.subject != "copy" || survey.store.is_none() || !daily_only.is_empty());
     lines.extend(of_stored);
     lines.push(judge_key(&survey));
+    if let Some(alarm) = plan.protection_finding(home) {
+        let (finding, fix) = operator::alarms::texts(&alarm);
+        lines.push(NamedCheck("backup", "live key").failed(finding, &fix));
+    }
     lines.extend(
         survey.store.as_ref().map(|it| judge_continuous(it, ContinuousStatus::read(), &plan)),
     );

@@ -2,6 +2,7 @@
 
 use crate::credentials::Installation;
 use crate::description::{InstallationFile, PortPurpose};
+use crate::live_key::LiveKey;
 use crate::record::InstallationRecord;
 use crate::rehearsal::{self, ConfigChecker};
 use crate::source::SourceText;
@@ -10,6 +11,7 @@ use crate::{bundle, profile, rules, servers, steps};
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
 use cluster::secrets::write_if_changed;
+use operator::backup::BackupPlan;
 use operator::{CommandContext, output};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
@@ -111,6 +113,12 @@ pub(crate) fn initialize(
         None => output::note("only the program `boxoffice` also checks the servers' own keys"),
     }
 
+    let store = crate::continuous_backup::store(&source, &file)?;
+    let live_key = LiveKey::find(home, &source, &file, store.as_ref())?;
+    if let Some(key) = &live_key {
+        key.admit(home, &source, &file, store.as_ref())?;
+    }
+
     // Another run may have held the lock.
     let _lock = home.lock()?;
     let before = InstallationRecord::read(home)?;
@@ -140,7 +148,12 @@ pub(crate) fn initialize(
             .with_context(|| format!("removing {}", folder.display()))?;
     }
     write_profile(home, &profile::text(&installation)?)?;
-    file.backup_plan().set_up(home, crate::continuous_backup::store(&source, &file)?.as_ref())?;
+    let plan = BackupPlan { live_gaps: live_key.map(|key| key.gaps), ..file.backup_plan() };
+    plan.set_up(home, store.as_ref())?;
+    if let Some(alarm) = plan.protection_finding(home) {
+        let (finding, next_step) = operator::alarms::texts(&alarm);
+        output::note(format_args!("! {finding}. {next_step}"));
+    }
     alerts.write(home)?;
     // For the backups, because a new machine needs these files for its next change.
     source.save_in(home, &named_files)?;

@@ -282,6 +282,7 @@ impl InstallationFile {
             copy_command: copy_command.clone().map(Spanned::into_inner),
             skip_regions: skip_regions.iter().map(|it| it.get_ref().clone()).collect(),
             archived_region: continuous.as_ref().and(own).map(|region| region.name().clone()),
+            live_gaps: None,
         }
     }
 

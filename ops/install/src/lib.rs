@@ -12,6 +12,7 @@ mod continuous_backup;
 mod credentials;
 mod description;
 mod host;
+mod live_key;
 mod profile;
 mod record;
 mod rehearsal;

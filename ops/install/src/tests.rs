@@ -4,6 +4,7 @@ mod alerts;
 mod backups;
 mod console;
 mod human_check;
+mod live_key;
 mod tls_in_node;
 mod upgrades;
 mod wallets;
@@ -42,6 +43,7 @@ impl SellerFolder {
             seller.put(name, format!("the-secret-in-{name}\r\n"));
         }
         seller.put("db-superuser-password", "the-superuser-s-secret");
+        seller.put("s3-secret", "the-store-s-secret");
         seller.put("stripe-key", "sk_test_first");
         seller
     }
@@ -105,16 +107,17 @@ fn full_example() -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// The full example without `[console]`, which Helm refuses.
+/// The full example without `[console]` and the continuous backup, which Helm refuses.
 fn example_for_helm() -> String {
-    full_example().replace("[console]", "").replace("url = \"https://office", "#")
+    let example = full_example().replace("backup.continuous", "#");
+    example.replace("[console]", "").replace("url = \"https://office", "#")
 }
 
 #[test]
 fn one_machine_opens_only_the_shop_and_has_its_own_databases() {
     let seller = SellerFolder::new();
     let report = seller.init(EXAMPLE);
-    assert!(EXAMPLE.lines().count() <= 33);
+    assert!(EXAMPLE.lines().count() <= 34);
     assert_eq!(report.consoles, ["https://127.0.0.1:9081/console"]);
     assert_eq!(report.webhook_urls, ["https://tickets.example.org/v1/webhooks/stripe"]);
 
@@ -149,25 +152,25 @@ fn a_mistake_is_named_with_its_line_and_nothing_is_written() {
     let seller = SellerFolder::new();
     for (right, wrong, expected) in [
         ("\"systemd\"", "\"sytemd\"", "2: `sytemd` is unknown: did you mean `systemd`?"),
-        ("\"east-1\"", "\"east-1", "8: "),
-        ("\"east-1\"", "'../$(id)'", "8: a name has"),
-        ("host = \"", "host = \"a b", "9: \"a beast-1.example.org\" must be"),
-        ("region = \"east\"", "region = 'north'", "10: no [[region]]"),
-        ("arbiter =", "arbitre =", "11: `arbitre` is unknown: did you mean `arbiter`?"),
-        ("# edge", "arbiter = true #", "12: duplicate key"),
-        ("# edge", "ports.console = 8080 #", "12: \"node\" and \"console\" both have port 8080"),
+        ("\"east-1\"", "\"east-1", "9: "),
+        ("\"east-1\"", "'../$(id)'", "9: a name has"),
+        ("host = \"", "host = \"a b", "10: \"a beast-1.example.org\" must be"),
+        ("region = \"east\"", "region = 'north'", "11: no [[region]]"),
+        ("arbiter =", "arbitre =", "12: `arbitre` is unknown: did you mean `arbiter`?"),
+        ("# edge", "arbiter = true #", "13: duplicate key"),
+        ("# edge", "ports.console = 8080 #", "13: \"node\" and \"console\" both have port 8080"),
         ("# backup.", "backup.folder = 'here' #", "5: must be an absolute path"),
         ("# backup.", "backup.keep_days = 0 #", "5: invalid value"),
         ("# backup.", "backup.skip_regions = ['north'] #", "5: no [[region]]"),
-        ("# edge", "edge", "8: an edge needs [dns]"),
-        ("https://tickets", "https://$(id)", "16: must be like"),
-        ("# stripe = { key_file = \"", "stripe = { key_file = \"no-", "20: cannot read"),
-        ("# node.", "node.seller_webhook.secret_file = 'none' #", "22: cannot read"),
-        ("# [dns]", "[dns]\nzone = 'west.internal' #", "37: the edges answer"),
-        ("'west-1'", "'east-1'", "35: another site has this name"),
-        ("'west.internal'", "'localhost'", "36: other machines cannot reach"),
-        ("arbiter = true", "", "45: 2 arbiters"),
-        ("['a.south']", "['a.west']", "50: west has the same database or Redis"),
+        ("# edge", "edge", "9: an edge needs [dns]"),
+        ("https://tickets", "https://$(id)", "17: must be like"),
+        ("# stripe = { key_file = \"", "stripe = { key_file = \"no-", "21: cannot read"),
+        ("# node.", "node.seller_webhook.secret_file = 'none' #", "23: cannot read"),
+        ("# [dns]", "[dns]\nzone = 'west.internal' #", "38: the edges answer"),
+        ("'west-1'", "'east-1'", "36: another site has this name"),
+        ("'west.internal'", "'localhost'", "37: other machines cannot reach"),
+        ("arbiter = true", "", "46: 2 arbiters"),
+        ("['a.south']", "['a.west']", "51: west has the same database or Redis"),
     ] {
         let refusal = seller.refusal(three_regions().replacen(right, wrong, 1));
         assert!(refusal.contains(&format!("shop.toml:{expected}")), "{wrong}: {refusal}");
@@ -290,8 +293,8 @@ fn regions_that_share_a_url_forward_webhooks() {
 fn changes_that_lose_data_and_the_home_of_a_trial_are_refused() {
     let (seller, text) = (SellerFolder::new(), three_regions());
     seller.init(&text);
-    assert!(seller.refusal(EXAMPLE).contains(":15: region west is missing"));
-    assert!(seller.refusal(text.replace("west.internal", "w")).contains(":36: this arbiter must"));
+    assert!(seller.refusal(EXAMPLE).contains(":16: region west is missing"));
+    assert!(seller.refusal(text.replace("west.internal", "w")).contains(":37: this arbiter must"));
     assert!(seller.refusal(text.replace("-1'", "-2'")).contains("keep most of the arbiters"));
     assert!(seller.refusal(text.replace("systemd", "compose")).contains("target is \"systemd\""));
 

@@ -59,6 +59,7 @@ pub(crate) async fn of_own_files(home: &ClusterHome) -> Vec<ConsoleAlarm> {
         Mutex::const_new((None, None));
     let Ok(Some(plan)) = BackupPlan::read(home) else { return Vec::new() };
     let mut found = Vec::from_iter(backup::of_continuous(home, ContinuousStatus::read()));
+    found.extend(plan.protection_finding(home));
     let mut of_folder = OF_FOLDER.lock().await;
     match plan.read_folder(|plan| (backup::of_daily(plan), judge_disk(&plan.folder))).await {
         Some(read) => *of_folder = read,

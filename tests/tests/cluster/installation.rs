@@ -335,14 +335,16 @@ fn the_servers_accept_the_configurations_of_all_targets() {
     let full = full.replace("host = \"east-1.example.org\"", "host = '127.0.0.1'");
     // The shop and the node are on one machine.
     let full = full.replace("192.0.2.80", "127.0.0.1");
-    let helm = full.replace("[console]", "").replace("url = \"https://office", "#");
+    let compose = full.replace("backup.continuous", "#");
+    let helm = compose.replace("[console]", "").replace("url = \"https://office", "#");
 
-    let cases = [("systemd", &example), ("systemd", &full), ("compose", &full), ("helm", &helm)];
+    let cases = [("systemd", &example), ("systemd", &full), ("compose", &compose), ("helm", &helm)];
     for (target, text) in cases {
         let machines = SellerMachines::new();
         for name in ["db-password", "db-superuser-password", "redis-password", "smtp-password"] {
             write_private(&machines.path(name), PASSWORD);
         }
+        write_private(&machines.path("s3-secret"), PASSWORD);
         write_private(&machines.path("stripe-key"), &format!("sk_test_{PASSWORD}"));
         write_private(&machines.path("stripe-webhook"), &format!("whsec_{PASSWORD}"));
         machines.init(&text.replace("systemd", target));

@@ -58,9 +58,9 @@ fn a_node_with_tls_replaces_the_proxy_in_compose_and_helm() {
 #[test]
 fn tls_in_the_node_needs_https_and_takes_no_keys_of_haproxy() {
     for (right, wrong, expected) in [
-        ("'node'", "'nodes'", ":16: `nodes` is unknown: did you mean `node`?"),
-        ("https://tickets", "http://tickets", ":16: TLS needs"),
-        ("# node.", "haproxy.queue_ms = 9 #", ":16: this region has no HAProxy"),
+        ("'node'", "'nodes'", ":17: `nodes` is unknown: did you mean `node`?"),
+        ("https://tickets", "http://tickets", ":17: TLS needs"),
+        ("# node.", "haproxy.queue_ms = 9 #", ":17: this region has no HAProxy"),
     ] {
         let refusal = SellerFolder::new().refusal(with_tls_in_node(EXAMPLE).replace(right, wrong));
         assert!(refusal.contains(expected), "{refusal}");

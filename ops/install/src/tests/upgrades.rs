@@ -38,7 +38,8 @@ fn databases_beyond_loopback_get_tls_but_an_upgrade_asks_first() {
 #[test]
 fn all_arbiters_are_upgraded_before_the_first_node() {
     let seller = SellerFolder::new();
-    let file = without_tls(&three_regions()) + "[[site]]\nname = 'west-2'\nhost = '10.0.2.2'\nregion = 'west'\n";
+    let file = without_tls(&three_regions())
+        + "[[site]]\nname = 'west-2'\nhost = '10.0.2.2'\nregion = 'west'\n";
     seller.init(&file);
     forget_release(&seller);
 

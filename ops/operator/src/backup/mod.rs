@@ -11,6 +11,7 @@ mod key;
 mod limits;
 mod new_machine;
 mod plan;
+mod protection;
 mod rehearsal;
 mod wal_archive;
 mod writer;
@@ -26,6 +27,7 @@ pub(crate) use findings::{of_continuous, of_daily};
 pub use limits::BACKUP_AGE_MAX;
 #[doc(hidden)]
 pub use plan::BackupPlan;
+pub use protection::ProtectionGap;
 
 use crate::{CommandContext, CommandFailure, living_regions, output, packages};
 use anyhow::{Context as _, Result, bail, ensure};

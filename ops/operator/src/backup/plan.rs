@@ -1,5 +1,6 @@
 //! `backup.json`: the settings of the daily backup, which `init` writes into the home.
 
+use super::ProtectionGap;
 use super::continuous::{BackupStore, write_recovery_file};
 use super::limits::FOLDER_TIMEOUT;
 use anyhow::{Context as _, Result};
@@ -26,6 +27,9 @@ pub struct BackupPlan {
     /// The region whose log the continuous backup archives: the one whose PostgreSQL is ours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub archived_region: Option<RegionName>,
+    /// What the installation's file lacks for real money. `None` without a live key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_gaps: Option<Vec<ProtectionGap>>,
 }
 
 impl BackupPlan {

@@ -109,7 +109,8 @@ async fn a_backup_removes_no_version_and_is_restored_after_its_deletion() {
     let before = bucket.as_owner("sleep 1; date -u +%FT%TZ; sleep 1");
     bucket.as_owner("rclone delete owner:vault/boxoffice/");
     let store = OpenStore::new(&recovery_file(&home), &work).unwrap();
-    let download = async || store.download_newest(&store.list().await?, &work.join(HOME_FILE)).await;
+    let download =
+        async || store.download_newest(&store.list().await?, &work.join(HOME_FILE)).await;
     assert!(download().await.unwrap_err().to_string().contains("Bring deleted files back"));
 
     let commands = block_below("### Bring deleted files back");
