@@ -6,6 +6,9 @@ pub use common_api::limits::{CHARACTER_MAX_BYTES, TITLE_MAX_BYTES, TITLE_MAX_CHA
 pub const QUANTITY_MAX: u16 = 100;
 /// Tickets of one person over all orders, as any concert may allow.
 pub const PER_PERSON_MAX: u16 = 1_000;
+/// How long before the start the doors count as open, if the seller has named no time. Most venues
+/// let guests in one or two hours early.
+pub(crate) const DOORS_BEFORE_START_MS: u64 = 2 * 3_600_000;
 /// Tiers that one request may name: an order of preference longer than this is no preference.
 pub const TIERS_PER_REQUEST_MAX: usize = 8;
 /// Tiers of one concert. Tier numbers are 0..=63, so that a set of tiers fits a 64-bit word.

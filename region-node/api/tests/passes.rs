@@ -139,6 +139,7 @@ fn a_stop_can_be_corrected_but_not_moved() {
 fn a_ticket_has_the_times_the_place_and_the_deadlines_of_its_own_day_or_trip() {
     let festival = with(festival(), ("/starts_at", june("06T14:00")));
     let untimed = with(train(), ("/starts_at", june("06T22:00")));
+    let with_doors = with(untimed.clone(), ("/doors_open_at", june("06T21:30")));
     let pass = json!([{"tier": "offer", "price": euros(900), "takes": ["second-3-4"]}]);
     let with_pass = with(timed_train(), ("/passes", pass));
     // Start, end, end of the sale, end of returns, and that with a deadline on the 7th at 0:00.
@@ -160,7 +161,8 @@ fn a_ticket_has_the_times_the_place_and_the_deadlines_of_its_own_day_or_trip() {
             "07T00:30 07T02:00 07T00:30 07T00:30 07T00:00",
         ),
         (&with_pass, "offer", "Wien – Mitte", "07T00:30 07T02:00 07T00:30 07T00:30 07T00:00"),
-        (&untimed, "second-3-4", "", "06T22:00 - - 06T22:00 07T00:00"),
+        (&untimed, "second-3-4", "", "06T22:00 - - 06T20:00 06T20:00"),
+        (&with_doors, "second-3-4", "", "06T22:00 - - 06T21:30 06T21:30"),
     ] {
         let definition = parse(definition).unwrap();
         let (shown, product) = (public(&definition), definition.product_named(name).unwrap());

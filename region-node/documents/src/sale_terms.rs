@@ -89,7 +89,8 @@ impl SaleTerms<'_> {
         self.with_time("ticket-terms-return-ended", end)
     }
 
-    fn with_time(self, id: &str, at: Timestamp) -> HtmlText {
+    /// The text `id` with a time at the venue.
+    pub fn with_time(self, id: &str, at: Timestamp) -> HtmlText {
         let time = self.clock.sale_moment("day-and-time", at);
         self.clock.language.fill(id, [("time", time.into())])
     }
@@ -112,7 +113,8 @@ mod tests {
 
     #[test]
     fn the_notice_needs_a_european_seller_and_an_event_with_a_date() {
-        let dated = Concert { starts_at: Some(now().plus_ms(1)), refundable: false, ..concert() };
+        let starts_at = Some(now().plus_ms(86_400_000));
+        let dated = Concert { starts_at, refundable: false, ..concert() };
         for country in ["DE", "NO", "GB"] {
             let notice = read(&dated, country);
             assert!(notice.starts_with("You have no statutory right of withdrawal"), "{notice}");

@@ -44,6 +44,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("lost_order", crate::history::lost_order::STATEMENTS),
     ("notifications::access_mail", crate::notifications::access_mail::STATEMENTS),
     ("notifications::contact", crate::notifications::sql::contact::STATEMENTS),
+    ("address_correction", crate::back_office::address_correction::STATEMENTS),
     ("contact_writer", crate::notifications::sql::contact_writer::STATEMENTS),
     ("notifications::codes_mails", crate::notifications::sql::codes_mails::STATEMENTS),
     ("notifications::delivery", crate::notifications::sql::delivery::STATEMENTS),

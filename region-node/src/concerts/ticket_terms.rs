@@ -15,6 +15,8 @@ pub(crate) struct TicketTerms {
     before: Vec<HtmlText>,
     /// The end of returns, and the terms from then on.
     after: Option<(Timestamp, Vec<HtmlText>)>,
+    /// Says that tickets can be transferred, until this time.
+    transfer: Option<(Timestamp, HtmlText)>,
     /// Says that the codes come later, until this time.
     late_codes: Option<(Timestamp, HtmlText)>,
     /// Whether each ticket needs a name.
@@ -38,14 +40,18 @@ impl TicketTerms {
         }
 
         let terms = SaleTerms { clock: request.venue_clock(concert), concert, ticket };
-        let transfer =
-            concert.transferable.then(|| request.language().say("ticket-terms-transfer"));
-        let ended = |at| [terms.ended_returns(at)].into_iter().chain(transfer.clone()).collect();
+        let schedule = ticket.cloned().or((!concert.has_own_times()).then(|| concert.schedule()));
+        let transfers_end = schedule.and_then(|it| it.admission_start());
+        let transfer = || match transfers_end {
+            Some(at) => (at, terms.with_time("ticket-terms-transfer-until", at)),
+            None => (Timestamp::MAX, request.language().say("ticket-terms-transfer")),
+        };
         Self {
             late_codes,
             is_named,
-            after: terms.returns_end().map(|at| (at, ended(at))),
-            before: terms.open_returns().into_iter().chain(transfer.clone()).collect(),
+            after: terms.returns_end().map(|at| (at, vec![terms.ended_returns(at)])),
+            before: terms.open_returns(),
+            transfer: concert.transferable.then(transfer),
         }
     }
 
@@ -55,11 +61,14 @@ impl TicketTerms {
     }
 
     /// The sentences at the time of a page.
-    pub(crate) fn lines(&self, page: &PageFrame<'_>) -> Option<&[HtmlText]> {
-        match &self.after {
-            Some((end, lines)) if *end <= page.now => Some(lines.as_slice()),
-            _ => Some(self.before.as_slice()).filter(|lines| !lines.is_empty()),
-        }
+    pub(crate) fn lines(&self, page: &PageFrame<'_>) -> Option<Vec<&HtmlText>> {
+        let returns = match &self.after {
+            Some((end, lines)) if *end <= page.now => lines,
+            _ => &self.before,
+        };
+        let transfer = self.transfer.iter().filter(|(end, _)| page.now < *end);
+        let lines = Vec::from_iter(returns.iter().chain(transfer.map(|(_, text)| text)));
+        (!lines.is_empty()).then_some(lines)
     }
 }
 

@@ -4,10 +4,13 @@ use crate::app::AppState;
 use crate::reservation::home::OwnedReservation;
 use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;
+use orders::back_office::address_correction::correct_address;
 use orders::notifications::sql::contact::{self, GivenContact};
 use orders::notifications::sql::order_links::load_address;
 use region_api::wire::Contact;
 use region_api::{Code, ReservationId};
+use store::concerts::concert_lock::FencingSource as _;
+use store::db::write_error;
 
 /// Stores a checked contact for a reservation. Mails are in `language`. A region that sends no
 /// mails does not store it. A gate refuses it, so that it never sends a mail about tickets.
@@ -34,11 +37,21 @@ pub(crate) async fn give_contact(
         contact,
         language,
     };
-    if app.contacts.give(&given).await? {
+    if app.contacts.give(&given).await? || Box::pin(correct(app, view, &given)).await? {
         app.status_reader.invalidate(view.concert_id(), id.entry);
         return Ok(());
     }
     Err(Refusal::new(Code::Conflict, "name and address were changed too often"))
+}
+
+async fn correct(
+    app: &AppState,
+    view: &ConcertView,
+    given: &GivenContact<'_>,
+) -> Result<bool, Refusal> {
+    let are_doors_open = |product: &str| view.are_doors_open(product, app.catalog.now_ms());
+    let fencing = app.services.fencing_token(view.concert_id());
+    correct_address(&app.db, given, fencing, are_doors_open).await.map_err(write_error)
 }
 
 /// Whether the reservation still needs the address to which the link to its late codes goes.

@@ -20,6 +20,9 @@ use crate::reservation::home::change_owned;
 /// It works in every state. If the tickets are sold already, they are sent at once. The language is
 /// that of the header `Accept-Language`. After ten changes the answer is `409`.
 ///
+/// If a sold order had another address, its unused tickets get new codes, so read them again. The
+/// codes stay once the doors are open, and if they are bound to an identity document.
+///
 /// Spaces and invisible marks around an address are ignored, as are `mailto:` and the name in
 /// `Ann <ann@example.org>`. Full-width characters are narrowed, and a domain in any script is
 /// stored in its ASCII form. Searches by address follow the same rules and ignore capitals.

@@ -61,7 +61,7 @@ pub(crate) async fn refund_owned(
             true if concert.has_own_times() => {
                 "tickets can be returned only until their day or their trip begins"
             }
-            true => "tickets can be returned only until the doors open or the concert starts",
+            true => "tickets can be returned only until the doors open",
             false => "tickets of this concert cannot be returned; ask the organiser",
         });
     }

@@ -28,9 +28,10 @@ use store::concerts::{self, ConcertRow};
 /// Returns tickets, if the concert is `refundable` and its terms for returns are met. They are void
 /// at once, and the money follows.
 ///
-/// Returns end at `refundable_until`, or else at `doors_open_at`, or else at `starts_at`. With
-/// `refundable_if_wanted`, the tier must be sold out, or somebody in the order's region must wait
-/// for it. With a waiting list, the return must serve a waiting buyer of any region.
+/// Returns end at `refundable_until`, and at the latest at `doors_open_at`, or else two hours
+/// before `starts_at`. With `refundable_if_wanted`, the tier must be sold out, or somebody in the
+/// order's region must wait for it. With a waiting list, the return must serve a waiting buyer of
+/// any region.
 ///
 /// If one of the tickets was used or given away, or its payment is disputed, none is returned:
 /// `409`. The last full-price ticket can be returned only together with the tickets that need it.

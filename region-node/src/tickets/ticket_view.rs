@@ -173,7 +173,7 @@ pub(crate) fn render_tickets(
 
     let numbered = order.tickets.iter().zip(order.first_number..);
     let mut tickets: Vec<TicketView> =
-        numbered.map(|(it, number)| view(request, order, it, number, is_whole_order)).collect();
+        numbered.map(|(it, number)| view(request, order, it, number, is_whole_order, now)).collect();
     // A phone shows only the first ticket at once.
     tickets.sort_by_key(|ticket| !ticket.is_valid());
 
@@ -306,6 +306,7 @@ fn view(
     ticket: &Ticket,
     number: usize,
     is_whole_order: bool,
+    now: Timestamp,
 ) -> TicketView {
     let language = request.language();
     let tier = product_title(order.concert, &ticket.tier);
@@ -348,6 +349,7 @@ fn view(
         wallets: wallets.collect(),
         transfer_link: (admits
             && order.concert.transferable
+            && !order.concert.are_doors_open(ticket.tier.as_str(), now)
             && order.access == TicketAccess::Changeable)
             .then(|| request.link_to_change(&format!("/tickets/{}/transfer", ticket.ticket))),
         is_void: ticket.status == TicketStatus::Void,

@@ -41,7 +41,7 @@ impl<'a> TransferRequest<'a> {
     pub(super) async fn find(self) -> Result<FoundTicket<'a>, Refusal> {
         let Self { app, parts, ticket, token, body } = self;
         let ticket: Uuid = ticket.parse().map_err(|_| Refusal::not_found("ticket"))?;
-        let here = match app.tickets.find_to_transfer(ticket).await {
+        let here = match app.tickets.find_to_transfer(ticket, &app.catalog).await {
             Ok(found) => return Ok(FoundTicket::Here(Box::new(found))),
             Err(error) => Refusal::from(error),
         };

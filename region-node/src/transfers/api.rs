@@ -75,6 +75,9 @@ pub(crate) async fn get_offer(
 
 /// Opens a link that transfers an unused ticket, if its concert is `transferable`. A repeated
 /// request gets the same link.
+///
+/// Transfers end at `doors_open_at`, or else two hours before `starts_at`, or with the ticket's own
+/// day or departure. A link that is open then cannot be accepted.
 #[utoipa::path(
     post, path = "/v1/tickets/{ticket}/transfer",
     security(("session" = []), ("cookie" = [])),

@@ -159,6 +159,7 @@ fn show_obstacle(
 fn explain(obstacle: TransferObstacle) -> TransferStep {
     TransferStep::Explain(match obstacle {
         TransferObstacle::NotAllowed => "transfer-not-allowed",
+        TransferObstacle::DoorsOpen => "transfer-too-late",
         TransferObstacle::Used => "transfer-used",
         TransferObstacle::Void => "transfer-void",
         TransferObstacle::RegionLost => "transfer-region-lost",

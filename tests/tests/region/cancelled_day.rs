@@ -65,13 +65,17 @@ impl Festival {
         (buyer, sold)
     }
 
-    /// Gives the first ticket of an order to somebody with an address.
-    async fn give(&self, (buyer, sold): &(Buyer, Value), name: &str) {
-        let path = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
-        let link = buyer.call("POST", &format!("{path}/transfer"), &Value::Null).await.json();
-        let body = json!({ "key": link["key"], "email": format!("{name}@example.org") });
-        let friend = Buyer::new(&self.region).await;
-        assert_eq!(friend.call("POST", &format!("{path}/accept"), &body).await.status, 200);
+    /// As if the order's first ticket had gone to somebody with an address before Friday began.
+    async fn give(&self, (_, sold): &(Buyer, Value), name: &str) {
+        let ticket = sold["tickets"][0].as_str().unwrap();
+        let transfer = format!(
+            "WITH given AS (
+                UPDATE ticket SET owner_hash = gen_random_uuid(), holder_hash = gen_random_uuid(),
+                    transfers = 1, transferred_at = now()
+                WHERE ticket_id = '{ticket}' RETURNING ticket_id, transfers, concert_id, owner_hash)
+            INSERT INTO owner_contact SELECT *, '{name}@example.org', 'en' FROM given"
+        );
+        self.region.sql().await.unwrap().batch_execute(&transfer).await.unwrap();
     }
 
     /// Runs a command, and returns its result and the mails that it causes, by address.

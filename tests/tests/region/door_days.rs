@@ -101,7 +101,7 @@ async fn a_pass_admits_once_on_each_day_and_a_day_ticket_only_on_its_own() {
     wait_for_count(&east, 3, 4).await;
     assert_eq!(buyer.call("GET", &path, &Value::Null).await.json()["status"], "valid");
     let link = buyer.call("POST", &format!("{path}/transfer"), &Value::Null).await;
-    assert_refused(&link, 409, "conflict", "the pass is partly used");
+    assert_refused(&link, 409, "conflict", "the pass has begun");
 
     begin_saturday(&east).await;
     wait_for_count(&east, 0, 4).await;

@@ -1,8 +1,9 @@
 //! Doors: the concert of a check, check-ins that are taken back, and wrong admissions.
 
-use harness::TestRegion;
 use harness::cluster::read_secret;
-use region_api::{OrderNumber, ReservationId};
+use harness::mail_server::MailServer;
+use harness::{TestRegion, TestRegionSpec};
+use region_api::{OrderNumber, ReservationId, Timestamp};
 use serde_json::{Value, json};
 use tests::buyer::Buyer;
 use tests::raw_http::{assert_refused, call};
@@ -12,7 +13,9 @@ use uuid::Uuid;
 use super::copied_tickets::{assert_used, codes, decided};
 use super::fixtures::*;
 use super::forwarding::east_and_west_with;
+use super::mails::{give_address, mail_config};
 use super::refunds::refund;
+use super::transfers::assert_replaced;
 
 pub(super) async fn ask(at: &TestRegion, route: &str, body: Value) -> Value {
     let door = read_secret(&at.own_secrets().door_token).unwrap();
@@ -186,14 +189,59 @@ async fn a_replaced_code_that_the_backup_region_admits_leaves_the_ticket_to_its_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn returns_end_when_the_doors_open() {
-    let [doors, start] =
-        [now_ms() - 60_000, now_ms() + 3_600_000].map(region_api::Timestamp::from_ms);
-    let concert = json!({ "refundable": true, "doors_open_at": doors, "starts_at": start });
-    let east = region_with_spec(Default::default(), 1, concert).await;
-    let buyer = Buyer::new(&east).await;
-    let sold = buyer.buy(&east, 1).await;
+async fn nobody_gets_a_second_code_or_the_money_once_the_doors_are_open() {
+    let server = MailServer::start().await.unwrap();
+    let spec = TestRegionSpec { extra_config: mail_config(&server.url()), ..Default::default() };
+    let in_minutes = |it: i64| Timestamp::from_ms(now_ms().saturating_add_signed(it * 60_000));
+    let mut concert = json!({ "refundable": true, "refundable_until": in_minutes(600),
+        "transferable": true, "named": true, "starts_at": in_minutes(180) });
+    let east = region_with_spec(spec, 2, concert.clone()).await;
+    let (buyer, friend) = (Buyer::new(&east).await, Buyer::new(&east).await);
+    let id = buyer.hold(2).await;
+    let names = json!({ "names": ["Ann Lee", "Bo Lee"] });
+    assert!(buyer.call("PUT", &format!("/v1/reservations/{id}/names"), &names).await.status < 300);
+    assert_eq!(give_address(&buyer, &id, "ann@exmaple.org").await, 204);
+    buyer.confirm(&east, &buyer.payment(&id).await).await;
+    let sold = buyer.until(&id, &["sold"]).await;
 
-    let returned = refund(&buyer, &sold, &[&sold["tickets"][0]]).await;
-    assert_refused(&returned, 409, "conflict", "a door may have admitted the ticket");
+    // Only another mailbox ends the codes.
+    let astray = codes(&buyer, &sold).await;
+    assert_eq!(give_address(&buyer, &id, "ANN@exmaple.org").await, 204);
+    assert_eq!(codes(&buyer, &sold).await, astray);
+    assert_eq!(give_address(&buyer, &id, "ann@example.org").await, 204);
+    let kept = codes(&buyer, &sold).await;
+    for code in &astray {
+        assert_replaced(&decided(&east, code).await);
+    }
+
+    let ticket = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
+    let offer = async || buyer.call("POST", &format!("{ticket}/transfer"), &Value::Null).await;
+    let accept = json!({ "key": offer().await.json()["key"], "name": "Kim Friend" });
+    let number = OrderNumber::of(&ReservationId::parse_unverified(&id).unwrap());
+    let (node, token) = (east.nodes[0].admin, east.admin().unwrap().token);
+    for (round, doors, start) in [(1, Some(in_minutes(-1)), 180), (2, None, 119)] {
+        (concert["doors_open_at"], concert["starts_at"]) = (json!(doors), json!(in_minutes(start)));
+        east.create_concert("demo", definition(2, concert.clone())).await.unwrap();
+        let is_shown = async || east.public_concert("demo").await.unwrap().doors_open_at == doors;
+        wait_until("the node has the new times", is_shown).await;
+
+        assert_refused(&offer().await, 409, "conflict", "no link");
+        let accepted = friend.call("POST", &format!("{ticket}/accept"), &accept).await;
+        assert_refused(&accepted, 409, "conflict", "an earlier link has ended");
+        let returned = refund(&buyer, &sold, &[&sold["tickets"][1]]).await;
+        assert_refused(&returned, 409, "conflict", "a door may have admitted the ticket");
+        assert_eq!(give_address(&buyer, &id, &format!("own{round}@example.org")).await, 204);
+        for (route, body) in [
+            ("contact", json!({ "email": format!("staff{round}@example.org") })),
+            ("name", json!({ "ticket_number": 1, "name": format!("Ann {round}") })),
+        ] {
+            let path = format!("/v1/concerts/demo/orders/{number}/{route}");
+            let done = call(node, &token, "PUT", &path, &body).await.json();
+            assert_eq!(done, json!({ "changed": true, "mailed": true, "tickets": 0 }));
+        }
+        assert_eq!(codes(&buyer, &sold).await, kept);
+        let page = buyer.call("GET", &format!("/r/{id}"), &Value::Null).await.text();
+        assert!(page.contains("Returns ended on") && !page.contains("/transfer"), "{page}");
+    }
+    assert_used(&decided(&east, &kept[0]).await, true);
 }

@@ -142,7 +142,7 @@ async fn no_buyer_has_a_code_before_its_time_and_the_first_link_shows_it_without
     }
 
     // The former link ends in the backup region too. Then the copies are as a release left them.
-    let copied = "SELECT count(*) FROM ticket_copy WHERE transfers = 1";
+    let copied = "SELECT count(*) FROM ticket_copy WHERE transfers = 2";
     wait_until("the transfer is copied", async || query_number(&west, copied).await == 1).await;
     assert_eq!(query_number(&west, digests).await, 1, "the change of address was not copied");
     let sql = west.sql().await.unwrap();

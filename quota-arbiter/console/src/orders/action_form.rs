@@ -128,12 +128,13 @@ impl OrderAction {
             Self::ChangeAddress => {
                 "A new address gets the tickets by mail. The links in earlier mails stop working, \
                  and so do the former codes of unused tickets, unless they need an identity \
-                 document. Make sure that you are talking to the buyer."
+                 document or the doors are open. Make sure that you are talking to the buyer."
             }
             Self::Rename => {
-                "The ticket gets a new code, unless it is used or needs an identity document. The \
-                 former code stops working. The owner gets the ticket by mail, if the shop has \
-                 their address. Make sure that you are talking to the owner."
+                "The ticket gets a new code, unless it is used or needs an identity document, or \
+                 the doors are open. The former code then stops working. The owner gets the ticket \
+                 by mail, if the shop has their address. Make sure that you are talking to the \
+                 owner."
             }
             Self::Undo if is_paid_by_hand(order) => {
                 "The tickets stop working at once. Pay the money back now: it counts in your till. \

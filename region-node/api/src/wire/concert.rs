@@ -100,8 +100,8 @@ pub struct Concert {
     /// Whether buyers may return unused tickets.
     #[serde(default)]
     pub refundable: bool,
-    /// End of the returns; by default `doors_open_at`, or else `starts_at`. A ticket's own day or
-    /// departure ends them too.
+    /// An earlier end of the returns. They end at the latest at `doors_open_at`, or else two hours
+    /// before `starts_at`, or with a ticket's own day or departure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refundable_until: Option<Timestamp>,
     /// Whether a return needs a sold-out tier, or a buyer in the region who waits for that tier.

@@ -168,7 +168,7 @@ impl ConcertDefinition {
             ExpectedOrder {
                 times: self.refundable_until.zip(ends.or(starts)),
                 field: "refundable_until",
-                message: "is after the concert, so buyers who stay away can get their money back",
+                message: "is after the concert, but returns end when the doors open",
             },
             ExpectedOrder {
                 times: self.refundable_until.map(|until| (opens, until)),

@@ -129,8 +129,8 @@ pub struct ConcertDefinition {
     /// Whether buyers may return unused tickets; by default they may not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refundable: bool,
-    /// End of the returns; by default `doors_open_at`, or else `starts_at`. A ticket's own day or
-    /// departure ends them too.
+    /// An earlier end of the returns. They end at the latest at `doors_open_at`, or else two hours
+    /// before `starts_at`, or with a ticket's own day or departure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refundable_until: Option<Timestamp>,
     /// Whether a return needs a sold-out tier, or a buyer in the region who waits for that tier.
@@ -225,7 +225,7 @@ pub static CONCERT_SETTINGS: &[ConcertSetting] = &[
         .since_format(2)
         .aliases(&["doors_open"])
         .form(Dates, 3, "Doors open")
-        .hint("Optional."),
+        .hint("Returns and transfers end then. If empty, two hours before the start."),
     setting!(sale_opens_at, Time, InSale)
         .aliases(&["opens", "sale_opens"])
         .form(Dates, 6, "Sale opens")
@@ -284,7 +284,7 @@ pub static CONCERT_SETTINGS: &[ConcertSetting] = &[
         .since_format(5)
         .only_with_returns()
         .form(Returns, 1, "Returns end")
-        .hint("If empty, when the concert starts."),
+        .hint("Optional. They end at the latest when the doors open."),
     setting!(refundable_if_wanted, Flag, Always).since_format(5).only_with_returns().form(
         Returns,
         2,

@@ -6,6 +6,7 @@
 use super::{
     AdmissionWindow, Concert, ConcertDefinition, Product, Products, SoldTicket, Train, Trip,
 };
+use crate::limits::DOORS_BEFORE_START_MS;
 use crate::{ProductNo, TierName, TierNo, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -104,13 +105,17 @@ impl TicketSchedule {
         (at_ms > now_ms).then(|| Timestamp::from_ms(at_ms))
     }
 
-    /// From when the ticket cannot be returned. `refundable_until` is the seller's deadline, which
-    /// may be after the start of the concert, but never lets a day or a trip begin.
+    /// From when a door may admit the ticket without a connection, and so without anybody knowing.
+    /// From then on it gets no new code, and its buyer cannot return it.
+    pub fn admission_start(&self) -> Option<Timestamp> {
+        let early_ms = if self.own.is_some() { 0 } else { DOORS_BEFORE_START_MS };
+        let assumed = |start: Timestamp| Timestamp::from_ms(start.ms().saturating_sub(early_ms));
+        self.doors_open_at.or(self.starts_at.map(assumed))
+    }
+
+    /// From when the ticket cannot be returned. `refundable_until` is the seller's deadline.
     pub fn returns_end(&self, refundable_until: Option<Timestamp>) -> Option<Timestamp> {
-        match self.own {
-            Some(_) => refundable_until.into_iter().chain(self.starts_at).min(),
-            None => refundable_until.or(self.doors_open_at).or(self.starts_at),
-        }
+        refundable_until.into_iter().chain(self.admission_start()).min()
     }
 }
 
@@ -140,6 +145,11 @@ impl Concert {
     pub fn code_from(&self, ticket: &SoldTicket, now_ms: u64) -> Option<Timestamp> {
         let before_ms = self.codes_before_ms.filter(|_| ticket.paid_by.is_none())?;
         self.ticket_schedule(ticket.tier.as_str()).code_from(Some(before_ms), now_ms)
+    }
+
+    /// Whether [`TicketSchedule::admission_start`] has passed for this tier, pass or trip.
+    pub fn are_doors_open(&self, product: &str, now: Timestamp) -> bool {
+        self.ticket_schedule(product).admission_start().is_some_and(|at| at <= now)
     }
 
     /// Whether some tickets have other times than the concert.

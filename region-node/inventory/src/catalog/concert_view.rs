@@ -445,6 +445,11 @@ impl ConcertView {
             ..Concert::with_settings(name, definition, region, self.as_of)
         }
     }
+
+    /// See [`Concert::are_doors_open`].
+    pub fn are_doors_open(&self, product: &str, now_ms: u64) -> bool {
+        self.whole_concert(now_ms).are_doors_open(product, Timestamp::from_ms(now_ms))
+    }
 }
 
 /// Number of undecided entries of a shard that are rejected whatever they want.

@@ -120,6 +120,8 @@ pub struct OrderEditor<'a> {
     pub operator: &'a str,
     /// The token of the order's concert.
     pub fencing: FencingToken,
+    /// Whether a door may have admitted the order's tickets without a connection.
+    pub are_doors_open: bool,
 }
 
 impl OrderEditor<'_> {
@@ -169,10 +171,8 @@ impl OrderEditor<'_> {
         let mut done = OrderChanged { changed: true, ..OrderChanged::default() };
         if !email.eq_ignore_ascii_case(&former_email) {
             // Without a former address, no mail went astray and a printed ticket must stay valid.
-            // A personal ticket's code names the identity document, and is useless without it.
-            if !former_email.is_empty() && self.order.first().document_hash().is_none() {
-                let ids = ids_of(&tickets, |it| it.is_buyers && it.status != "used");
-                done.tickets = execute(&tx, REPLACE_CODES.sql, &[&ids, user_hash]).await?;
+            if !former_email.is_empty() && self.may_replace_codes() {
+                done.tickets = replace_buyers_codes(&tx, &tickets, *user_hash).await?;
             }
             done.mailed = self.mail_tickets(&tx, &tickets).await?;
         }
@@ -215,6 +215,12 @@ impl OrderEditor<'_> {
         let mut client = self.db.client().await?;
         let tx = client.transaction().await.map_err(DbError::from)?;
         Ok(self.commit(tx, "print tickets", json!({})).await?)
+    }
+
+    /// A personal ticket's code names the identity document, and is useless without it. Once the
+    /// doors are open, a new code could admit a second person.
+    pub(super) fn may_replace_codes(&self) -> bool {
+        self.order.first().document_hash().is_none() && !self.are_doors_open
     }
 
     pub(super) async fn lock(
@@ -286,6 +292,16 @@ impl OrderEditor<'_> {
         record_operator_action(&tx, self.operator, action, &details).await?;
         Ok(tx.commit().await?)
     }
+}
+
+/// Gives new codes to the unused tickets that the buyer still has, and counts them.
+pub(super) async fn replace_buyers_codes(
+    tx: &Transaction<'_>,
+    tickets: &[LockedTicket],
+    buyer: Uuid,
+) -> Result<u64, DbError> {
+    let ids = ids_of(tickets, |it| it.is_buyers && it.status != "used");
+    execute(tx, REPLACE_CODES.sql, &[&ids, &buyer]).await
 }
 
 /// The former and the new values of those fields that differ.

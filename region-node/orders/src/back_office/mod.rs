@@ -1,5 +1,6 @@
 //! Paid orders for the seller's staff: search, details and changes.
 
+pub mod address_correction;
 pub mod changes;
 pub mod details;
 pub mod guest_attempts;

@@ -1,4 +1,4 @@
-//! Staff put another name on a ticket. It keeps its owner, and gets a new code.
+//! Staff put another name on a ticket. It keeps its owner, and gets a new code until the doors open.
 
 use deadpool_postgres::Transaction;
 use region_api::InvalidField;
@@ -51,9 +51,8 @@ impl OrderEditor<'_> {
         ticket_names::set(&tx, concert_id, sold, &change.name, record).await?;
 
         let mut done = OrderChanged { changed: true, ..OrderChanged::default() };
-        // As after a change of the address: a guest who is inside needs the code to leave, and a
-        // personal ticket's code names the identity document.
-        if locked.status != "used" && sold.document_hash().is_none() {
+        // A guest who is inside needs the code to leave.
+        if locked.status != "used" && self.may_replace_codes() {
             let ids = vec![sold.ticket_id];
             done.tickets = execute(&tx, REPLACE_CODES.sql, &[&ids, &sold.user_hash]).await?;
         }

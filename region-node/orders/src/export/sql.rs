@@ -66,7 +66,8 @@ WITH inherited AS MATERIALIZED (
 )
 SELECT page.position, t.region, t.ticket_id, t.entry, t.number, t.status, t.issued_at, t.used_at,
        t.refunded OR t.refund_owed IS NOT NULL AS refunded, t.voided_at IS NOT NULL AS voided,
-       t.owner_hash IS NOT NULL AS transferred, t.line, t.amount, t.quantity, t.intent, t.paid_by,
+       (t.owner_hash <> t.user_hash) IS TRUE AS transferred,
+       t.line, t.amount, t.quantity, t.intent, t.paid_by,
        NULL::bigint AS arrival_ms, t.reservation, t.tier, t.currency, NULL::text AS name,
        NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented, t.seat,
        t.user_hash, t.identity_hash,

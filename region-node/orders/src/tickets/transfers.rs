@@ -10,6 +10,7 @@ use super::{TicketError, TicketService};
 use crate::ticket_names;
 use common::http::Refusal;
 use deadpool_postgres::Transaction;
+use inventory::catalog::{CatalogError, ConcertCatalog};
 use region_api::wire::{PaidBy, SoldTicket};
 use region_api::{Code, RegionName, TransferKey, UserHash};
 use store::concerts::concert_lock::{self, FencingSource};
@@ -24,6 +25,9 @@ pub enum TransferObstacle {
     /// on the guest list.
     #[error("tickets of this concert cannot be transferred")]
     NotAllowed,
+    /// A door may have admitted it without a connection.
+    #[error("the doors are open, so the ticket cannot be transferred any more")]
+    DoorsOpen,
     /// Somebody has entered with it.
     #[error("the ticket was used at the door")]
     Used,
@@ -53,6 +57,9 @@ pub enum TransferError {
     /// This region has only a copy of the ticket (503).
     #[error("the region {0} cannot be reached; the ticket can be transferred when it is back")]
     RegionAway(RegionName),
+    /// See [`CatalogError`].
+    #[error(transparent)]
+    Catalog(#[from] CatalogError),
     /// See [`DbError`].
     #[error(transparent)]
     Db(#[from] DbError),
@@ -69,7 +76,8 @@ pub struct TransferState {
 }
 
 impl TransferState {
-    fn new(sold: &SoldTicket, row: &OfferRow) -> Self {
+    fn new(ticket: &TransferableTicket<'_>, row: &OfferRow) -> Self {
+        let sold = &ticket.sold;
         let obstacle = match row {
             OfferRow { is_void: true, .. } => Some(TransferObstacle::Void),
             OfferRow { is_used: true, .. } => Some(TransferObstacle::Used),
@@ -77,6 +85,7 @@ impl TransferState {
             _ if !row.is_allowed || sold.document_hash().is_some() => {
                 Some(TransferObstacle::NotAllowed)
             }
+            _ if ticket.are_doors_open => Some(TransferObstacle::DoorsOpen),
             _ => None,
         };
         let owner = row.owner.unwrap_or(UserHash::from_uuid(sold.user_hash));
@@ -107,6 +116,7 @@ pub struct TransferableTicket<'a> {
     /// The ticket as it was when it was found. Not to be shown: it has the owner's code.
     pub sold: SoldTicket,
     is_written_off: bool,
+    are_doors_open: bool,
     /// The name that it gets when it is accepted.
     new_name: Option<String>,
 }
@@ -116,6 +126,7 @@ impl TicketService {
     pub async fn find_to_transfer(
         &self,
         ticket: Uuid,
+        catalog: &ConcertCatalog,
     ) -> Result<TransferableTicket<'_>, TransferError> {
         let sold = self.load(ticket).await?.ok_or(TicketError::NotFound)?;
         let is_written_off = (self.backups.as_ref())
@@ -123,7 +134,10 @@ impl TicketService {
         if sold.region != self.region && !is_written_off {
             return Err(TransferError::RegionAway(sold.region));
         }
-        Ok(TransferableTicket { service: self, sold, is_written_off, new_name: None })
+
+        let view = catalog.find(sold.concert.as_str()).await?.ok_or(TicketError::NotFound)?;
+        let are_doors_open = view.are_doors_open(sold.tier.as_str(), catalog.now_ms());
+        Ok(TransferableTicket { service: self, sold, is_written_off, are_doors_open, new_name: None })
     }
 
     /// Like [`Self::find`], but also for the user to whom the ticket was transferred.
@@ -176,7 +190,7 @@ impl TransferableTicket<'_> {
         }
         let row =
             transfers::load_offer(&self.service.db.client().await?, self.sold.ticket_id).await;
-        Ok(TransferState::new(&self.sold, &row?.ok_or(TicketError::NotFound)?))
+        Ok(TransferState::new(self, &row?.ok_or(TicketError::NotFound)?))
     }
 
     /// Locks the ticket, and reads it after any change that the lock has waited for.
@@ -193,7 +207,7 @@ impl TransferableTicket<'_> {
         // An older copy of the database may lack a transfer or a refund.
         concert_lock::check_may_write(tx, concert_id, fencing.fencing_token(concert_id)).await?;
         let row = transfers::load_offer(tx, ticket).await?.ok_or(TicketError::NotFound)?;
-        Ok(TransferState::new(&self.sold, &row))
+        Ok(TransferState::new(self, &row))
     }
 
     /// Opens a link for the owner. Idempotent: returns the key of the open one, if there is one.
@@ -291,6 +305,7 @@ impl From<TransferError> for Refusal {
             TransferError::RegionAway(_) => {
                 Self::unavailable(error.to_string(), "only a copy of the ticket is here")
             }
+            TransferError::Catalog(error) => error.into(),
             TransferError::Db(error) => write_error(error),
         }
     }

@@ -5,10 +5,11 @@
 
 use crate::limits;
 use crate::tickets::sql::owner_contacts;
+use deadpool_postgres::GenericClient;
 use region_api::wire::{Contact, SoldTicket};
 use region_api::{Entry, ReservationId, UserHash};
 use store::db::statements::statements;
-use store::db::{Db, DbError};
+use store::db::{Db, DbError, query_opt};
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
@@ -28,6 +29,7 @@ pub(crate) use keep_invoice_recipients;
 statements! {
     /// `$9` is the id of a mail with the tickets, which is stored if they are sold already, or NULL
     /// if this region sends no mails. Each attempt to pay repeats the address, which is no change.
+    /// Unless `$10`, a sold order keeps the address that it has.
     GIVE finds ["reservation_pkey(concert_id, entry)"] = "
 WITH own AS MATERIALIZED (
     SELECT entry, user_hash, state FROM reservation WHERE concert_id = $1 AND entry = coalesce(
@@ -41,7 +43,8 @@ WITH own AS MATERIALIZED (
         language = excluded.language, times_given = contact.times_given + (
             contact.email <> excluded.email OR EXISTS (SELECT FROM own WHERE state = 'sold')
         )::integer
-    WHERE contact.times_given < $8
+    WHERE contact.times_given < $8 AND ($10 OR lower(contact.email) IN ('', lower(excluded.email))
+        OR NOT EXISTS (SELECT FROM own WHERE state = 'sold' AND user_hash = $3))
     RETURNING entry
 ), tickets AS (
     INSERT INTO notification (notification_id, channel, event, concert_id, entry)
@@ -96,13 +99,30 @@ pub struct GivenContact<'a> {
     pub language: &'a str,
 }
 
+/// What happens if a sold order gets another address.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SoldAddress {
+    Keep,
+    Replace,
+}
+
 /// Stores a contact, or replaces the earlier one. If the reservation is sold, its tickets are sent
-/// to the new address. Returns `false` if the contact was changed too often.
+/// to the new address, with the same codes. Returns `false` if the contact was changed too often.
 pub async fn give(db: &Db, given: &GivenContact<'_>) -> Result<bool, DbError> {
+    store_contact(db, &db.client().await?, given, SoldAddress::Replace).await
+}
+
+/// Like [`give`], on a connection of `db`. Also returns `false` if the order keeps its address.
+pub(crate) async fn store_contact(
+    db: &Db,
+    client: &impl GenericClient,
+    given: &GivenContact<'_>,
+    sold: SoldAddress,
+) -> Result<bool, DbError> {
     let GivenContact { concert_id, entry, user, signed_id, contact, language } = given;
     let (entry, user) = (entry.to_i64(), user.to_uuid());
     let mail = (db.enabled_channels().mail && !contact.email.is_empty()).then(Uuid::now_v7);
-    let values: [&(dyn ToSql + Sync); 9] = [
+    let values: [&(dyn ToSql + Sync); 10] = [
         concert_id,
         &entry,
         &user,
@@ -112,8 +132,9 @@ pub async fn give(db: &Db, given: &GivenContact<'_>) -> Result<bool, DbError> {
         language,
         &limits::CONTACT_CHANGES_MAX,
         &mail,
+        &(sold == SoldAddress::Replace),
     ];
-    Ok(db.query_opt(GIVE.sql, &values).await?.is_some())
+    Ok(query_opt(client, GIVE.sql, &values).await?.is_some())
 }
 
 /// Copies the contact of a reservation to the one that the buyer has chosen instead, whose id is

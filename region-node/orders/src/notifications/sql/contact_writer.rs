@@ -1,9 +1,9 @@
 //! Stores the contacts of a crowd in batches.
 //!
 //! A batch takes only the usual case: the first contact of a buyer who waits or has a hold. Changed
-//! contacts, sold orders and locked rows each get the statement of [`contact::give`].
+//! contacts, sold orders and locked rows each get a statement of their own.
 
-use super::contact::{self, GivenContact};
+use super::contact::{GivenContact, SoldAddress, store_contact};
 use crate::limits::CONTACT_BATCH_MAX;
 use serde_json::{Value, json};
 use store::db::batcher::DbBatcher;
@@ -47,7 +47,8 @@ impl ContactWriter {
         Self { db, batcher: DbBatcher::spawn_for_crowd(CONTACT_BATCH_MAX, run_batch) }
     }
 
-    /// Like [`contact::give`].
+    /// Stores a buyer's contact. Returns `false` if it was changed too often, or if it would
+    /// replace the address of a sold order, which needs new codes.
     pub async fn give(&self, given: &GivenContact<'_>) -> Result<bool, DbError> {
         let fields = json!({
             "concert_id": given.concert_id,
@@ -58,7 +59,10 @@ impl ContactWriter {
             "email": given.contact.email,
             "language": given.language,
         });
-        Ok(self.batcher.run(fields).await? || contact::give(&self.db, given).await?)
+        if self.batcher.run(fields).await? {
+            return Ok(true);
+        }
+        store_contact(&self.db, &self.db.client().await?, given, SoldAddress::Keep).await
     }
 }
 
