@@ -1,7 +1,7 @@
 //! `ops people export|forget`: the data of one person, in all regions and in archives.
 //!
-//! An e-mail address stands for the users who gave it, as long as a region has their contact or
-//! knows them as the recipient of an invoice.
+//! An e-mail address selects the orders that have it, as long as a region has their contact or the
+//! recipient of their invoice. It never selects a user, who may order for several people.
 
 use crate::confirmation::Confirmation;
 use crate::settlement::archive::EXTENSION;
@@ -43,7 +43,7 @@ enum PeopleSubcommand {
         #[arg(long, value_name = "FILE", requires = "archives")]
         public_key: Option<PathBuf>,
     },
-    /// Delete a person's names and e-mail addresses, and the salt that finds them in archives
+    /// Delete a person's names and e-mail addresses, and the salt that finds a user in archives
     Forget {
         #[command(flatten)]
         person: PersonSelection,
@@ -58,10 +58,10 @@ struct PersonSelection {
     /// User id: the subject at the identity provider, or guest:UUID
     #[arg(long, value_name = "ID")]
     user: Option<UserId>,
-    /// E-mail address. It finds the users who gave it; after the archiving, those with an invoice
+    /// E-mail address. It selects the orders that have it; of archived ones, those with an invoice
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
-    /// Hash of a user id, as an export or `forget` has printed it; may be repeated
+    /// Hash of a user id, as an export has printed it; may be repeated
     #[arg(long, value_name = "UUID")]
     hash: Vec<Uuid>,
 }
@@ -78,15 +78,17 @@ pub async fn run(context: &CommandContext, args: PeopleArgs) -> Result<()> {
     if !cluster.arbiters.is_empty() {
         // A region that was written off never answers.
         let live = regions_with_books(&cluster, &ArbiterClient::of(&cluster)?).await?;
-        cluster.regions.retain(|region| live.contains(&region.region));
+        for lost in cluster.regions.extract_if(.., |region| !live.contains(&region.region)) {
+            output::note(format_args!("region {} is written off, and was not asked", lost.region));
+        }
     }
     let failed = match args.command {
         PeopleSubcommand::Export { person, archives, public_key } => {
-            let (_, data) = find_person(&cluster, person).await?;
+            let (person, data) = find_person(&cluster, person).await?;
             let mut archived = None;
             if let Some(folder) = archives {
                 let keys = archive_keys(context, public_key.as_deref())?;
-                archived = Some(search_archives(&folder, &keys, &data.answered)?);
+                archived = Some(search_archives(&folder, &keys, &person, &data.answered)?);
             }
             let regions: BTreeMap<_, _> =
                 data.answered.iter().map(|(region, data)| (region, without_salts(data))).collect();
@@ -155,23 +157,15 @@ async fn find_person(
     if let Some(user) = user {
         let master = read_master_keys(cluster.required_master_keys_file()?)?;
         users.extend(user_hashes(&master.keys, &user).map(|hash| hash.to_uuid()));
-    } else if has_several_person_keys(cluster) {
+    } else if !users.is_empty() && has_several_person_keys(cluster) {
         output::note(
             "warning: the key `person` was rotated, so a person has several hashes. Only --user \
              finds all of them",
         );
     }
-    let mut person = PersonRequest { users: users.iter().copied().collect(), email };
-    let data: RegionAnswers<PersonalData> =
-        ask_regions(cluster, "/v1/people/export", &person).await?;
-    users.extend(data.answered.values().flat_map(PersonalData::users));
-    if users.len() == person.users.len() {
-        return Ok((person, data));
-    }
-    person.users = users.into_iter().collect();
-    let mut all = ask_regions(cluster, "/v1/people/export", &person).await?;
-    all.failed.extend(data.failed);
-    Ok((person, all))
+    let person = PersonRequest { users: users.into_iter().collect(), email };
+    let data = ask_regions(cluster, "/v1/people/export", &person).await?;
+    Ok((person, data))
 }
 
 /// Also true if the master keys cannot be read, because then nobody knows.
@@ -184,6 +178,7 @@ fn has_several_person_keys(cluster: &ClusterFile) -> bool {
 fn search_archives(
     folder: &Path,
     keys: &[PublicKey],
+    person: &PersonRequest,
     data: &BTreeMap<RegionName, PersonalData>,
 ) -> Result<Vec<Value>> {
     // A region that began on an empty database may have another salt for the same user.
@@ -193,10 +188,25 @@ fn search_archives(
     let mut orders = Vec::new();
     for file in files.iter().filter(|file| file.extension().is_some_and(|end| end == EXTENSION)) {
         let (ConcertArchive { concert, records, .. }, _) = ConcertArchive::read(file, keys)?;
-        let hashes: Vec<Uuid> =
-            salts.iter().map(|(user, salt)| pseudonym(**salt, &concert, **user)).collect();
+        let pseudonyms = |is_selected: &dyn Fn(&Uuid) -> bool| {
+            let selected = salts.iter().filter(|(user, _)| is_selected(user));
+            Vec::from_iter(selected.map(|(user, salt)| pseudonym(**salt, &concert, **user)))
+        };
+        let hashes = pseudonyms(&|user| person.users.contains(user));
         for books in &records.books {
-            for order in books.reservations.iter().filter(|row| hashes.contains(&row.user_hash)) {
+            // An address has the salts of its orders' users, but selects only these orders.
+            let contacts = data.get(&books.state.region).into_iter().flat_map(|it| &it.contacts);
+            let contacts = contacts.filter(|it| it["concert"] == concert.as_str());
+            let addressed = Vec::from_iter(contacts.map(|it| {
+                (it["entry"].clone(), pseudonyms(&|user| it["user_hash"] == json!(user)))
+            }));
+            for order in &books.reservations {
+                let is_addressed = addressed.iter().any(|(entry, buyer)| {
+                    buyer.contains(&order.user_hash) && *entry == json!(order.entry)
+                });
+                if !is_addressed && !hashes.contains(&order.user_hash) {
+                    continue;
+                }
                 let tickets = books.tickets.iter().filter(|row| row.entry == order.entry);
                 let payments = books.payments.iter().filter(|row| row.entry == order.entry);
                 orders.push(json!({
@@ -236,25 +246,29 @@ async fn forget(
         output::note("nothing was deleted");
         return Ok(data.failed);
     }
-    let consequences = "The person's names and e-mail addresses are deleted, so they get no more \
-                        mails and leave all waiting lists. Nobody can find their orders in \
-                        archives any more. Their tickets stay valid. Invoices are kept, with their \
-                        billing addresses.";
-    confirmation.ask(consequences, "forget")?;
-    let forgotten: RegionAnswers<PersonForgotten> =
-        ask_regions(cluster, "/v1/people/forget", &person).await?;
+    let selected = match person.users.is_empty() {
+        true => "The orders with this address lose their names and addresses",
+        false => "The person's names and addresses and the link to archived orders are deleted",
+    };
+    let consequences = format!(
+        "{selected}, so the person gets no more mails and leaves all waiting lists. Tickets stay \
+         valid. Invoices are kept, with their billing addresses."
+    );
+    let forgotten = if data.answered.values().all(PersonalData::is_empty) {
+        output::note("no region has anything about this person, so nothing was deleted");
+        let nothing = |region: &RegionName| (region.clone(), PersonForgotten::default());
+        RegionAnswers { answered: data.answered.keys().map(nothing).collect(), failed: data.failed }
+    } else {
+        confirmation.ask(&consequences, "forget")?;
+        ask_regions(cluster, "/v1/people/forget", &person).await?
+    };
     let remaining: usize = data.answered.values().map(|data| data.reservations.len()).sum();
-    if data.answered.values().any(|data| !data.received_tickets.is_empty()) {
+    let has_received = data.answered.values().any(|data| !data.received_tickets.is_empty());
+    if !person.users.is_empty() && (remaining > 0 || has_received) {
         output::note(
-            "tickets that were transferred to the person remain under the hash of the user id. \
-             Repeat the command when their concerts are archived.",
+            "orders and tickets remain under the hash of the user id. Repeat the command when \
+             their concerts are archived.",
         );
-    }
-    if remaining > 0 || !forgotten.failed.is_empty() {
-        // The contacts that led from an address to these hashes are gone.
-        let options: String = person.users.iter().map(|hash| format!(" --hash {hash}")).collect();
-        let program = common::program_name::name();
-        output::note(format_args!("to repeat this: {program} people forget{options}"));
     }
     if context.json {
         let answer = json!({ "deleted": forgotten.answered, "reservations_remaining": remaining });
@@ -267,10 +281,7 @@ async fn forget(
     }
     output::line(table);
     if remaining > 0 {
-        output::line(format_args!(
-            "{remaining} reservations remain under the hash of the user id, because their concerts \
-             are not archived. Repeat the command when they are."
-        ));
+        output::line(format_args!("{remaining} reservations remain, without a name or an address"));
     }
     Ok(forgotten.failed)
 }

@@ -19,6 +19,7 @@ pub mod order_access;
 pub mod payments;
 pub mod prices;
 pub mod provider;
+mod retention;
 mod retry_after;
 #[doc(hidden)]
 pub mod revenue;

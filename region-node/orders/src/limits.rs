@@ -247,6 +247,8 @@ pub(crate) const TEST_MAILS_PER_REGION: BurstAndRate =
 pub(crate) const MESSAGE_PEER_WAIT: Duration = Duration::from_secs(600);
 /// Names and e-mail addresses are removed so many days after the concert.
 pub const CONTACT_DAYS: i32 = 30;
+/// The same after the last order of a concert without a date, whose tickets may be used much later.
+pub(crate) const UNDATED_CONTACT_DAYS: i32 = 365;
 /// Words of a name by which staff can find it. Each is a row.
 pub(crate) const NAME_WORDS_MAX: usize = 12;
 /// Characters of such a word that count. An entry of an index must be short.

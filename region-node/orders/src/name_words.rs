@@ -15,7 +15,8 @@ use uuid::Uuid;
 use crate::limits::{NAME_WORD_MAX_CHARS, NAME_WORDS_MAX, SHORT_NAME_MAX_BYTES};
 
 statements! {
-    /// Skips a contact or a billing address that is being deleted.
+    /// Skips a contact or a billing address that is being deleted. A contact with only the names on
+    /// tickets may be that of an erased buyer, so its invoice gives no words.
     BUYER_TEXTS finds [
         "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
         "billing_address_pkey(concert_id, entry)", "invoice_order(concert_id, entry)",
@@ -25,6 +26,7 @@ statements! {
     } = "
 SELECT o.entry, r.user_hash, k.name, k.email, b.address AS billed, (
     SELECT document -> 'buyer' FROM invoice i WHERE i.concert_id = $1 AND i.entry = o.entry
+        AND (k.name <> '' OR k.email <> '' OR b.address IS NOT NULL)
     ORDER BY i.ordinal DESC LIMIT 1) AS invoiced,
     array_remove(k.names[1:r.quantity], NULL) AS names
 FROM unnest($2::bigint[]) o (entry)

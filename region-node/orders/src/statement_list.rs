@@ -95,6 +95,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("payments::waiting_buyers", crate::payments::refunds::sql::waiting_buyers::STATEMENTS),
     ("payments::webhooks", crate::payments::sql::webhooks::STATEMENTS),
     ("payments::written_off", crate::payments::refunds::sql::written_off::STATEMENTS),
+    ("retention", crate::retention::STATEMENTS),
     ("people", crate::settlement::people::STATEMENTS),
     ("prices", crate::prices::choice::STATEMENTS),
     ("prices::discount", crate::prices::discount::STATEMENTS),

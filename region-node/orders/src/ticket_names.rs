@@ -6,10 +6,24 @@
 use deadpool_postgres::Transaction;
 use region_api::ReservationId;
 use region_api::wire::SoldTicket;
+use serde_json::Value;
 use store::db::statements::statements;
 use store::db::{Db, DbError, execute, query};
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
+
+/// The tickets that were transferred to the users `$1`, or to the present owner's address `$2`.
+macro_rules! received_tickets {
+    () => {
+        "SELECT t.* FROM unnest($1::uuid[]) u (owner_hash)
+CROSS JOIN LATERAL (SELECT * FROM ticket t WHERE t.owner_hash = u.owner_hash OFFSET 0) t
+UNION ALL
+SELECT t.* FROM (SELECT * FROM owner_contact WHERE lower(email) = lower($2) OFFSET 0) o
+CROSS JOIN LATERAL (SELECT * FROM ticket t WHERE t.ticket_id = o.ticket_id LIMIT 1) t
+WHERE t.transfers = o.transfers AND t.owner_hash <> ALL ($1)"
+    };
+}
+pub(crate) use received_tickets;
 
 statements! {
     READ_NAMES finds [
@@ -48,12 +62,30 @@ ON CONFLICT (concert_id, entry, user_hash) DO UPDATE SET names[$5] = $6,
     changes = CASE WHEN $7::jsonb IS NULL THEN contact.changes ELSE coalesce(contact.changes, '{}')
         || jsonb_build_object(extract(epoch FROM now())::text, $7::jsonb) END";
 
-    RECEIVED_TICKETS finds ["ticket_owner(owner_hash)", "owner_contact_email(lower(email))"]
-    returns ReceivedTicket { concert_id: i32, entry: i64, number: i32 } = "
-SELECT t.concert_id, t.entry, t.number::integer AS number
-FROM unnest($1::uuid[] || ARRAY(
-    SELECT owner_hash FROM owner_contact WHERE lower(email) = lower($2))) u (owner_hash)
-CROSS JOIN LATERAL (SELECT * FROM ticket t WHERE t.owner_hash = u.owner_hash OFFSET 0) t";
+    RECEIVED_TICKETS finds [
+        "ticket_owner(owner_hash)", "owner_contact_email(lower(email))", "ticket_pkey(ticket_id)",
+    ] returns ReceivedTicket { concert_id: i32, entry: i64, number: i32 } = concat!("
+SELECT concert_id, entry, number::integer AS number FROM (", received_tickets!(), ") t");
+
+    /// Leaves the names of new owners. Unlike a deletion, an update also changes passes at Google.
+    CLEAR_BOUGHT finds [
+        "contact_email(lower(email))", "contact_pkey(user_hash)",
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+    ] = "
+UPDATE contact k SET names = ARRAY(
+    SELECT CASE WHEN (
+        SELECT bool_or(t.number = place AND t.owner_hash <> k.user_hash) FROM ticket t
+        WHERE t.concert_id = k.concert_id AND t.entry = k.entry) THEN names[place] END
+    FROM generate_series(1, array_upper(names, 1)) place ORDER BY place)
+WHERE (user_hash = ANY ($1) OR lower(email) = lower($2)) AND names IS NOT NULL
+RETURNING jsonb_build_object('concert_id', concert_id, 'entry', entry, 'user_hash', user_hash,
+    'signed_id', signed_id, 'names', names)";
+
+    RESTORE_NAMES finds [] = "
+INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language, names)
+SELECT concert_id, entry, user_hash, signed_id, '', '', '', names FROM jsonb_to_recordset($1)
+    k (concert_id integer, entry bigint, user_hash uuid, signed_id text, names text[])
+WHERE array_remove(names, NULL) <> '{}' RETURNING concert_id, entry";
 
     CLEAR_NAME finds ["contact_pkey(concert_id, entry)"] = "
 WITH cleared AS (
@@ -104,7 +136,7 @@ pub(crate) async fn set(
     concert_id: i32,
     ticket: &SoldTicket,
     name: &str,
-    record: Option<serde_json::Value>,
+    record: Option<Value>,
 ) -> Result<(), DbError> {
     let (SoldTicket { entry, user_hash, reservation, .. }, number) =
         (ticket, i32::from(ticket.number));
@@ -123,16 +155,42 @@ pub(crate) async fn clear(
     Ok(execute(tx, CLEAR_NAME.sql, &[&concert_id, &entry, &number]).await? > 0)
 }
 
-/// Removes the names from the tickets that were transferred to a person, and counts them.
+/// Removes the names from the tickets that were transferred to a person. Returns the concert and
+/// the entry of each.
 pub(crate) async fn forget_received(
     tx: &Transaction<'_>,
     users: &[Uuid],
     email: Option<&str>,
-) -> Result<u64, DbError> {
-    let mut cleared = 0;
+) -> Result<Vec<(i32, i64)>, DbError> {
+    let mut cleared = Vec::new();
     for row in query(tx, RECEIVED_TICKETS.sql, &[&users, &email]).await? {
         let ReceivedTicket { concert_id, entry, number } = ReceivedTicket::read(&row);
-        cleared += u64::from(clear(tx, concert_id, entry, number).await?);
+        if clear(tx, concert_id, entry, number).await? {
+            cleared.push((concert_id, entry));
+        }
     }
     Ok(cleared)
+}
+
+/// The names on tickets that a buyer has given away. They belong to other people.
+pub(crate) struct NewOwnersNames(Value);
+
+/// Removes the names from the tickets that a person has bought and kept.
+pub(crate) async fn forget_bought(
+    tx: &Transaction<'_>,
+    users: &[Uuid],
+    email: Option<&str>,
+) -> Result<NewOwnersNames, DbError> {
+    let rows = query(tx, CLEAR_BOUGHT.sql, &[&users, &email]).await?;
+    Ok(NewOwnersNames(rows.iter().map(|row| row.get::<_, Value>(0)).collect()))
+}
+
+/// Stores these names again, after their contacts were deleted. Returns the concert and the entry
+/// of each order.
+pub(crate) async fn restore(
+    tx: &Transaction<'_>,
+    NewOwnersNames(names): NewOwnersNames,
+) -> Result<Vec<(i32, i64)>, DbError> {
+    let rows = query(tx, RESTORE_NAMES.sql, &[&names]).await?;
+    Ok(rows.iter().map(|row| (row.get("concert_id"), row.get("entry"))).collect())
 }

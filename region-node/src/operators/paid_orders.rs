@@ -87,7 +87,8 @@ impl FromRequestParts<Arc<AppState>> for RequestedOrder {
 impl RequestedOrder {
     pub(super) fn editor(&self) -> OrderEditor<'_> {
         let fencing = self.app.services.fencing_token(self.view.concert_id());
-        let are_doors_open = self.view.are_doors_open(self.order.first().tier.as_str(), self.app.catalog.now_ms());
+        let are_doors_open =
+            self.view.are_doors_open(self.order.first().tier.as_str(), self.app.catalog.now_ms());
         let (db, order, operator) = (&self.app.db, &self.order, &self.operator);
         OrderEditor { db, order, operator, fencing, are_doors_open }
     }

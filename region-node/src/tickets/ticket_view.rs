@@ -172,8 +172,9 @@ pub(crate) fn render_tickets(
     };
 
     let numbered = order.tickets.iter().zip(order.first_number..);
-    let mut tickets: Vec<TicketView> =
-        numbered.map(|(it, number)| view(request, order, it, number, is_whole_order, now)).collect();
+    let mut tickets: Vec<TicketView> = numbered
+        .map(|(it, number)| view(request, order, it, number, is_whole_order, now))
+        .collect();
     // A phone shows only the first ticket at once.
     tickets.sort_by_key(|ticket| !ticket.is_valid());
 

@@ -200,10 +200,38 @@ async fn an_invoice_without_a_billing_address_outlasts_the_contact() {
     sql.batch_execute("UPDATE concert SET starts_at = now() - interval '31 days'").await.unwrap();
     restart_until_none(region, "SELECT count(*) FROM contact").await;
 
-    // The address of a hold in another concert, which `forget` has to find too.
-    let give = "INSERT INTO billing_address SELECT 99, entry, user_hash, '{}' FROM reservation";
-    sql.batch_execute(give).await.unwrap();
     only_forget_ends_the_access(region, &links_in(&mail)[1], 1).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_friend_s_address_reaches_no_other_order_of_the_buyer_also_in_an_archive() {
+    let server = MailServer::start().await.unwrap();
+    let extra_config = mail_config(&server.url()) + SELLER;
+    let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
+    let region = &region_with_spec(spec, 10, json!({ "vat_rate": 19 })).await;
+    let buyer = Buyer::new(region).await;
+    let own = buy_for_a_company(region, &buyer, &Buyer::new(region).await).await;
+    let gift = buyer.buy(region, 1).await;
+    for (order, email) in [(own, ADDRESS), (gift, "kim@example.net")] {
+        assert_eq!(give_address(&buyer, order["reservation"].as_str().unwrap(), email).await, 204);
+    }
+    let export = ops(region, "people export --email kim@example.net").await;
+    assert_eq!(export["regions"]["east"]["reservations"].as_array().unwrap().len(), 1);
+    assert!(!export.to_string().contains("Quay") && !export.to_string().contains(ADDRESS));
+
+    let folder = region.folder().join("books");
+    ops(region, "concert cancel demo --yes").await;
+    ops(region, "concert settle demo --yes").await;
+    ops(region, &format!("concert archive demo --yes --into {}", folder.display())).await;
+    let archived = async |email: &str| {
+        let command = format!("people export --email {email} --archives {}", folder.display());
+        let orders = ops(region, &command).await["archived_orders"].take();
+        let orders = orders.as_array().unwrap().iter();
+        Vec::from_iter(orders.map(|it| it["reservation"]["quantity"].as_u64().unwrap()))
+    };
+    assert_eq!(archived("kim@example.net").await, [1]);
+    ops(region, "people forget --email kim@example.net --yes").await;
+    assert_eq!((archived("kim@example.net").await, archived(ADDRESS).await), (vec![], vec![2]));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

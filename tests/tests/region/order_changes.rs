@@ -55,6 +55,12 @@ async fn a_new_address_ends_former_links_and_codes_and_a_void_ticket_stays_void(
     assert_eq!(open(region, &link(&mail)).await.status, 200);
     assert_replaced(&decided(region, &former[2]).await);
 
+    let show = async || command(region, &format!("order show {order}")).await.to_string();
+    assert!(show().await.contains("exmaple"));
+    let forgotten = command(region, "people forget --email ann@exmaple.org --yes").await;
+    assert_eq!(forgotten["deleted"]["east"]["contacts"], 1);
+    assert!(!show().await.contains("exmaple"));
+
     command(region, &format!("order resend {order}")).await;
     assert_eq!(server.wait_for(3).await.unwrap()[2].recipients, [ADDRESS]);
     let file = region.folder().join("order.pdf");

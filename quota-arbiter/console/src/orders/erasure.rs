@@ -1,9 +1,7 @@
 //! `/console/erase`: deletes a buyer's names and addresses in all regions, as `people forget` does.
 //!
-//! An address stands for the users who gave it in any region. So nothing is deleted while a region
-//! is silent, and the form keeps these users: their contacts no longer lead to them afterwards.
-
-use std::collections::BTreeSet;
+//! An address selects the orders that have it. Only an order without one selects its user. Nothing
+//! is deleted while a region is silent, because the page could not show what that region has.
 
 use axum::response::Response;
 use common::http::Refusal;
@@ -70,23 +68,22 @@ pub(crate) async fn erase_buyer(relay: Relay, form: ConsoleForm) -> Response {
 }
 
 impl ErasurePage {
-    /// Finds the users behind the address, and then counts what all regions have of them.
+    /// Counts what all regions have of the address, or else of the users.
     async fn find(&mut self, relay: &Relay) -> Result<PersonRequest, Refusal> {
         let users = self.users.split_whitespace().map(str::parse::<Uuid>);
-        let mut users: BTreeSet<Uuid> =
+        let users: Vec<Uuid> =
             users.collect::<Result<_, _>>().map_err(|why| Refusal::invalid("users", why))?;
         // An order may have no address, or one that an earlier release has accepted.
         if users.is_empty() {
             let address = self.email.parse::<EmailAddress>();
             address.map_err(|why| Refusal::invalid("E-mail address", why))?;
         }
-        let email = Some(self.email.clone()).filter(|text| !text.is_empty());
-        let mut person = PersonRequest { users: users.iter().copied().collect(), email };
 
-        users.extend(count_stored(relay, &person).await?.users);
-        person.users = users.into_iter().collect();
+        let person = match self.email.is_empty() {
+            true => PersonRequest { users, email: None },
+            false => PersonRequest { users: Vec::new(), email: Some(self.email.clone()) },
+        };
         self.found = Some(count_stored(relay, &person).await?);
-        self.users = Vec::from_iter(person.users.iter().map(Uuid::to_string)).join(" ");
         Ok(person)
     }
 }
@@ -95,7 +92,6 @@ async fn count_stored(relay: &Relay, person: &PersonRequest) -> Result<PersonFou
     let call = RegionCall::post("/v1/people/find", person).slow();
     let mut sum = PersonFound::default();
     for (_, found) in relay.ask_all::<PersonFound>(&call).await.complete()? {
-        sum.users.extend(found.users);
         sum.contacts += found.contacts;
         sum.waiting_list_entries += found.waiting_list_entries;
         sum.reservations += found.reservations;

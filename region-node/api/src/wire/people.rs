@@ -14,7 +14,8 @@ pub struct PersonRequest {
     /// Keyed hashes of the person's user ids.
     #[serde(default)]
     pub users: Vec<Uuid>,
-    /// Also the contacts with this e-mail address, whatever their capitals.
+    /// Also the orders and entries with this e-mail address, whatever its capitals, but no other
+    /// order of their users.
     #[serde(default)]
     pub email: Option<String>,
 }
@@ -64,6 +65,22 @@ pub struct PersonalData {
 }
 
 impl PersonalData {
+    /// Whether the region knows nothing of the person.
+    pub fn is_empty(&self) -> bool {
+        let lists = [
+            &self.contacts,
+            &self.reservations,
+            &self.ticket_copies,
+            &self.received_tickets,
+            &self.draw_entries,
+            &self.waiting_list_entries,
+            &self.saved_cards,
+            &self.billing_addresses,
+            &self.invoices,
+        ];
+        lists.iter().all(|list| list.is_empty()) && self.salts.is_empty()
+    }
+
     /// The users who gave these contacts. Anybody can have typed the address of an unconfirmed
     /// entry of a waiting list, so those are left out.
     #[doc(hidden)]
@@ -102,7 +119,7 @@ impl From<&PersonalData> for PersonFound {
 }
 
 /// Personal data that a region has deleted.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PersonForgotten {
     /// Names with an e-mail address or a billing address.
     pub contacts: u64,

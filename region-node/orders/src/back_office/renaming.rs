@@ -1,4 +1,5 @@
-//! Staff put another name on a ticket. It keeps its owner, and gets a new code until the doors open.
+//! Staff put another name on a ticket. It keeps its owner, and gets a new code unless the doors
+//! are open.
 
 use deadpool_postgres::Transaction;
 use region_api::InvalidField;

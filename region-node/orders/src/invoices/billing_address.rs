@@ -1,6 +1,6 @@
 //! The address that a buyer gives for the invoice, while the tickets are on hold.
 
-use crate::limits::CONTACT_DAYS;
+use crate::retention::ended_concerts;
 use region_api::ReservationId;
 use region_api::wire::BillingAddress;
 use store::db::statements::statements;
@@ -38,11 +38,8 @@ WITH found AS MATERIALIZED (
 )
 SELECT address FROM found WHERE user_hash = $3";
 
-    /// Reads the whole table, once an hour.
-    REMOVE_OLD finds ["billing_address", "invoice_due_pkey(concert_id)"] = "
-DELETE FROM billing_address b
-WHERE (SELECT coalesce(c.ends_at, c.starts_at) FROM concert c WHERE c.concert_id = b.concert_id)
-        < now() - make_interval(days => $1)
+    REMOVE_OLD finds ["billing_address_pkey(concert_id)", "invoice_due_pkey(concert_id)"] = "
+DELETE FROM billing_address b WHERE concert_id = ANY ($1::integer[])
     AND (SELECT due_id FROM invoice_due d WHERE d.concert_id = b.concert_id
          ORDER BY due_id LIMIT 1) IS NULL";
 }
@@ -61,7 +58,8 @@ pub async fn set(
 
 /// Removes addresses when contacts are removed, unless an invoice is still due. Returns how many.
 pub async fn remove_old(db: &Db) -> Result<u64, DbError> {
-    db.execute(REMOVE_OLD.sql, &[&CONTACT_DAYS]).await
+    let ended = ended_concerts(db).await?;
+    db.execute(REMOVE_OLD.sql, &[&ended]).await
 }
 
 /// Loads the address of a reservation.

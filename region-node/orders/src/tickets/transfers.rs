@@ -137,7 +137,13 @@ impl TicketService {
 
         let view = catalog.find(sold.concert.as_str()).await?.ok_or(TicketError::NotFound)?;
         let are_doors_open = view.are_doors_open(sold.tier.as_str(), catalog.now_ms());
-        Ok(TransferableTicket { service: self, sold, is_written_off, are_doors_open, new_name: None })
+        Ok(TransferableTicket {
+            service: self,
+            sold,
+            is_written_off,
+            are_doors_open,
+            new_name: None,
+        })
     }
 
     /// Like [`Self::find`], but also for the user to whom the ticket was transferred.

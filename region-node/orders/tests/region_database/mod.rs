@@ -6,6 +6,7 @@ mod export;
 mod inherited_tickets;
 mod mail_queue;
 mod moved_concerts;
+mod people;
 mod pictures;
 mod revenue;
 mod search;

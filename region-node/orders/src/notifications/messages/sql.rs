@@ -196,8 +196,8 @@ SELECT count(k.email) AS orders, count(DISTINCT lower(k.email) COLLATE \"C\") AS
            FILTER (WHERE k.email <> ''))[3]::smallint AS tier
 FROM (SELECT * FROM reservation WHERE concert_id = $1 ORDER BY entry OFFSET 0) r
 CROSS JOIN LATERAL (
-    SELECT count(*) AS tickets, count(*) FILTER (WHERE t.transfers > 0) AS given,
-           count((SELECT true FROM owner_contact o WHERE t.transfers > 0
+    SELECT count(*) AS tickets, count(*) FILTER (WHERE t.owner_hash <> r.user_hash) AS given,
+           count((SELECT true FROM owner_contact o WHERE t.owner_hash <> r.user_hash
                   AND o.ticket_id = t.ticket_id AND o.transfers = t.transfers))
                AS given_with_address
     FROM ticket t WHERE t.concert_id = r.concert_id AND t.entry = r.entry

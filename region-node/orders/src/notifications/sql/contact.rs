@@ -56,20 +56,17 @@ WITH own AS MATERIALIZED (
 )
 SELECT entry FROM given";
 
-    /// Reads the whole table, once an hour.
-    REMOVE_OLD finds ["contact"] = concat!("
+    REMOVE_OLD finds ["contact_pkey(concert_id)"] = concat!("
 WITH deleted AS (
-    DELETE FROM contact c
-    WHERE (SELECT coalesce(n.ends_at, n.starts_at) FROM concert n WHERE n.concert_id = c.concert_id)
-        < now() - make_interval(days => $1)
-    RETURNING *
+    DELETE FROM contact WHERE concert_id = ANY ($1::integer[]) RETURNING *
 )", keep_invoice_recipients!());
 
+    /// The list of a concert without a date may still be open, so an entry gets `$2` days.
     REMOVE_OLD_LIST_ENTRIES finds ["list_entry_pkey(concert_id)"] = "
-DELETE FROM list_entry WHERE concert_id = ANY (ARRAY(
-    SELECT concert_id FROM concert
-    WHERE coalesce(ends_at, starts_at) < now() - make_interval(days => $1)
-        AND deleted_at IS NULL))";
+DELETE FROM list_entry l WHERE concert_id = ANY ($1::integer[])
+    AND (created_at < now() - make_interval(days => $2) OR (
+        SELECT coalesce(ends_at, starts_at) FROM concert c WHERE c.concert_id = l.concert_id
+    ) IS NOT NULL)";
 
     CONTACT_NAME finds ["contact_pkey(concert_id, entry, user_hash)"] = "
 SELECT nullif(name, '') FROM contact WHERE concert_id = $1 AND entry = $2 AND user_hash = $3";
@@ -168,11 +165,11 @@ pub async fn load_guest_name(
     Ok(row.and_then(|row| row.get(0)))
 }
 
-/// Removes the contacts and waiting lists of concerts that ended more than
-/// [`limits::CONTACT_DAYS`] days ago.
+/// Removes the contacts and waiting lists of concerts that ended long enough ago.
 pub async fn remove_old(db: &Db) -> Result<(), DbError> {
-    db.execute(REMOVE_OLD.sql, &[&limits::CONTACT_DAYS]).await?;
-    db.execute(REMOVE_OLD_LIST_ENTRIES.sql, &[&limits::CONTACT_DAYS]).await?;
+    let ended = crate::retention::ended_concerts(db).await?;
+    db.execute(REMOVE_OLD.sql, &[&ended]).await?;
+    db.execute(REMOVE_OLD_LIST_ENTRIES.sql, &[&ended, &limits::UNDATED_CONTACT_DAYS]).await?;
     crate::list_entries::changes::remove_old(db).await?;
-    owner_contacts::remove_old(db).await
+    owner_contacts::remove_old(db, &ended).await
 }

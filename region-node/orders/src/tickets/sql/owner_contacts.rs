@@ -10,7 +10,7 @@ use store::db::{Db, DbError, execute};
 use store::notifications::event::NotificationEvent;
 use uuid::Uuid;
 
-use crate::limits::{CONTACT_DAYS, MAILED_TRANSFERS_MAX};
+use crate::limits::MAILED_TRANSFERS_MAX;
 
 statements! {
     /// `$3` is the new owner's address, and `$5` the event for the buyer. Both may be NULL.
@@ -74,9 +74,7 @@ WHERE n.notification_id = $1";
 
     /// Reads the whole table, once an hour.
     REMOVE_OLD_OWNERS finds ["owner_contact"] = "
-DELETE FROM owner_contact o
-WHERE (SELECT coalesce(c.ends_at, c.starts_at) FROM concert c WHERE c.concert_id = o.concert_id)
-    < now() - make_interval(days => $1)";
+DELETE FROM owner_contact WHERE concert_id = ANY ($1::integer[])";
 }
 
 /// The address that a person gives when accepting a ticket.
@@ -105,7 +103,7 @@ pub(crate) async fn load(db: &Db, notification: Uuid) -> Result<Option<OwnerCont
     Ok(db.query_opt(OWNER_OF_MAIL.sql, &[&notification]).await?.as_ref().map(OwnerContactRow::read))
 }
 
-/// Removes addresses at the same age as those of buyers.
-pub(crate) async fn remove_old(db: &Db) -> Result<(), DbError> {
-    db.execute(REMOVE_OLD_OWNERS.sql, &[&CONTACT_DAYS]).await.map(drop)
+/// Removes addresses together with those of the buyers of these concerts.
+pub(crate) async fn remove_old(db: &Db, concerts: &[i32]) -> Result<(), DbError> {
+    db.execute(REMOVE_OLD_OWNERS.sql, &[&concerts]).await.map(drop)
 }
