@@ -1,6 +1,6 @@
 //! Confirmation before a dangerous command, and after a likely mistake.
 //!
-//! Invariant: without a terminal, only `--yes` confirms a dangerous command.
+//! Invariant: without a terminal, only `--yes` confirms.
 
 use crate::{CommandFailure, output};
 use anyhow::{Context as _, Result};
@@ -62,15 +62,13 @@ impl Confirmation {
         Ok(true)
     }
 
-    /// Warns of input that is allowed but likely a mistake, and asks if a person reads the warning.
-    /// Without a terminal the command goes on, because scripts may rely on such input.
-    pub(crate) fn ask_or_warn(self, warnings: &[String]) -> Result<()> {
+    /// Warns of input that is allowed but likely a mistake, and asks whether to save it.
+    pub(crate) fn ask_if_doubtful(self, warnings: &[String]) -> Result<()> {
         if warnings.is_empty() {
             return Ok(());
         }
         let lines: Vec<_> = warnings.iter().map(|it| format!("warning: {it}")).collect();
-        let has_terminal = std::io::stdin().is_terminal() && std::io::stderr().is_terminal();
-        Self { yes: self.yes || !has_terminal }.ask(&lines.join("\n"), "yes")
+        self.ask(&lines.join("\n"), "yes")
     }
 }
 
@@ -88,6 +86,11 @@ mod tests {
             Confirmation { yes: false }.ask("east returns its tickets", "east").unwrap_err();
         assert_eq!(CommandFailure::exit_code(&refused), 2);
         assert!(Confirmation { yes: true }.ask("east returns its tickets", "east").is_ok());
-        assert!(Confirmation { yes: false }.ask_or_warn(&["only a doubt".to_owned()]).is_ok());
+
+        let doubts = ["--vat-rate: invoices will have 0.19 % of tax".to_owned()];
+        let refused = Confirmation { yes: false }.ask_if_doubtful(&doubts).unwrap_err();
+        assert!(refused.to_string().contains("add --yes"), "{refused}");
+        assert!(Confirmation { yes: true }.ask_if_doubtful(&doubts).is_ok());
+        assert!(Confirmation { yes: false }.ask_if_doubtful(&[]).is_ok());
     }
 }

@@ -60,7 +60,6 @@ mod ticket_seats;
 #[doc(hidden)]
 pub mod token;
 pub mod trace;
-mod typed_price;
 pub mod verify_command;
 pub mod webhook;
 

@@ -1,6 +1,7 @@
 //! `ops shop` shows and changes the shop's settings, as the console's page "Shop" does.
 
 use crate::concert::picture_upload::{read_file, store_file};
+use crate::confirmation::Confirmation;
 use crate::{CommandContext, CommandFailure, all_regions, living_regions, output};
 use anyhow::Result;
 use arbiter_api::CommandReply;
@@ -37,6 +38,8 @@ enum ShopCommand {
         /// Change nothing unless the settings still have this revision of `shop show`
         #[arg(long, value_name = "NUMBER")]
         if_revision: Option<u64>,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
@@ -97,7 +100,7 @@ pub async fn run(context: &CommandContext, args: ShopArgs) -> Result<()> {
     }
     let arbiters = ArbiterClient::of(cluster)?;
     let node = fetch_node(cluster).await;
-    let ShopCommand::Change { values, unset, if_revision } = args.command else {
+    let ShopCommand::Change { values, unset, if_revision, confirmation } = args.command else {
         return show(context, &arbiters.get("/v1/shop").await?, node);
     };
 
@@ -121,15 +124,18 @@ pub async fn run(context: &CommandContext, args: ShopArgs) -> Result<()> {
             CommandFailure::Usage(format!("--{}: {}", it.field.replace('_', "-"), it.message))
         })?;
     }
+    confirmation.ask_if_doubtful(&invoice_warnings(&change, node.as_ref()))?;
     let reply: CommandReply = arbiters.post("/v1/shop", &change).await?;
-    for key in [ShopKey::NAME, ShopKey::ADDRESS] {
-        let in_file = node.as_ref().and_then(|node| node.file.get(key)).unwrap_or_default();
-        let value = change.settings.get(key.name).map(|new| new.as_deref().unwrap_or(in_file));
-        if value == Some("") {
-            output::note(format_args!("Without the seller's {}, invoices wait.", key.name));
-        }
-    }
     output::print_command_reply(context, &reply)
+}
+
+/// One warning for each value that the change removes although invoices need it.
+fn invoice_warnings(change: &ShopChange, node: Option<&NodeShop>) -> Vec<String> {
+    let removed = [ShopKey::NAME, ShopKey::ADDRESS].into_iter().filter(|key| {
+        let in_file = node.and_then(|node| node.file.get(*key)).unwrap_or_default();
+        change.settings.get(key.name).is_some_and(|it| it.as_deref().unwrap_or(in_file).is_empty())
+    });
+    removed.map(|key| format!("without the seller's {}, invoices wait", key.name)).collect()
 }
 
 fn refuse(key: ShopKey, problem: impl std::fmt::Display) -> anyhow::Error {

@@ -1,8 +1,9 @@
 //! The command `team`: the people who sign in to the console with passkeys.
 
+use crate::confirmation::Confirmation;
 use crate::{CommandContext, output};
 use anyhow::{Context as _, Result};
-use arbiter_api::team::{InvitationReply, RolesRequest, TeamView, check_member_name};
+use arbiter_api::team::{InvitationReply, MemberView, RolesRequest, TeamView, check_member_name};
 use arbiter_api::{CommandReply, OperatorRole, RoleSet};
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
@@ -21,8 +22,13 @@ enum TeamCommand {
     /// Print a link with which a person joins. It works once, for three days
     ///
     /// For a member it replaces the passkeys, as after a lost phone: the old ones and all sessions
-    /// end at once.
-    Invite(MemberArgs),
+    /// end at once. It then asks first.
+    Invite {
+        #[command(flatten)]
+        member: MemberArgs,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
     /// List the members with their roles, last sign-in and open invitations
     List,
     /// Replace a member's roles, also in open sessions
@@ -54,7 +60,11 @@ pub(crate) async fn run(context: &CommandContext, args: TeamArgs) -> Result<()> 
     let arbiters = ArbiterClient::of(&ClusterFile::read(&context.home)?);
     let arbiters = arbiters.context("the arbiters keep the team; a standalone region has none")?;
     let reply: CommandReply = match args.command {
-        TeamCommand::Invite(member) => return invite(context, &arbiters, member).await,
+        TeamCommand::Invite { member, confirmation } => {
+            let TeamView { members, .. } = arbiters.get("/v1/team").await?;
+            confirmation.ask_if_doubtful(replacement_warning(&members, &member.name).as_slice())?;
+            return invite(context, &arbiters, member).await;
+        }
         TeamCommand::List => return list(context, &arbiters.get("/v1/team").await?),
         TeamCommand::Change(MemberArgs { name, role }) => {
             let request = RolesRequest { roles: RoleSet::from(role) };
@@ -63,6 +73,12 @@ pub(crate) async fn run(context: &CommandContext, args: TeamArgs) -> Result<()> 
         TeamCommand::Remove { name } => arbiters.delete(&format!("/v1/team/{name}")).await?,
     };
     output::print_command_reply(context, &reply)
+}
+
+/// A second person with a member's name would lock that member out.
+fn replacement_warning(members: &[MemberView], name: &str) -> Option<String> {
+    members.iter().find(|member| member.name == name && member.passkeys > 0)?;
+    Some(format!("{name} is a member already, and will lose all passkeys and sessions"))
 }
 
 /// Only the link goes to the standard output.
@@ -108,4 +124,22 @@ fn list(context: &CommandContext, team: &TeamView) -> Result<()> {
     }
     output::line(table);
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_invitation_asks_only_if_a_member_would_lose_a_passkey() {
+        let members = [("ann", 1), ("ben", 0)].map(|(name, passkeys)| MemberView {
+            name: name.to_owned(),
+            roles: OperatorRole::Finance.into(),
+            passkeys,
+            last_sign_in_at: None,
+            invitation_expires_at: None,
+        });
+        let asks = ["ann", "ben", "cem"].map(|name| replacement_warning(&members, name).is_some());
+        assert_eq!(asks, [true, false, false]);
+    }
 }

@@ -2,7 +2,6 @@
 //! sold it.
 
 use crate::confirmation::Confirmation;
-use crate::typed_price::TypedPrice;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use cluster::ClusterFile;
@@ -29,7 +28,7 @@ pub struct RefundArgs {
     #[arg(long = "ticket", value_name = "NUMBER")]
     tickets: Vec<u16>,
     /// Refund only this much in all, such as 12.50EUR. The tickets stay valid
-    #[arg(long, value_name = "PRICE", value_parser = parse_amount)]
+    #[arg(long, value_name = "PRICE", value_parser = Money::parse_tier_price)]
     amount: Option<Money>,
     /// Repeat an earlier request for an amount, which is refunded once [default: a new id]
     #[arg(long, value_name = "UUID", requires = "amount")]
@@ -39,12 +38,6 @@ pub struct RefundArgs {
     reason: String,
     #[command(flatten)]
     confirmation: Confirmation,
-}
-
-/// Refuses `20EUR`, which other flags read as minor units and a person as €20.00.
-fn parse_amount(text: &str) -> Result<Money> {
-    let typed = TypedPrice::parse(text)?;
-    typed.warning("ambiguous").map_or(Ok(typed.money), |meanings| Err(anyhow::anyhow!(meanings)))
 }
 
 /// Runs the command. Fails if there was nothing to refund.

@@ -137,15 +137,14 @@ fn in_words(kind: Kind, is_urgent: bool, places: &[&str]) -> ConsoleAlarm {
             HUMAN_CHECK_HEADING,
             "New buyers cannot join the concerts that demand it. All others keep their places.",
             "Correct [human_check] at the nodes. If its provider is away, turn the check off, \
-             which acts within seconds. Without arbiters, repeat `concert create` with this flag:",
+             which acts within seconds:",
             Some(advice::HUMAN_CHECK_OFF),
         ),
         Kind::UnpaidHolds => (
             "Most holds end unpaid",
             "A program may be keeping tickets from the buyers who wait.",
             "If payments work, shorten the time to pay, and check new buyers for bots. The nodes \
-             need [human_check] for that. Without arbiters, repeat `concert create` with this \
-             flag:",
+             need [human_check] for that:",
             Some(advice::HUMAN_CHECK_ON),
         ),
         // The provider's fault has its words among the faults of regions.

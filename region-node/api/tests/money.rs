@@ -20,16 +20,19 @@ fn concert(amount: i64, code: &str) -> ConcertDefinition {
 }
 
 #[test]
-fn a_tier_s_price_is_in_minor_units_only_if_the_code_follows_its_digits() {
-    for text in ["5900EUR", "5900eur", "59.00EUR", "59,0 eur", "€59", "59€", "59,-EUR", "EUR 59.00"]
-    {
+fn a_tier_s_price_beside_a_code_needs_the_decimals_of_its_currency() {
+    for text in ["59.00EUR", "59,0 eur", "€59", "59€", "59,-EUR", "EUR 59.00"] {
         assert_eq!(Money::parse_tier_price(text), Ok(money(5_900, "EUR")), "{text}");
     }
     for text in ["9900ISK", "9900 ISK", "9.900ISK", "ISK 9,900", "9900.00ISK"] {
         assert_eq!(Money::parse_tier_price(text), Ok(money(9_900, "ISK")), "{text}");
     }
+    assert_eq!(Money::parse_tier_price("0EUR"), Ok(money(0, "EUR")));
     for (text, cause) in [
-        ("59 EUR", "major or minor units: write it like 59.00EUR"),
+        ("89EUR", "has no decimals: write 89.00EUR or 0.89EUR"),
+        ("5900eur", "write 5900.00EUR or 59.00EUR"),
+        ("15KWD", "write 15.000KWD or 0.015KWD"),
+        ("59 EUR", "write 59.00EUR or 0.59EUR"),
         ("EUR5900", "two meanings"),
         ("3,200EUR", "two meanings"),
         ("5,250KWD", "two meanings"),
@@ -146,7 +149,7 @@ proptest! {
         let price = money(amount, &code);
         let parse = |text: String| Money::parse_price(&text, Some(price.currency));
         prop_assert_eq!(parse(price.to_string()), Ok(price));
-        prop_assert_eq!(Money::parse_tier_price(&format!("{amount}{code}")), Ok(price));
+        prop_assert_eq!(Money::parse_tier_price(&(price.number_text("", ".") + &code)), Ok(price));
         for (group, decimal) in [("", "."), ("'", "."), (".", ","), ("\u{a0}", ",")] {
             let is_ambiguous =
                 code == "KWD" && decimal == "," && (1_000..1_000_000).contains(&amount);

@@ -48,8 +48,8 @@ async fn sell_and_settle(test_cluster: &TestCluster, ops: &OpsProgram) -> [PaidO
     sql.execute("UPDATE payment SET amount = amount - 1", &[]).await.unwrap();
     // The failed settlement has taken all unsold tickets from the regions.
     ops.text("concert reopen gone").await;
-    ops.refused("concert change gone --tier A=120@45EUR", "minimum of €0.50").await;
-    ops.text("concert change gone --tier A=120@1000EUR").await;
+    ops.refused("concert change gone --tier A=120@0.45EUR", "minimum of €0.50").await;
+    ops.text("concert change gone --tier A=120@10.00EUR").await;
     let shown = async || slow.call("GET", "/v1/concerts/gone", &Value::Null).await.json();
     wait_until("west has reopened the sale", async || shown().await["state"] == "open").await;
     wait_until_stocked(test_cluster, "gone").await;
@@ -66,7 +66,7 @@ async fn sell_and_settle(test_cluster: &TestCluster, ops: &OpsProgram) -> [PaidO
     let account = json!({"tickets_sold": 4, "tickets_refunded": 0, "money": money});
     assert_eq!(ops.json("concert settle gone").await["settled"]["gone"], account);
 
-    ops.refused("concert create gone --tier A=200@1000EUR", "settle").await;
+    ops.refused("concert change gone --title Gone", "settle").await;
     ops.refused("quota total gone A 300 --yes", "settle").await;
     ops.refused("concert reopen gone", "is settled").await;
     [in_east, in_west]
@@ -153,7 +153,7 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
         test_cluster.operator().unwrap().get("/v1/concerts/gone").await.unwrap();
     assert_eq!(kept["archived_tickets"]["sold"], 4, "for the console's report: {kept}");
     assert!(!is_admitted(test_cluster, &in_east, 1).await);
-    ops.refused("concert create gone --tier A=200@1000EUR", "archived").await;
+    ops.refused("concert change gone --title Gone", "archived").await;
     archive_is_checked_without_a_cluster(&ops).await;
     late_dispute_is_recorded(test_cluster, &ops, &in_west.intent).await;
 
@@ -228,8 +228,8 @@ async fn many_archived_concerts_leave_only_summaries_and_payment_ids_despite_a_c
     let guard_files = test_region.nodes[0].folder().join("state/books");
     let has_no_files = async || std::fs::read_dir(&guard_files).unwrap().count() == 0;
     wait_until("the rollback guard has no files", has_no_files).await;
-    ops.refused("concert create cheap --tier A=1@45EUR", "minimum of €0.50").await;
-    ops.refused("concert create c0 --tier A=1@100EUR", "archived").await;
+    ops.refused("concert create cheap --tier A=1@0.45EUR", "minimum of €0.50").await;
+    ops.refused("concert create c0 --tier A=1@1.00EUR", "archived").await;
     assert_eq!(ops.json("verify").await["ok"], true);
 
     let age = "UPDATE archived_payment SET archived_at = now() - interval '19 months'

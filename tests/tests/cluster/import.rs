@@ -51,7 +51,7 @@ async fn a_new_price_applies_to_new_holds(test_cluster: &TestCluster) {
         sql.query_one(versions, &[]).await.unwrap().get(0)
     };
     let unchanged = rows_of_others().await;
-    let change = ["concert", "change", "c0007", "--tier", "A=120@1500EUR"];
+    let change = ["concert", "change", "c0007", "--tier", "A=120@15.00EUR"];
     assert_eq!(run_ops_json(test_cluster, &change).await["title"], "Evening 7");
     let after = hold(test_cluster, 1, "c0007", "A", 1).await;
     assert_eq!([&before["amount"]["amount"], &after["amount"]["amount"]], [1000, 1500]);
@@ -74,7 +74,7 @@ async fn a_change_does_not_overwrite_another_one(test_cluster: &TestCluster) {
     let from = arbiters.get::<ConcertOrder>(path).await.unwrap().definition;
     let reopen = ["concert", "reopen", "c0007", "--closes", "2099-01-01T00:00:00Z"];
     run_ops_json(test_cluster, &reopen).await;
-    run_ops_json(test_cluster, &["concert", "change", "c0007", "--tier", "A=130@1500EUR"]).await;
+    run_ops_json(test_cluster, &["concert", "change", "c0007", "--tier", "A=130@15.00EUR"]).await;
     let mut late = ChangeConcertRequest { to: from.clone(), from };
     late.to.tiers[0].total = 500;
     let refused = arbiters.post::<CommandReply>(&format!("{path}/change"), &late).await;
@@ -165,7 +165,8 @@ async fn operators_with_tokens_edit_a_presale(test_cluster: &TestCluster, file: 
     for (role, line, expected, status) in [
         ("programme", presale.as_str(), "code FANS: presale", 0),
         ("programme", "concert change may --hidden crew", "tier crew: none → hidden", 0),
-        ("programme", create, "definition: public_opens_at, access of tier crew, code FANS", 0),
+        ("programme", create, "access of tier crew: hidden\ncode FANS", 0),
+        ("programme", &format!("{create} --venue Hall"), "concert change may", 2),
         ("programme", &import, "0 created, 1 changed", 0),
         ("programme", "concert show may", "09:00 UTC\naccess of tier crew: hidden\ncode FANS", 0),
         ("programme", "concert cancel may --yes", "needs the role admin", 1),
@@ -250,6 +251,13 @@ async fn the_demo_has_evenings_in_several_cities_and_their_dates_can_change_afte
         std::fs::write(&file, format!("{rows},2047-06-12T{start}")).unwrap();
         assert_eq!(run_ops_json(test_cluster, &import).await[effect], 1);
     }
+
+    // A column that is left out needs a confirmation only if the file saves something.
+    let with_tax = rows.replace("starts_at", "starts_at,VAT") + ",2047-06-12T18:00:00Z,19";
+    std::fs::write(&file, with_tax.replace("old,Old", "taxed,Taxed")).unwrap();
+    assert_eq!(run_ops(test_cluster, &import).await.status.code(), Some(2));
+    assert!(listed(test_cluster, &["taxed"]).await.0.is_empty());
+    std::fs::write(&file, with_tax).unwrap();
 
     // A table has no column for a draw, and keeps it.
     let draw = ["concert", "change", "old", "--entry-opens=2046-12-01 9:00Z", "--save-card"];

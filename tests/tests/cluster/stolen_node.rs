@@ -44,7 +44,7 @@ impl Theft {
             std::fs::write(file, config.replace("webhooks_to_all_regions = true", "")).unwrap();
         }
         cluster.start_missing().await.unwrap();
-        let create = "cargo ops concert create demo --tier A=300@1000EUR";
+        let create = "cargo ops concert create demo --tier A=300@10.00EUR";
         cluster.run_as_operator(create).await.unwrap();
         let servers = &cluster.description;
         let (region, arbiter) = (&servers.regions[0], &servers.arbiters[0]);

@@ -356,10 +356,7 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
         west.query_opt("SELECT FROM concert WHERE closed_at IS NULL", &[]).await.unwrap().is_none()
     })
     .await;
-    let change = ["concert", "create", "far", "--refundable", "--hold", "1m"].as_slice();
-    let tiers = ["--tier", "A=100@1000EUR", "--tier", "B=100@1000EUR"];
-    let opens = ["--opens", "2020-01-01T00:00:00Z"];
-    let changed = run_ops_json(test_cluster, &[change, &tiers, &opens].concat()).await;
+    let changed = run_ops_json(test_cluster, &["concert", "change", "far", "--refundable"]).await;
     assert_eq!([&changed["state"], &changed["refundable"]], [&json!("closed"), &json!(true)]);
     assert_eq!(run_ops_json(test_cluster, &["concert", "reopen", "far"]).await["state"], "open");
     let noticed = run_ops_json(test_cluster, &["concert", "notice", "far", "Open again"]).await;
@@ -458,7 +455,7 @@ async fn a_write_off_after_a_restore_counts_a_sale_that_the_backup_knows_as_anno
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
     let test_cluster = &mut start_cluster(spec).await;
     let ops = OpsProgram::of(&test_cluster.cluster_file());
-    ops.text("concert create far --tier A=100@1000EUR --opens 2099-01-01T00:00:00Z").await;
+    ops.text("concert create far --tier A=100@10.00EUR --opens 2099-01-01T00:00:00Z").await;
     ops.text("arbiter backup --out backup").await;
     ops.text("concert change far --opens now").await;
     wait_until_stocked(test_cluster, "far").await;

@@ -22,7 +22,7 @@ fn assert_shows(text: &str, parts: &[&str]) {
 async fn a_concert_is_shown_at_the_time_of_its_venue() {
     let test_region = &region(5).await;
     for command in [
-        "concert create la --tier A=30@5000EUR --starts 2047-06-12T20:00:00-07:00",
+        "concert create la --tier A=30@50.00EUR --starts 2047-06-12T20:00:00-07:00",
         "concert create seoul --tier A=30@59.00EUR --time-zone asia/seoul \
          --starts 2047-02-02T19:30 --ends 2047-02-02T22:00 --doors-open 2047-02-02T18:30 \
          --opens 2046-03-07T08:00",

@@ -97,7 +97,7 @@ async fn a_concert_is_hidden_until_it_is_announced_and_can_be_deleted_until_it_h
 
     buyer.hold(1).await;
     assert_fails(&test_region, "concert delete demo --yes", "tickets on hold").await;
-    assert_fails(&test_region, "concert create demo --tier A=10@50.00EUR --draft", "a draft").await;
+    assert_fails(&test_region, "concert change demo --draft", "a draft").await;
     assert_eq!(get(&test_region, "/v1/concerts/demo").await.json()["state"], "open");
     run_ops(&test_region, &["concert", "delete", "later", "--yes"]).await;
     wait_until("the list lacks the deleted concert", async || {

@@ -64,7 +64,9 @@ async fn buy_for_a_firm(region: &TestRegion) -> String {
 async fn a_correction_gives_an_earlier_order_its_xml(region: &mut TestRegion) {
     let create = "concert create demo --tier A=20@50.00EUR --tier B=5@9.00EUR --fee A=2.50EUR \
                   --price A:child=25.00EUR --vat-rate 19 --opens now --vat-id=";
-    assert!(run(region, create, true).await.contains("invoices without your VAT id"));
+    assert!(run(region, create, false).await.contains("invoices without your VAT id"));
+    let fraction = create.replace("--vat-rate 19", "--vat-rate 0.19") + "DE123456789";
+    assert!(run(region, &fraction, false).await.contains("0.19 % of tax"));
     assert!(!run(region, &format!("{create}DE123456789"), true).await.contains("warning"));
     sell_for_cash(region, "demo --tier A", true).await;
     sell_for_cash(region, &format!("demo --tier A {FIRM}"), true).await;

@@ -194,7 +194,11 @@ async fn a_shop_without_keys_warns_of_the_check_and_lets_nobody_pass() {
     let region = TestRegion::start(TestRegionSpec::default()).await.unwrap();
     let create = ["concert", "create", "demo", "--tier", "A=10@50.00EUR", "--human-check"];
     let said = String::from_utf8(try_ops(&region, &create).await.stderr).unwrap();
-    assert!(said.contains("until the nodes have [human_check]"), "{said}");
+    assert!(
+        said.contains("until the nodes have [human_check]") && said.contains("--yes"),
+        "{said}"
+    );
+    assert!(try_ops(&region, &[&create[..], &["--yes"]].concat()).await.status.success());
 
     assert_gets_no_place(&Buyer::new(&region).await, "no keys").await;
     let refused = send_token(&region, &new_token(&region).await).await;

@@ -47,7 +47,7 @@ async fn export_with_files(region: &TestRegion, folder: &str) -> Vec<CsvLine> {
 async fn sell_in_two_concerts(region: &TestRegion) -> String {
     Buyer::new(region).await.buy(region, 2).await;
     wait_for_documents(region, 1).await;
-    ops(region, "concert create other --tier A=5@10.70EUR --vat-rate 7 --opens now").await;
+    ops(region, "concert create other --tier A=5@10.70EUR --vat-rate 7 --opens now --yes").await;
     let file = region.folder().join("tickets.pdf");
     let issue = "ticket issue other --tier A --paid-by cash --reason door --output";
     ops(region, &format!("{issue} {}", file.display())).await;

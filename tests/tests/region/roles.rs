@@ -69,10 +69,11 @@ async fn every_route_is_refused_unless_the_role_may_use_it(test_region: &TestReg
 
 async fn programme_creates_a_concert_and_repeating_that_keeps_its_codes(test_region: &TestRegion) {
     let create = "concert create may --tier A=30@50.00EUR --tier guests=5@0EUR";
-    let line = format!("{create} --hidden guests --code {CODE}=tier:guests --vat-rate 19");
+    let line = format!("{create} --hidden guests --code {CODE}=tier:guests --vat-rate 19 --yes");
     for (line, expected) in [
         (line.as_str(), "code CREW-31: tier guests"),
-        (create, "Kept from the former definition: vat_rate, access of tier guests, code CREW-31"),
+        (create, "code CREW-31: tier guests"),
+        ("concert change may --venue Hall", "code CREW-31: tier guests"),
         ("concert show may", "hidden\n"),
         ("concert pause may", "paused"),
         ("concert resume may", "open"),

@@ -32,7 +32,10 @@ async fn an_imported_hall_is_sold_without_the_seats_that_were_moved() {
         checked["seat_map"].as_str().unwrap()
     );
     assert!(refusal(region, &create).await.contains("seats import FILE"));
-    assert_eq!(run_ops(region, &import[..5]).await, checked);
+    let unconfirmed = refusal(region, &import[..5].join(" ")).await;
+    assert!(unconfirmed.contains("the stage is assumed"), "{unconfirmed}");
+    assert_eq!(run(region, "seats list").await["seat_maps"], json!([]));
+    assert_eq!(run_ops(region, &[&import[..5], &["--yes"]].concat()).await, checked);
     run(region, &create).await;
     let listed = json!({"seat_map": checked["seat_map"], "seats": 16, "concerts": 1, "venue": "",
         "sections": ["Stalls", "Balcony"]});
@@ -62,14 +65,15 @@ async fn an_imported_hall_is_sold_without_the_seats_that_were_moved() {
 
 /// A script imports a hall again whose map an earlier release has stored.
 async fn check_repeated_import(region: &TestRegion, hall: &str) {
-    let first = run_ops(region, &["seats", "import", hall, "--rules", "1"]).await;
+    let first = run_ops(region, &["seats", "import", hall, "--rules", "1", "--yes"]).await;
     let again = run_ops(region, &["seats", "import", hall]).await;
     assert_eq!(again["seat_map"], first["seat_map"]);
     assert!(again["warnings"][0].as_str().unwrap().contains("--rules 2"), "{again}");
 
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("hall.svg").display().to_string();
-    let new = run_ops(region, &["seats", "import", hall, "--rules", "2", "--picture", &file]).await;
+    let anew = ["seats", "import", hall, "--rules", "2", "--picture", &file, "--yes"];
+    let new = run_ops(region, &anew).await;
     assert_eq!(first["order_of_sale"][0]["seats"], json!(["1", "2", "3"]));
     assert_eq!(new["order_of_sale"][0]["seats"], json!(["3", "2", "1"]));
     assert!(std::fs::read_to_string(file).unwrap().contains("1: Stalls, row A, seat 3 to 1"));

@@ -45,9 +45,14 @@ pub enum MoneyError {
     /// A number such as `3,200`.
     #[error("{0} has two meanings, thousands or decimals: write it like 3200.00 or 3.20")]
     AmbiguousSeparator(String),
-    /// A tier's price such as `59 EUR`.
-    #[error("the price has two meanings, major or minor units: write it like {0}.00{1}")]
-    AmbiguousUnit(String, Currency),
+    /// A tier's price such as `59EUR`.
+    #[error("the price has two meanings, because it has no decimals: write {major} or {minor}")]
+    AmbiguousUnit {
+        /// The price if its digits are major units, such as `59.00EUR`.
+        major: String,
+        /// The price if they are minor units, such as `0.59EUR`.
+        minor: String,
+    },
 }
 
 impl Currency {
@@ -80,24 +85,24 @@ impl Money {
         parse_number(parts.number, parts.currency(currency)?)
     }
 
-    /// Like [`Self::parse_price`], but digits that a code follows directly are minor units:
-    /// `5900EUR` is `59.00EUR`.
+    /// Like [`Self::parse_price`], but refuses bare digits beside a code, such as `5900EUR`:
+    /// scripts for releases up to 0.1.4 mean minor units by them, and people major units.
     pub fn parse_tier_price(text: &str) -> Result<Self, MoneyError> {
         let text = normalise(text)?;
         let parts = PriceParts::split(&text)?;
         let currency = parts.currency(None)?;
         let is_code = |mark: &str| mark.eq_ignore_ascii_case(currency.as_str());
         let rest = text.replacen(parts.number, "", 1);
-        if !is_digits(parts.number) || !is_code(rest.trim()) {
-            return parse_number(parts.number, currency);
+        let price = parse_number(parts.number, currency)?;
+        let is_bare = is_digits(parts.number) && is_code(rest.trim());
+        if !is_bare || price.amount == 0 || currency.decimals() == 0 {
+            return Ok(price);
         }
 
         let amount = parts.number.parse().map_err(|_| MoneyError::TooLong)?;
-        let is_minor = text.strip_prefix(parts.number).is_some_and(is_code);
-        if is_minor || amount == 0 || currency.decimals() == 0 {
-            return Ok(Self { amount, currency });
-        }
-        Err(MoneyError::AmbiguousUnit(parts.number.to_owned(), currency))
+        let [major, minor] = [price, Self { amount, currency }]
+            .map(|it| format!("{}{currency}", it.number_text("", ".")));
+        Err(MoneyError::AmbiguousUnit { major, minor })
     }
 
     /// Parses major units as programs write them: digits with at most one decimal point.

@@ -10,7 +10,6 @@ use super::pass_fields::{change_named, open_classes};
 use super::pass_flags::PassFlags;
 use super::series_flag::{TypedSeries, parse_series};
 use super::translation_flag::{TypedTranslation, parse_translation};
-use crate::typed_price::TypedPrice;
 use region_api::body::Checked as _;
 use region_api::title::clean_paragraphs;
 use region_api::wire::setting::ConcertSetting;
@@ -111,7 +110,7 @@ pub(super) struct CatalogueFlags {
     conditions: Option<String>,
     /// The part of a tier's price that is a fee, such as A=2.50EUR, or A=none. May be repeated
     #[arg(long = "fee", value_name = "TIER=AMOUNT", value_parser = parse_fee)]
-    fees: Vec<(TierName, Setting<TypedPrice>)>,
+    fees: Vec<(TierName, Setting<Money>)>,
     /// Keep a tier for the box office and for buyers with its code; TIER=false shows it again. May
     /// be repeated
     #[arg(long, value_name = "TIER", value_parser = parse_hidden)]
@@ -146,22 +145,6 @@ impl CatalogueFlags {
             || self.seat_choice.is_some()
             || self.max_per_code.is_some()
             || !self.personal_codes.is_empty()
-    }
-
-    /// A warning for each amount that was typed in minor units.
-    pub(super) fn price_warnings(&self) -> Vec<String> {
-        let fees = self.fees.iter().map(|(tier, fee)| (format!("--fee {tier}"), *fee));
-        let mut amounts = Vec::from_iter(fees);
-        for TypedCategory { tier, name, amount, options } in &self.categories {
-            amounts.push((format!("--price {tier}:{name}"), *amount));
-            for option in options {
-                if let CategoryOption::Fee(fee) = option {
-                    amounts.push((format!("--price {tier}:{name}, fee"), *fee));
-                }
-            }
-        }
-        let warnings = amounts.into_iter().filter_map(|(flag, it)| it.value()?.warning(&flag));
-        warnings.chain(self.products.price_warnings()).collect()
     }
 
     /// Sets the typed values except `products` and the [`super::dates::TypedDates`], and checks
@@ -241,10 +224,10 @@ impl CatalogueFlags {
 
 fn minor_units(
     flag: &str,
-    typed: Setting<TypedPrice>,
+    typed: Setting<Money>,
     tier_price: Money,
 ) -> Result<Option<i64>, InvalidField> {
-    match typed.value().map(|it| it.money) {
+    match typed.value() {
         Some(amount) if amount.currency != tier_price.currency => {
             let why = format!("{amount} is not in the tier's currency, {}", tier_price.currency);
             Err(InvalidField::new(flag, why))

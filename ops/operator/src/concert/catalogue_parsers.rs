@@ -2,12 +2,11 @@
 //! that removes a setting.
 
 use super::value_parsers::{parse_duration_ms, parse_time};
-use crate::typed_price::TypedPrice;
 use anyhow::{Context as _, Result, bail};
 use region_api::search_text::fold;
 use region_api::title::trim;
 use region_api::wire::{AccessCode, CategoryName, SeatChoice, VatRate};
-use region_api::{TierName, TitleText, TypedTime};
+use region_api::{Money, TierName, TitleText, TypedTime, VenueZone};
 
 /// The value of a flag that can also remove its setting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,6 +37,14 @@ pub(super) fn parse_time_or_none(text: &str) -> Result<Setting<TypedTime>> {
     Setting::parse(text, parse_time)
 }
 
+pub(super) fn parse_zone_or_none(text: &str) -> Result<Setting<VenueZone>> {
+    Setting::parse(text, |zone| Ok(zone.parse()?))
+}
+
+pub(super) fn parse_factor_or_none(text: &str) -> Result<Setting<f64>> {
+    Setting::parse(text, |factor| factor.parse().ok().context("must be a number, or none"))
+}
+
 pub(super) fn parse_duration_or_none(text: &str) -> Result<Setting<u64>> {
     Setting::parse(text, parse_duration_ms)
 }
@@ -59,12 +66,12 @@ pub(super) fn parse_rate_or_none(text: &str) -> Result<Setting<VatRate>> {
     Setting::parse(text, |rate| Ok(fold(rate).parse()?))
 }
 
-pub(super) fn parse_amount_or_none(text: &str) -> Result<Setting<TypedPrice>> {
-    Setting::parse(text, TypedPrice::parse)
+pub(super) fn parse_amount_or_none(text: &str) -> Result<Setting<Money>> {
+    Setting::parse(text, |amount| Ok(Money::parse_tier_price(amount)?))
 }
 
 /// Parses `A=2.50EUR` or `A=none`.
-pub(super) fn parse_fee(text: &str) -> Result<(TierName, Setting<TypedPrice>)> {
+pub(super) fn parse_fee(text: &str) -> Result<(TierName, Setting<Money>)> {
     let shape = "write a fee as TIER=AMOUNT, such as A=2.50EUR";
     let (tier, amount) = text.split_once('=').context(shape)?;
     Ok((TierName::new(trim(tier))?, parse_amount_or_none(amount)?))
@@ -89,7 +96,7 @@ fn parse_switch(value: Option<&str>) -> Result<bool> {
 pub(super) struct TypedCategory {
     pub(super) tier: TierName,
     pub(super) name: CategoryName,
-    pub(super) amount: Setting<TypedPrice>,
+    pub(super) amount: Setting<Money>,
     pub(super) options: Vec<CategoryOption>,
 }
 
@@ -98,7 +105,7 @@ pub(super) struct TypedCategory {
 pub(super) enum CategoryOption {
     Title(String),
     Proof(String),
-    Fee(Setting<TypedPrice>),
+    Fee(Setting<Money>),
     NeedsFullPrice(bool),
     NeedsCode(bool),
 }
@@ -190,6 +197,7 @@ mod tests {
             (parse_code("FANS=presale,limit:-1").err(), "number of tickets"),
             (parse_code("FANS=limit:200").err(), "what the code opens"),
             (parse_fee("A=250").err(), "needs a currency"),
+            (parse_fee("A=2EUR").err(), "write 2.00EUR or 0.02EUR"),
             (parse_hidden("A=perhaps").err(), "true or false"),
             (parse_category("child=25.00EUR").err(), "TIER:NAME=PRICE"),
             (parse_category("A:child=25 EUR").err(), "two meanings"),
@@ -218,7 +226,7 @@ mod tests {
             let amount = format!("{}{mark}{:02} €", cents / 100, cents % 100);
             let typed = format!("A:child={amount},{space}title={title},{space}needs-code");
             let TypedCategory { amount, options, .. } = parse_category(&typed).unwrap();
-            prop_assert_eq!(amount.value().map(|price| price.money.amount), Some(cents));
+            prop_assert_eq!(amount.value().map(|price| price.amount), Some(cents));
             let expected = vec![CategoryOption::Title(title), CategoryOption::NeedsCode(true)];
             prop_assert_eq!(options, expected);
         }

@@ -1,7 +1,7 @@
 //! The fields of format 5 in `create`, `change` and `import`.
 
 use super::change::ChangeArgs;
-use super::command::{CreateArgs, definition_of};
+use super::create::{CreateArgs, definition_of};
 use super::differences::differences;
 use super::import_file::{self, StoredDefinitions};
 use clap::Parser;
@@ -19,7 +19,7 @@ const PLAIN: &str = "create|may|--tier=A=500@50.00EUR|--tier=guests=20@0EUR|--re
 const CATALOGUE: &str = "--description=One.\r\n\r\nTwo. |--address=Quay 1, Hamburg|\
     --picture-url=https://pictures.example/a.jpg|--vat-rate=7,7 %|--transferable|\
     --public-opens=2031-03-03 10:00|--refundable-until=01.06.2031 12:00|--refundable-if-wanted|\
-    --fee=A=2.50EUR|--hidden=guests|--price=A:member=4000EUR,needs-code|\
+    --fee=A=2.50EUR|--hidden=guests|--price=A:member=40.00EUR,needs-code|\
     --price=A:child=25,00 €,title=Child, under 14,proof=Passport,fee=0EUR,needs-full-price|\
     --code=FANS-31=presale,price:member|--code=crew=tier:guests";
 const TABLE: &str = "concert,title,time_zone,sale_opens_at,refundable,tier,total,price,currency";
@@ -103,6 +103,22 @@ fn create_and_change_remove_every_field() {
     for command in ["change|may", PLAIN] {
         assert_eq!(run(&format!("{command}|{flags}"), Some(&full())), run(PLAIN, None));
     }
+}
+
+#[test]
+fn change_sets_and_removes_all_that_create_can_leave_out() {
+    let bare = "create|may|--tier=A=500@50.00EUR|--opens=2031-03-01 10:00Z";
+    let flags = "--time-zone=Europe/Berlin|--starts=2031-06-12 20:00|--ends=2031-06-12 23:00|\
+        --doors-open=2031-06-12 19:00|--closes=2031-06-12 18:00|--max-per-identity=2|--no-guests|\
+        --challenge|--waitlist-factor=1.5|--entry-opens=2031-02-01 10:00|--draw-per=identity";
+    let (without, with) =
+        (run(bare, None).unwrap(), run(&format!("{bare}|{flags}"), None).unwrap());
+    assert_eq!(run(&format!("change|may|{flags}"), Some(&without)), Ok(with.clone()));
+
+    let removals = "change|may|--time-zone=none|--starts=none|--ends=none|--doors-open=none|\
+        --closes=none|--max-per-identity=none|--no-guests=false|--challenge=false|\
+        --waitlist-factor=none|--entry-opens=none";
+    assert_eq!(run(removals, Some(&with)), Ok(without));
 }
 
 #[test]

@@ -1,12 +1,15 @@
 //! `ops concert change`: changes single settings of a concert and keeps the others.
 
 use super::catalogue_flags::CatalogueFlags;
+use super::catalogue_parsers::{
+    Setting, parse_count_or_none, parse_factor_or_none, parse_time_or_none, parse_zone_or_none,
+};
 use super::dates::{TypedDates, check_draw, usage};
 use super::differences::differences;
 use super::draw_flags::DrawFlags;
 use super::gate_flags::GateFlags;
 use super::picture_upload::upload_picture;
-use super::save::wait_until_saved;
+use super::save::{fetch_concert, fetch_stored_definition, save_change};
 use super::seat_fields;
 use super::show::print_defined;
 use super::typed_tiers::{TypedTier, parse_tier, resolve_tiers};
@@ -16,13 +19,13 @@ use crate::clock::now;
 use crate::confirmation::Confirmation;
 use crate::seat_maps::SeatMapStore;
 use crate::{CommandContext, CommandFailure, output};
-use anyhow::Result;
-use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
+use anyhow::{Context as _, Result};
+use arbiter_api::ConcertOrder;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use region_api::wire::setting::ConcertSetting;
-use region_api::wire::{ConcertDefinition, DrawPer};
-use region_api::{ConcertName, SeatMap, TitleText, TypedTime, VenueZone};
+use region_api::wire::{ConcertDefinition, ConcertState, DrawPer};
+use region_api::{ConcertName, RegionName, SeatMap, TitleText, TypedTime, VenueZone};
 
 /// Arguments of `ops concert change`.
 #[derive(Debug, clap::Args)]
@@ -42,8 +45,7 @@ Until the sale has ended:
   a gate            address, rate and capacity at any time; running visits go on
   a draw            until its entry opens; tiers and limits then stay until it is done
 Never: the names, order and currencies of existing tiers, and the number of shards.
-To change another setting, or to remove the limit per identity or a draw, repeat
-`cargo ops concert create` with all settings.
+A draft gets other tiers, or another hall, with `cargo ops concert import`.
 The end, the doors and a timetable move with --starts. So do the windows until the first has
 begun, the end of the sale unless it is more than a day before the start, and the end of returns
 if the concert moves before it.")]
@@ -51,6 +53,10 @@ if the concert moves before it.")]
 pub struct ChangeArgs {
     /// Name of the concert
     name: ConcertName,
+    /// Region to show the concert from; without arbiters, the region that sells it [default: the
+    /// first that is not written off]
+    #[arg(long)]
+    region: Option<RegionName>,
     #[command(flatten)]
     changes: ChangedSettings,
     #[command(flatten)]
@@ -100,25 +106,25 @@ struct ChangedSettings {
     /// Place of the concert
     #[arg(long)]
     venue: Option<TitleText>,
-    /// Start of the concert: "2031-06-12 20:00" in its time zone, or 2031-06-12T20:00-07:00
-    #[arg(long, value_parser = parse_time)]
-    starts: Option<TypedTime>,
-    /// End of the concert
-    #[arg(long, value_parser = parse_time)]
-    ends: Option<TypedTime>,
-    /// Opening of the doors, not after the start
-    #[arg(long, value_parser = parse_time)]
-    doors_open: Option<TypedTime>,
-    /// Zone of the venue, such as America/Los_Angeles. Times that you do not give keep their
-    /// instants
-    #[arg(long, allow_hyphen_values = true)]
-    time_zone: Option<VenueZone>,
+    /// Start of the concert: "2031-06-12 20:00" in its time zone, 2031-06-12T20:00-07:00, or none
+    #[arg(long, value_parser = parse_time_or_none)]
+    starts: Option<Setting<TypedTime>>,
+    /// End of the concert, or none
+    #[arg(long, value_parser = parse_time_or_none)]
+    ends: Option<Setting<TypedTime>>,
+    /// Opening of the doors, not after the start; or none
+    #[arg(long, value_parser = parse_time_or_none)]
+    doors_open: Option<Setting<TypedTime>>,
+    /// Zone of the venue, such as America/Los_Angeles, or none. Times that you do not give keep
+    /// their instants
+    #[arg(long, allow_hyphen_values = true, value_parser = parse_zone_or_none)]
+    time_zone: Option<Setting<VenueZone>>,
     /// Start of the sale: a time as for --starts, or now
     #[arg(long, value_parser = parse_time)]
     opens: Option<TypedTime>,
-    /// End of the sale
-    #[arg(long, value_parser = parse_time)]
-    closes: Option<TypedTime>,
+    /// End of the sale; with none, the start of the concert
+    #[arg(long, value_parser = parse_time_or_none)]
+    closes: Option<Setting<TypedTime>>,
     /// Time that a buyer has to pay; at a gate, the length of a visit
     #[arg(long = "hold", value_name = "DURATION", value_parser = parse_duration_ms)]
     hold_ms: Option<u64>,
@@ -128,16 +134,27 @@ struct ChangedSettings {
     /// Most tickets of one buyer in all orders
     #[arg(long)]
     max_per_person: Option<u16>,
-    /// Most tickets for one identity document. Earlier joins without a document do not count
-    #[arg(long)]
-    max_per_identity: Option<u16>,
+    /// Most tickets for one identity document, or none. Earlier joins without a document do not
+    /// count
+    #[arg(long, value_parser = parse_count_or_none)]
+    max_per_identity: Option<Setting<u16>>,
+    /// Sell only to signed-in buyers; --no-guests=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    no_guests: Option<bool>,
+    /// Require a solved challenge for a new session; --challenge=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    challenge: Option<bool>,
+    /// Waiting requests for each unsold ticket of a tier, at least 1; with none, no limit
+    #[arg(long, value_parser = parse_factor_or_none)]
+    waitlist_factor: Option<Setting<f64>>,
     /// Let buyers return unused tickets until the doors open; --refundable=false ends that
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     refundable: Option<bool>,
     // Not flattened from `DrawFlags`, because clap would then leave the required group empty.
-    /// Opening of the entry. Gives a draw to a concert without one, until its sale opens
-    #[arg(long, value_parser = parse_time)]
-    entry_opens: Option<TypedTime>,
+    /// Opening of the entry. Gives a draw to a concert without one, until its sale opens. With
+    /// none, the concert has no draw
+    #[arg(long, value_parser = parse_time_or_none)]
+    entry_opens: Option<Setting<TypedTime>>,
     /// Close of the entry
     #[arg(long, value_parser = parse_time)]
     entry_closes: Option<TypedTime>,
@@ -169,9 +186,8 @@ struct ChangedSettings {
 
 impl ChangedSettings {
     fn draw_flags(&self) -> DrawFlags {
-        let Self { entry_opens, entry_closes, draw_at, draw_wait_ms, draw_per, save_card, .. } =
-            *self;
-        let draw = self.draw.clone();
+        let Self { entry_closes, draw_at, draw_wait_ms, draw_per, save_card, .. } = *self;
+        let (draw, entry_opens) = (self.draw.clone(), self.entry_opens.and_then(Setting::value));
         DrawFlags { entry_opens, entry_closes, draw, draw_at, draw_wait_ms, draw_per, save_card }
     }
 
@@ -181,9 +197,13 @@ impl ChangedSettings {
     }
 
     fn concern_the_sale(&self) -> bool {
-        let has_limits =
-            self.max_per_order.or(self.max_per_person).or(self.max_per_identity).is_some();
-        let has_times = self.opens.or(self.closes).is_some() || self.hold_ms.is_some();
+        let has_limits = self.max_per_order.or(self.max_per_person).is_some()
+            || self.max_per_identity.is_some()
+            || self.no_guests.or(self.challenge).is_some()
+            || self.waitlist_factor.is_some();
+        let has_times = self.opens.is_some()
+            || self.closes.or(self.entry_opens).is_some()
+            || self.hold_ms.is_some();
         let has_rules = self.draw_flags().are_given() || self.gate_flags().are_given();
         has_limits || has_times || has_rules || !self.tiers.is_empty()
     }
@@ -195,15 +215,15 @@ impl ChangedSettings {
         is_sale_over: bool,
     ) -> Result<ConcertDefinition> {
         let (draw, gate) = (self.draw_flags(), self.gate_flags());
-        let Self { time_zone, starts, ends, doors_open, opens, closes, .. } = self;
+        remove_if_none(self.entry_opens, &mut before.draw);
         let CatalogueFlags { public_opens, refundable_until, announce_at, .. } = *catalogue;
         TypedDates {
-            time_zone,
-            starts,
-            ends,
-            doors_open,
-            opens,
-            closes,
+            time_zone: remove_if_none(self.time_zone, &mut before.time_zone),
+            starts: remove_if_none(self.starts, &mut before.starts_at),
+            ends: remove_if_none(self.ends, &mut before.ends_at),
+            doors_open: remove_if_none(self.doors_open, &mut before.doors_open_at),
+            opens: self.opens,
+            closes: remove_if_none(self.closes, &mut before.sale_closes_at),
             public_opens,
             refundable_until,
             announce_at,
@@ -220,7 +240,10 @@ impl ChangedSettings {
             hold_ms: self.hold_ms.unwrap_or(before.hold_ms),
             max_per_order: self.max_per_order.unwrap_or(before.max_per_order),
             max_per_person: self.max_per_person.unwrap_or(before.max_per_person),
-            max_per_identity: self.max_per_identity.or(before.max_per_identity),
+            max_per_identity: self.max_per_identity.map_or(before.max_per_identity, Setting::value),
+            guests: self.no_guests.map_or(before.guests, |is_refused| !is_refused),
+            challenge: self.challenge.unwrap_or(before.challenge),
+            waitlist_factor: self.waitlist_factor.map_or(before.waitlist_factor, Setting::value),
             refundable: self.refundable.unwrap_or(before.refundable),
             ..before
         };
@@ -229,7 +252,46 @@ impl ChangedSettings {
     }
 }
 
-/// Whether the arbiters have left out codes, as they do for roles that may not edit concerts.
+/// Removes the `stored` value if the flag is `none`, and otherwise returns the flag's value.
+fn remove_if_none<T, S>(flag: Option<Setting<T>>, stored: &mut Option<S>) -> Option<T> {
+    let value = flag?.value();
+    stored.take_if(|_| value.is_none());
+    value
+}
+
+/// A concert before its change.
+struct StoredConcert {
+    definition: ConcertDefinition,
+    is_sale_over: bool,
+    is_cancelled: bool,
+}
+
+impl StoredConcert {
+    async fn fetch(
+        cluster: &ClusterFile,
+        region: Option<&RegionName>,
+        name: &ConcertName,
+    ) -> Result<Self> {
+        if !cluster.arbiters.is_empty() {
+            let path = format!("/v1/concerts/{name}");
+            let order: ConcertOrder = ArbiterClient::of(cluster)?.get(&path).await?;
+            let (is_sale_over, is_cancelled) =
+                (order.has_ended(now()), order.cancelled_at.is_some());
+            return Ok(Self { definition: order.definition, is_sale_over, is_cancelled });
+        }
+        let definition = fetch_stored_definition(cluster, region, name).await?;
+        let definition = definition.with_context(|| format!("there is no concert {name}"))?;
+        let state = fetch_concert(cluster.region(region)?, name).await?.state;
+        let is_cancelled = state == ConcertState::Cancelled;
+        Ok(Self {
+            definition,
+            is_sale_over: is_cancelled || state == ConcertState::Closed,
+            is_cancelled,
+        })
+    }
+}
+
+/// Whether the servers have left out codes, as they do for roles that may not edit concerts.
 fn lacks_codes(definition: &ConcertDefinition) -> bool {
     match definition.personal_codes.first() {
         Some(series) => series.secret.is_empty(),
@@ -243,14 +305,10 @@ pub async fn run(
     cluster: &ClusterFile,
     mut args: ChangeArgs,
 ) -> Result<()> {
-    if cluster.arbiters.is_empty() {
-        let why = "without arbiters, repeat `cargo ops concert create` with all settings instead";
-        return Err(CommandFailure::Usage(why.to_owned()).into());
-    }
-    let path = format!("/v1/concerts/{}", args.name);
-    let arbiters = ArbiterClient::of(cluster)?;
-    let order: ConcertOrder = arbiters.get(&path).await?;
-    let (name, is_sale_over) = (args.name.clone(), order.has_ended(now()));
+    let (name, region) = (args.name.clone(), args.region.clone());
+    let region = region.as_ref();
+    let StoredConcert { definition: from, is_sale_over, is_cancelled } =
+        StoredConcert::fetch(cluster, region, &name).await?;
     if is_sale_over && args.concern_the_sale() {
         let newer = ConcertSetting::newer().filter(|it| it.changes_after_sale());
         let newer: String = newer.map(|it| it.flag() + ", ").collect();
@@ -262,34 +320,28 @@ pub async fn run(
         );
         return Err(CommandFailure::Usage(why).into());
     }
-    if lacks_codes(&order.definition) {
+    if lacks_codes(&from) {
         anyhow::bail!("changing {name} needs the role programme or admin");
     }
-    upload_picture(cluster, None, &mut args.catalogue).await?;
-    let needed_map = order.definition.seat_map.filter(|_| !args.changes.tiers.is_empty());
-    let map = SeatMapStore { cluster, region: None }.fetch_if_named(needed_map).await?;
-    let confirmation = args.confirmation;
-    let mut doubts = warnings::of_prices(&args.changes.tiers, &args.catalogue);
-    let before = order.definition.clone().without_limit_stock();
-    let to = args.apply(before.clone(), is_sale_over, map.as_ref())?;
-    doubts.extend(warnings::of_values(&to, Some(&before)));
-    doubts.extend(warnings::of_invoices(cluster, &[(&to, Some(&before))]).await);
-    doubts.extend(warnings::of_human_check(cluster, &[(&to, Some(&before))]).await);
-    confirmation.ask_or_warn(&doubts)?;
 
-    let change = ChangeConcertRequest { from: order.definition, to };
-    let _: CommandReply = arbiters.post(&format!("{path}/change"), &change).await?;
-    differences(&before, &change.to).iter().for_each(output::note);
+    upload_picture(cluster, region, &mut args.catalogue).await?;
+    let needed_map = from.seat_map.filter(|_| !args.changes.tiers.is_empty());
+    let map = SeatMapStore { cluster, region }.fetch_if_named(needed_map).await?;
+    let (confirmation, before) = (args.confirmation, from.clone().without_limit_stock());
+    let to = args.apply(before.clone(), is_sale_over, map.as_ref())?;
+    confirmation.ask_if_doubtful(&warnings::of_concert(cluster, &to, Some(&before)).await)?;
+
+    let concert = save_change(cluster, region, &name, from, &to).await?;
+    differences(&before, &to).iter().for_each(output::note);
     if let Some(map) = &map {
-        seat_fields::remarks(&change.to, Some(&change.from), map).iter().for_each(output::note);
+        seat_fields::remarks(&to, Some(&before), map).iter().for_each(output::note);
     }
-    if change.to.starts_at != change.from.starts_at
-        && order.cancelled_at.is_none()
-        && (is_sale_over || change.to.sale_ends_at().is_some_and(|at| at <= now()))
+    if to.starts_at != before.starts_at
+        && !is_cancelled
+        && (is_sale_over || to.sale_ends_at().is_some_and(|at| at <= now()))
     {
         let program = common::program_name::name();
         output::note(format_args!("The sale is over. To sell on: {program} concert reopen {name}"));
     }
-    let saved = wait_until_saved(cluster, cluster.region(None)?, &name, &change.to);
-    print_defined(context, &saved.await?, Some(&change.to))
+    print_defined(context, &concert, Some(&to))
 }

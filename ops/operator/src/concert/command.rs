@@ -1,34 +1,26 @@
-//! The arguments of `ops concert`, and its short subcommands: create, show, pause, resume, close,
-//! reopen and notice.
+//! The arguments of `ops concert`, and its short subcommands: show, pause, resume, close, reopen
+//! and notice.
 
 use super::cancellation::{self, CancelArgs};
-use super::catalogue_fields::{keep_fields, used_settings};
-use super::catalogue_flags::CatalogueFlags;
 use super::change::{self, ChangeArgs};
-use super::dates::{TypedDates, check_draw, instant_of, usage};
+use super::create::{self, CreateArgs};
+use super::dates::{instant_of, usage};
 use super::drafts;
-use super::draw_flags::DrawFlags;
 use super::ensure_demo;
 use super::export::{self, ExportArgs};
-use super::gate_flags::GateFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
 use super::messages::{self, MailedConcert, MessageArgs};
-use super::pass_fields::keep_passes;
-use super::picture_upload::upload_picture;
 use super::revenue::{self, RevenueArgs};
 use super::review::{self, ReviewArgs};
-use super::save::{fetch_concert, fetch_stored_definition, save_concert, wait_until_applied};
-use super::seat_fields;
+use super::save::{fetch_concert, fetch_stored_definition, wait_until_applied};
 use super::show::{fetch_shown_definition, print, print_defined};
-use super::typed_tiers::{TypedTier, parse_tier, resolve_tiers};
-use super::value_parsers::{parse_duration_ms, parse_time};
+use super::value_parsers::parse_time;
 use super::{waiting_list, warnings};
 use crate::confirmation::Confirmation;
 use crate::excess_orders::{self, ExcessArgs};
-use crate::seat_maps::SeatMapStore;
 use crate::settlement::{archive, find_payment, settle};
-use crate::{CommandContext, living_regions, output};
+use crate::{CommandContext, living_regions};
 use anyhow::Result;
 use arbiter_api::CommandReply;
 use clap::Subcommand;
@@ -36,9 +28,7 @@ use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess};
 use region_api::wire::{Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest};
-use region_api::{
-    ConcertName, RegionName, SeatMap, SeatMapId, Timestamp, TitleText, TypedTime, VenueZone,
-};
+use region_api::{ConcertName, RegionName, Timestamp, TypedTime};
 use serde_json::{Value, json};
 
 /// Arguments of `ops concert`.
@@ -50,7 +40,7 @@ pub struct ConcertArgs {
 
 #[derive(Debug, Subcommand)]
 enum ConcertSubcommand {
-    /// Create a concert, or replace its definition
+    /// Create a concert
     Create(Box<CreateArgs>),
     /// Create the concert `demo` and a few others unless `demo` exists, and a theatre, a festival
     /// and a train
@@ -140,117 +130,11 @@ pub(super) struct ConcertSelection {
     pub(super) region: Option<RegionName>,
 }
 
-#[derive(Debug, clap::Args)]
-#[command(after_help = "\
-An existing concert gets the defaults of the flags that you leave out. Only the settings from
---description to --code stay until you change or remove them. So do its seats, passes and windows.
-
-With --seat-map, a tier names its seats in place of a total:
-  --tier Balcony@45.00EUR               the category of this name
-  --tier 'A=Front stalls@89.00EUR'      another category; join several with +
-  --tier W=wheelchair@45.00EUR          the wheelchair spaces with their companion seats
-  --tier B=all@59.00EUR                 all seats that no other tier has
-  --tier standing=300@25.00EUR          tickets without seats")]
-pub(super) struct CreateArgs {
-    #[command(flatten)]
-    selection: ConcertSelection,
-    /// Tier as NAME=TOTAL@PRICE, such as A=1000@120.00EUR. Write the decimals: a price without
-    /// them is in minor units. Repeat for each tier
-    #[arg(long = "tier", value_parser = parse_tier)]
-    #[arg(required_unless_present_any = ["capacity", "stops", "classes"])]
-    tiers: Vec<TypedTier>,
-    /// Id of the hall's map, as `cargo ops seats import` prints it
-    #[arg(long, value_name = "ID", conflicts_with = "capacity")]
-    seat_map: Option<SeatMapId>,
-    /// Start of the sale: a time as for --starts, or now
-    #[arg(long, default_value = "now", value_parser = parse_time)]
-    opens: TypedTime,
-    /// End of the sale [default: the start of the concert, or the end of its last window]
-    #[arg(long, value_parser = parse_time)]
-    closes: Option<TypedTime>,
-    /// Start of the concert: "2031-06-12 20:00" in its time zone, or 2031-06-12T20:00-07:00
-    #[arg(long, value_parser = parse_time)]
-    starts: Option<TypedTime>,
-    /// End of the concert
-    #[arg(long, value_parser = parse_time)]
-    ends: Option<TypedTime>,
-    /// Opening of the doors, not after the start
-    #[arg(long, value_parser = parse_time)]
-    doors_open: Option<TypedTime>,
-    /// Zone of the venue, such as America/Los_Angeles [default: the offset in --starts]
-    #[arg(long, allow_hyphen_values = true)]
-    time_zone: Option<VenueZone>,
-    /// Time that a buyer has to pay; at a gate, the length of a visit
-    #[arg(long = "hold", value_name = "DURATION", default_value = "10m")]
-    #[arg(value_parser = parse_duration_ms)]
-    hold_ms: u64,
-    /// Most tickets in one order
-    #[arg(long, default_value_t = 4)]
-    max_per_order: u16,
-    /// Most tickets of one buyer in all orders
-    #[arg(long, default_value_t = 4)]
-    max_per_person: u16,
-    /// Most tickets for one identity document. Buyers have to enter one
-    #[arg(long)]
-    max_per_identity: Option<u16>,
-    /// Title [default: the name]
-    #[arg(long)]
-    title: Option<TitleText>,
-    /// Place of the concert
-    #[arg(long, default_value = "")]
-    venue: TitleText,
-    /// Sell only to signed-in buyers
-    #[arg(long)]
-    no_guests: bool,
-    /// Require a solved challenge for a new session
-    #[arg(long)]
-    challenge: bool,
-    /// Let buyers return unused tickets until the doors open
-    #[arg(long)]
-    refundable: bool,
-    /// Waiting requests for each unsold ticket of a tier, at least 1 [default: no limit]
-    #[arg(long)]
-    waitlist_factor: Option<f64>,
-    /// Number of queue shards. Cannot be changed later
-    #[arg(long)]
-    shards: Option<u16>,
-    #[command(flatten)]
-    draw: DrawFlags,
-    #[command(flatten)]
-    gate: GateFlags,
-    #[command(flatten)]
-    catalogue: CatalogueFlags,
-    #[command(flatten)]
-    confirmation: Confirmation,
-}
-
-impl CreateArgs {
-    /// The likely mistakes in these flags, which give the definition `new`.
-    pub(super) fn warnings(
-        &self,
-        new: &ConcertDefinition,
-        stored: Option<&ConcertDefinition>,
-    ) -> Vec<String> {
-        let mut all = warnings::of_prices(&self.tiers, &self.catalogue);
-        all.extend(warnings::of_values(new, stored));
-        all.extend(stored.and_then(|old| warnings::of_resets(&self.selection.name, new, old)));
-        all
-    }
-
-    fn seat_map_after(&self, stored: Option<&ConcertDefinition>) -> Option<SeatMapId> {
-        self.seat_map.or_else(|| stored?.seat_map)
-    }
-}
-
 /// Runs the subcommand.
 pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     match args.command {
-        ConcertSubcommand::Create(mut args) => {
-            let CreateArgs { selection, catalogue, .. } = &mut *args;
-            upload_picture(&cluster, selection.region.as_ref(), catalogue).await?;
-            create_concert(context, &cluster, &args).await
-        }
+        ConcertSubcommand::Create(args) => create::run(context, &cluster, *args).await,
         ConcertSubcommand::Demo => ensure_demo(&cluster).await,
         ConcertSubcommand::Change(args) => change::run(context, &cluster, *args).await,
         ConcertSubcommand::Import(args) => import::run(context, &cluster, args).await,
@@ -295,7 +179,7 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         }
         ConcertSubcommand::Reopen { selection, closes, confirmation } => {
             let closes = closing_time(&cluster, &selection, closes).await?;
-            confirmation.ask_or_warn(&closing_warnings(&cluster, &selection, closes).await)?;
+            confirmation.ask_if_doubtful(&closing_warnings(&cluster, &selection, closes).await)?;
             let body = ReopenRequest { sale_closes_at: closes };
             let is_open = |shown: &Concert| {
                 shown.state != ConcertState::Closed
@@ -308,43 +192,6 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
             print(context, &set_notice(&cluster, &selection, text).await?)
         }
     }
-}
-
-async fn create_concert(
-    context: &CommandContext,
-    cluster: &ClusterFile,
-    create: &CreateArgs,
-) -> Result<()> {
-    let ConcertSelection { name, region } = &create.selection;
-    let stored = fetch_stored_definition(cluster, region.as_ref(), name).await?;
-    let stored = stored.map(ConcertDefinition::without_limit_stock);
-    let maps = SeatMapStore { cluster, region: region.as_ref() };
-    let map = maps.fetch_if_named(create.seat_map_after(stored.as_ref())).await?;
-    let definition = definition_of(create, stored.as_ref(), map.as_ref())?;
-    let mut doubts = create.warnings(&definition, stored.as_ref());
-    doubts.extend(warnings::of_invoices(cluster, &[(&definition, stored.as_ref())]).await);
-    doubts.extend(warnings::of_human_check(cluster, &[(&definition, stored.as_ref())]).await);
-    create.confirmation.ask_or_warn(&doubts)?;
-    let concert = save_concert(cluster, region.as_ref(), name, &definition).await?;
-    if let Some(map) = &map {
-        seat_fields::remarks(&definition, stored.as_ref(), map).iter().for_each(output::note);
-    }
-
-    let after = used_settings(&definition);
-    let (mut kept, mut removed) = (Vec::new(), Vec::new());
-    for (name, value) in stored.iter().flat_map(used_settings) {
-        match after.iter().find(|(known, _)| *known == name) {
-            Some((_, new)) if *new == value => kept.push(name),
-            Some(_) => {}
-            None => removed.push(name),
-        }
-    }
-    for (what, names) in [("Kept", kept), ("Removed", removed)] {
-        if !names.is_empty() {
-            output::note(format_args!("{what} from the former definition: {}", names.join(", ")));
-        }
-    }
-    print_defined(context, &concert, Some(&definition))
 }
 
 /// Reads a concert in the region of `--region`, or else in the first living one that shows it.
@@ -438,75 +285,4 @@ async fn change_sale_with(
         region = wait_until_applied(cluster, region, &selection.name, is_applied).await?;
     }
     fetch_concert(region, &selection.name).await
-}
-
-/// The definition that the flags describe, with the fields that stay from the `stored` one.
-pub(super) fn definition_of(
-    create: &CreateArgs,
-    stored: Option<&ConcertDefinition>,
-    map: Option<&SeatMap>,
-) -> Result<ConcertDefinition> {
-    let seat_map = create.seat_map_after(stored);
-    let in_same_hall = stored.filter(|stored| stored.seat_map == seat_map);
-    let title =
-        create.title.clone().map_or_else(|| create.selection.name.to_string(), String::from);
-    let mut definition = ConcertDefinition {
-        venue: create.venue.clone().into(),
-        hold_ms: create.hold_ms,
-        max_per_order: create.max_per_order,
-        max_per_person: create.max_per_person,
-        max_per_identity: create.max_per_identity,
-        guests: !create.no_guests,
-        challenge: create.challenge,
-        refundable: create.refundable,
-        waitlist_factor: create.waitlist_factor,
-        shards: create.shards,
-        seat_map,
-        ..ConcertDefinition::new(title, crate::clock::now(), Vec::new())
-    };
-
-    let products = &create.catalogue.products;
-    products.set_train(&mut definition).map_err(usage)?;
-    let (legs, mut known) = (definition.tiers.len(), definition.tiers.clone());
-    known.extend(in_same_hall.into_iter().flat_map(|it| it.tiers.clone()));
-    for new in resolve_tiers(&create.tiers, &known, map)? {
-        match definition.tiers[..legs].iter_mut().find(|leg| leg.tier == new.tier) {
-            Some(leg) => (leg.total, leg.price) = (new.total, new.price),
-            None => definition.tiers.push(new),
-        }
-    }
-
-    if let Some(stored) = stored {
-        keep_fields(&mut definition, stored, |_, _| false);
-        keep_passes(&mut definition, stored, |_, _| false);
-        // Kept windows move from the former start to the typed one.
-        if definition.tiers.iter().any(|tier| tier.window().is_some()) {
-            definition.starts_at = create.starts.and(stored.starts_at);
-        }
-    }
-    products.set_passes(&mut definition).map_err(usage)?;
-
-    let CatalogueFlags { public_opens, refundable_until, announce_at, .. } = create.catalogue;
-    let CreateArgs { starts, ends, doors_open, closes, .. } = *create;
-    let (time_zone, opens) = (create.time_zone.clone(), Some(create.opens));
-    TypedDates {
-        time_zone,
-        starts,
-        ends,
-        doors_open,
-        opens,
-        closes,
-        public_opens,
-        refundable_until,
-        announce_at,
-        admits: products.admits.clone(),
-        stop_times: products.stop_times.clone(),
-        draw: create.draw.clone(),
-    }
-    .apply(&mut definition, false)
-    .map_err(usage)?;
-    create.gate.clone().create(&mut definition)?;
-    check_draw(&definition)?;
-    create.catalogue.clone().apply(&mut definition).map_err(usage)?;
-    Ok(definition)
 }

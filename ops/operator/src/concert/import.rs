@@ -73,6 +73,7 @@ fn newer_columns() -> String {
 /// Runs the command.
 pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportArgs) -> Result<()> {
     let mut file = read_file(&args.file)?;
+    // They may explain a refusal, so they come before it.
     for warning in &file.warnings {
         output::note(format_args!("warning: {warning}"));
     }
@@ -96,12 +97,14 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
     let before = |new: &ConcertDefinition| stored.get(new.concert.as_ref()?);
     let mut doubts = Vec::from_iter(concerts.iter().flat_map(|it| it.import_warnings(before(it))));
     if summary.created > 0 || !summary.changed.is_empty() {
+        let is_partial = !file.warnings.is_empty();
+        doubts.extend(is_partial.then(|| "parts of the file are left out".to_owned()));
         let pairs = Vec::from_iter(concerts.iter().map(|it| (it, before(it))));
         doubts.extend(super::warnings::of_invoices(cluster, &pairs).await);
         doubts.extend(super::warnings::of_human_check(cluster, &pairs).await);
     }
     let warning = (!doubts.is_empty()).then(|| format!("likely mistakes:{}", list(&doubts)));
-    args.confirmation.unless(args.dry_run).ask_or_warn(warning.as_slice())?;
+    args.confirmation.unless(args.dry_run).ask_if_doubtful(warning.as_slice())?;
     if !summary.changed.is_empty() {
         let most = if args.dry_run { usize::MAX } else { LISTED_MAX };
         let warning = describe_changes(&stored, &concerts, &summary.changed, most);

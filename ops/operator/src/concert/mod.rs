@@ -13,6 +13,7 @@ mod catalogue_parsers;
 mod catalogue_tests;
 pub mod change;
 mod command;
+mod create;
 mod dates;
 mod differences;
 mod drafts;

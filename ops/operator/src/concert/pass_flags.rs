@@ -3,11 +3,10 @@
 use super::catalogue_parsers::{Setting, parse_amount_or_none};
 use super::pass_fields::change_named;
 use super::value_parsers::{parse_duration_ms, parse_time};
-use crate::typed_price::TypedPrice;
 use anyhow::{Context as _, Result, anyhow};
 use region_api::title::trim;
 use region_api::wire::{ConcertDefinition, PassDefinition, TrainClass};
-use region_api::{InvalidField, TierName, Timestamp, TitleText, TypedTime};
+use region_api::{InvalidField, Money, TierName, Timestamp, TitleText, TypedTime};
 
 const PASS_SHAPE: &str = "write a pass as NAME=TIER+TIER@PRICE, such as weekend=fri+sat@150.00EUR";
 const CLASS_SHAPE: &str = "write a class as NAME=PLACES@PRICE, such as second=300@12.00EUR";
@@ -39,14 +38,14 @@ pub(super) struct PassFlags {
     /// The price of one trip, such as second-1-3=20.00EUR from the first stop to the third. With
     /// none, it is the sum of its legs again. May be repeated
     #[arg(long = "trip-price", value_name = "TRIP=PRICE", value_parser = parse_trip_price)]
-    trip_prices: Vec<(TierName, Setting<TypedPrice>)>,
+    trip_prices: Vec<(TierName, Setting<Money>)>,
 }
 
 #[derive(Debug, Clone)]
 struct TypedPass {
     name: TierName,
     takes: Option<Vec<TierName>>,
-    price: TypedPrice,
+    price: Money,
 }
 
 #[derive(Debug, Clone)]
@@ -56,7 +55,7 @@ struct TypedStops(Vec<String>);
 struct TypedClass {
     name: TierName,
     total: Option<u64>,
-    price: Option<TypedPrice>,
+    price: Option<Money>,
 }
 
 /// The value of `--admits`. Without times, it removes the window.
@@ -81,7 +80,7 @@ fn parse_pass(text: &str) -> Result<TypedPass> {
         all.split('+').map(|tier| TierName::new(trim(tier))).collect::<Result<Vec<_>, _>>()
     });
     let takes = takes.transpose().context(PASS_SHAPE)?;
-    Ok(TypedPass { name: TierName::new(name)?, takes, price: TypedPrice::parse(price)? })
+    Ok(TypedPass { name: TierName::new(name)?, takes, price: Money::parse_tier_price(price)? })
 }
 
 fn parse_class(text: &str) -> Result<TypedClass> {
@@ -91,7 +90,7 @@ fn parse_class(text: &str) -> Result<TypedClass> {
     Ok(TypedClass {
         name: TierName::new(name)?,
         total: total.map(str::parse::<u64>).transpose().context(CLASS_SHAPE)?,
-        price: price.map(TypedPrice::parse).transpose()?,
+        price: price.map(Money::parse_tier_price).transpose()?,
     })
 }
 
@@ -105,7 +104,7 @@ fn parse_stops(text: &str) -> Result<TypedStops> {
     Ok(TypedStops(stops))
 }
 
-fn parse_trip_price(text: &str) -> Result<(TierName, Setting<TypedPrice>)> {
+fn parse_trip_price(text: &str) -> Result<(TierName, Setting<Money>)> {
     let shape = "write it as CLASS-FROM-TO=PRICE, such as second-1-3=20.00EUR";
     let (trip, price) = text.split_once(['=', '@']).context(shape)?;
     Ok((TierName::new(trim(trip)).context(shape)?, parse_amount_or_none(price)?))
@@ -161,20 +160,11 @@ impl PassFlags {
         self.stops.is_some() || self.passes.len() + self.classes.len() + self.trip_prices.len() > 0
     }
 
-    /// A warning for each price that was typed in minor units.
-    pub(super) fn price_warnings(&self) -> Vec<String> {
-        let passes = self.passes.iter().map(|it| ("--pass", &it.name, Some(it.price)));
-        let classes = self.classes.iter().map(|it| ("--class", &it.name, it.price));
-        let trips = self.trip_prices.iter().map(|(name, it)| ("--trip-price", name, it.value()));
-        let all = passes.chain(classes).chain(trips);
-        all.filter_map(|(flag, name, price)| price?.warning(&format!("{flag} {name}"))).collect()
-    }
-
     /// Sets the stops and the classes, and makes their legs. `--tier` can then change a single leg.
     pub(super) fn set_train(&self, d: &mut ConcertDefinition) -> Result<(), InvalidField> {
         if let Some(TypedStops(stops)) = &self.stops {
             if !d.tiers.is_empty() && stops.len() != d.stops.len() {
-                let why = "their number cannot change; for a draft, repeat `concert create`";
+                let why = "their number cannot change; for a draft, use `concert import`";
                 return Err(InvalidField::new("--stops", why));
             }
             let before = d.clone();
@@ -187,9 +177,8 @@ impl PassFlags {
             if self.classes[..index].iter().any(|other| other.name == *name) {
                 return refuse("is given twice");
             }
-            let price = price.map(|it| it.money);
             if let Some(class) = d.classes.iter_mut().find(|it| it.class == *name) {
-                (class.total, class.price) = (*total, price);
+                (class.total, class.price) = (*total, *price);
                 continue;
             }
             let Some((price, total)) = price.zip(*total) else { return refuse(CLASS_SHAPE) };
@@ -212,12 +201,12 @@ impl PassFlags {
                 return refuse("is given twice");
             }
             if let Some(pass) = d.passes.iter_mut().find(|pass| pass.tier == *name) {
-                pass.price = price.money;
+                pass.price = *price;
                 pass.takes = takes.as_ref().unwrap_or(&pass.takes).clone();
                 continue;
             }
             let Some(takes) = takes else { return refuse(PASS_SHAPE) };
-            d.passes.push(PassDefinition::new(name.clone(), price.money, takes.clone()));
+            d.passes.push(PassDefinition::new(name.clone(), *price, takes.clone()));
         }
 
         for (name, price) in &self.trip_prices {
@@ -226,9 +215,9 @@ impl PassFlags {
                 return refuse("is no trip; write the class and the numbers of two stops, from 1");
             }
             match (d.tiers.iter_mut().find(|leg| leg.tier == *name), price.value()) {
-                (Some(leg), Some(price)) => leg.price = price.money,
+                (Some(leg), Some(price)) => leg.price = price,
                 (Some(_), None) => return refuse("is a single leg, which always has a price"),
-                (None, Some(price)) => _ = d.trip_prices.insert(name.clone(), price.money),
+                (None, Some(price)) => _ = d.trip_prices.insert(name.clone(), price),
                 (None, None) => _ = d.trip_prices.remove(name),
             }
         }

@@ -72,7 +72,8 @@ fn seat_choice_needs_a_hall_and_stays_until_it_is_removed() {
 fn a_number_is_a_category_if_the_map_has_one_of_that_name() {
     let mut plan = demo_hall::map().unwrap().plan().clone();
     plan.categories[2].name = "3".to_owned();
-    let concert = create(&SeatMap::new(&plan).unwrap(), "--tier=A=3@5EUR|--tier=B=4@5EUR").unwrap();
+    let concert =
+        create(&SeatMap::new(&plan).unwrap(), "--tier=A=3@5.00EUR|--tier=B=4@5.00EUR").unwrap();
     assert_eq!(totals(&concert), [("3", 80, true), ("B", 4, false)]);
 }
 
@@ -81,12 +82,15 @@ fn a_wrong_tier_is_explained() {
     let map = demo_hall::map().unwrap();
     let listed = r#"one of: "Front stalls", "Rear stalls", "Balcony", wheelchair, all"#;
     for (tiers, expected) in [
-        ("--tier=A=Circle@5EUR", listed),
-        ("--tier=A@5EUR", "--tier A: the map has no category \"A\""),
-        ("--tier=A=100@5EUR", "no tier has seats"),
-        ("--tier=Balcony=80@5EUR", "Write Balcony@PRICE"),
-        ("--tier=A=Balcony@5EUR|--tier=B=Balcony@5EUR", "--tier B: tier A has Balcony, row A"),
-        ("--tier=A=all@5EUR|--tier=B=all@5EUR", "--tier B: no seat is left"),
+        ("--tier=A=Circle@5.00EUR", listed),
+        ("--tier=A@5.00EUR", "--tier A: the map has no category \"A\""),
+        ("--tier=A=100@5.00EUR", "no tier has seats"),
+        ("--tier=Balcony=80@5.00EUR", "Write Balcony@PRICE"),
+        (
+            "--tier=A=Balcony@5.00EUR|--tier=B=Balcony@5.00EUR",
+            "--tier B: tier A has Balcony, row A",
+        ),
+        ("--tier=A=all@5.00EUR|--tier=B=all@5.00EUR", "--tier B: no seat is left"),
     ] {
         let said = create(&map, tiers).unwrap_err();
         assert!(said.contains(expected), "{tiers}: {said}");

@@ -14,9 +14,6 @@ use region_api::wire::{Concert, ConcertDefinition, ConcertState};
 use serde_json::{Value, json};
 use setting_changes::{SettingChange, setting_changes};
 
-/// `change` has no flags for these settings.
-const ONLY_IN_CREATE: [&str; 2] = ["guests", "challenge"];
-
 fn typed(setting: &ConcertSetting, definition: &ConcertDefinition) -> String {
     match (setting.kind, setting.value(definition)) {
         (SettingKind::Duration(..), ms) => format!("{ms}ms"),
@@ -77,9 +74,6 @@ fn change_sets_and_lists_every_setting_and_knows_whether_it_concerns_the_sale() 
     for SettingChange { setting, before, after } in setting_changes() {
         let listed = differences(&before, &after);
         assert!(listed.len() == 1 && listed[0].starts_with(setting.heading()), "{listed:?}");
-        if ONLY_IN_CREATE.contains(&setting.name) {
-            continue;
-        }
 
         let flag = flag(setting, &after);
         assert_eq!(run_in_hall(&format!("change|may|{flag}"), Some(&before), None), Ok(after));

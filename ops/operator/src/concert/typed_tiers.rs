@@ -5,12 +5,11 @@
 
 use crate::CommandFailure;
 use crate::seat_maps::{seats_in, seats_out_of_sale, short_names, spaces_of};
-use crate::typed_price::TypedPrice;
 use anyhow::{Context as _, Result};
 use region_api::search_text::fold;
 use region_api::title::trim;
 use region_api::wire::TierDefinition;
-use region_api::{SeatMap, SeatSet, TierName};
+use region_api::{Money, SeatMap, SeatSet, TierName};
 
 const SHAPE: &str = "write a tier as NAME=TOTAL@PRICE, such as A=1000@120.00EUR";
 /// In place of a category: the map's wheelchair spaces.
@@ -24,16 +23,19 @@ pub(super) struct TypedTier {
     name: TierName,
     /// A total or categories. Only the map tells which, because categories are often numbers.
     stock: Option<String>,
-    price: TypedPrice,
+    price: Money,
 }
 
-/// Parses `A=1000@120.00EUR`, `A=1000@12000EUR` in minor units, `A=Stalls@120.00EUR` or
-/// `A@120.00EUR`.
+/// Parses `A=1000@120.00EUR`, `A=Stalls@120.00EUR` or `A@120.00EUR`.
 pub(super) fn parse_tier(text: &str) -> Result<TypedTier> {
     let (rest, price) = text.rsplit_once('@').context(SHAPE)?;
     let (name, stock) = rest.split_once('=').unwrap_or((rest, ""));
     let stock = Some(trim(stock).to_owned()).filter(|stock| !stock.is_empty());
-    Ok(TypedTier { name: TierName::new(name.trim())?, stock, price: TypedPrice::parse(price)? })
+    Ok(TypedTier {
+        name: TierName::new(name.trim())?,
+        stock,
+        price: Money::parse_tier_price(price)?,
+    })
 }
 
 /// The definitions of typed tiers, in their order. `stored` has the concert's tiers in this map.
@@ -67,12 +69,8 @@ pub(super) fn resolve_tiers(
 }
 
 impl TypedTier {
-    pub(super) fn price_warning(&self) -> Option<String> {
-        self.price.warning(&format!("--tier {}", self.name))
-    }
-
     fn with_total(&self, total: u64) -> TierDefinition {
-        TierDefinition::new(self.name.clone(), self.price.money, total)
+        TierDefinition::new(self.name.clone(), self.price, total)
     }
 
     fn total(&self) -> Option<u64> {
@@ -96,7 +94,7 @@ impl TypedTier {
                 old.total, self.name
             ));
         }
-        Ok(TierDefinition { price: self.price.money, ..old.clone() })
+        Ok(TierDefinition { price: self.price, ..old.clone() })
     }
 
     fn create(
@@ -192,12 +190,11 @@ mod tests {
 
     #[test]
     fn a_tier_is_parsed_as_documented() {
-        let tier = read("A=1000@12000EUR").unwrap();
+        let tier = read("A=1000@120.00EUR").unwrap();
         assert_eq!((tier.tier.as_str(), tier.total, tier.price.amount), ("A", 1000, 12_000));
         assert_eq!(tier.price.currency.as_str(), "EUR");
-        assert_eq!(read("A=1000@120.00EUR").unwrap(), tier);
         for wrong in
-            ["A", "A=1", "A=1@EUR", "A=1@5", "=1@5EUR", "A=x@5EUR", "A=1@5euro", "A=-1@5EUR"]
+            ["A", "A=1", "A=1@EUR", "A=1@5", "=1@0EUR", "A=x@0EUR", "A=1@5euro", "A=-1@0EUR"]
         {
             assert!(read(wrong).is_err(), "{wrong}");
         }

@@ -17,11 +17,16 @@ pub(super) fn parse_draw_per(text: &str) -> Result<DrawPer> {
     serde_json::from_value(word.into()).map_err(|_| anyhow!("must be user, identity, card or code"))
 }
 
-/// Parses `now` or a time. Every `now` of a command is the same instant.
-pub(super) fn parse_time(text: &str) -> Result<TypedTime> {
+/// The instant that every `now` of a command means.
+pub(super) fn command_time() -> Timestamp {
     static NOW: LazyLock<Timestamp> = LazyLock::new(now);
+    *NOW
+}
+
+/// Parses `now` or a time.
+pub(super) fn parse_time(text: &str) -> Result<TypedTime> {
     if text.trim().eq_ignore_ascii_case("now") {
-        return Ok(TypedTime::Instant(*NOW));
+        return Ok(TypedTime::Instant(command_time()));
     }
     Ok(text.parse()?)
 }

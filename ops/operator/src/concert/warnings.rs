@@ -1,19 +1,21 @@
 //! Input of `create` and `change` that is allowed but likely a mistake, in the words of the flags.
 
-use super::catalogue_flags::CatalogueFlags;
 use super::dates::with_flags;
-use super::differences::differences;
-use super::typed_tiers::TypedTier;
 use crate::all_regions;
 use cluster::ClusterFile;
-use region_api::ConcertName;
 use region_api::shop::NodeShop;
 use region_api::wire::ConcertDefinition;
-use region_api::wire::setting::CONCERT_SETTINGS;
 
-/// Amounts in minor units.
-pub(super) fn of_prices(tiers: &[TypedTier], catalogue: &CatalogueFlags) -> Vec<String> {
-    tiers.iter().filter_map(TypedTier::price_warning).chain(catalogue.price_warnings()).collect()
+/// The likely mistakes in a definition that is about to replace `old`.
+pub(super) async fn of_concert(
+    cluster: &ClusterFile,
+    new: &ConcertDefinition,
+    old: Option<&ConcertDefinition>,
+) -> Vec<String> {
+    let mut all = of_values(new, old);
+    all.extend(of_invoices(cluster, &[(new, old)]).await);
+    all.extend(of_human_check(cluster, &[(new, old)]).await);
+    all
 }
 
 /// Doubtful dates and rates that are not stored yet.
@@ -49,70 +51,21 @@ pub(super) async fn of_human_check(
     regions.answers.into_iter().any(|(_, shop)| !shop.checks_humans).then(|| warning.to_owned())
 }
 
-/// The settings that a repeated `create` takes back to their defaults.
-pub(super) fn of_resets(
-    name: &ConcertName,
-    new: &ConcertDefinition,
-    old: &ConcertDefinition,
-) -> Option<String> {
-    let defaults = ConcertDefinition::new(name.to_string(), old.sale_opens_at, Vec::new());
-    let mut kept = new.clone();
-    for setting in CONCERT_SETTINGS.iter().filter(|it| !it.is_kept()) {
-        if !setting.differs(new, &defaults) {
-            setting.copy(&mut kept, old);
-        }
-    }
-    // The default of `--opens` harms only a sale that has not opened yet.
-    if (new.sale_opens_at..old.sale_opens_at).contains(&crate::clock::now()) {
-        kept.sale_opens_at = old.sale_opens_at;
-    }
-    kept.waitlist_factor = new.waitlist_factor.or(old.waitlist_factor);
-    kept.draw = new.draw.as_ref().or(old.draw.as_ref()).cloned();
-    kept.weights.clone_from(&old.weights);
-    for (tier, old) in kept.tiers.iter_mut().zip(&old.tiers) {
-        if tier.title.is_empty() && old.title() != old.tier.as_str() {
-            tier.title.clone_from(&old.title);
-        }
-    }
-
-    let resets = differences(&kept, new).join("\n  ");
-    (!resets.is_empty()).then(|| {
-        format!(
-            "{name} exists, and these settings go back to their defaults. To keep them, give \
-             their flags or use `concert change`:\n  {resets}"
-        )
-    })
-}
-
 #[cfg(test)]
 mod tests {
-    use crate::concert::catalogue_tests::{TestCommand, run_in_hall};
-    use clap::Parser as _;
+    use crate::concert::catalogue_tests::run_in_hall;
 
     const CREATE: &str = "create|may|--tier=A=9@50.00EUR";
-
-    /// The warnings of a `create` with these flags, after one with the `former` ones.
-    fn warnings(former: &str, flags: &str) -> Vec<String> {
-        let stored = run_in_hall(&format!("{CREATE}{former}"), None, None).unwrap();
-        let line = format!("{CREATE}{flags}");
-        let new = run_in_hall(&line, Some(&stored), None).unwrap();
-        let command = TestCommand::parse_from(["ops"].into_iter().chain(line.split('|')));
-        let TestCommand::Create(args) = command else { panic!("{line}") };
-        args.warnings(&new, Some(&stored))
-    }
 
     #[test]
     fn each_likely_mistake_has_one_warning_with_its_flag() {
         let late = "|--refundable|--starts=2097-06-12T20:00Z|--refundable-until=2098-06-07T20:00Z";
         for (flags, expected) in [
-            ("|--tier=B=9@120EUR", "--tier B: 120EUR means €1.20"),
-            ("|--fee=A=2EUR", "--fee A: 2EUR means €0.02"),
-            ("|--price=A:kid=60EUR", "--price A:kid: 60EUR means €0.60"),
-            ("|--price=A:kid=6.00EUR,fee=1EUR", "--price A:kid, fee: 1EUR means €0.01"),
             ("|--vat-rate=0.19", "--vat-rate: invoices will have 0.19 % of tax; write 19 for"),
             (late, "--refundable-until: is after the concert"),
         ] {
-            let found = warnings("", flags);
+            let new = run_in_hall(&format!("{CREATE}{flags}"), None, None).unwrap();
+            let found = super::of_values(&new, None);
             assert!(found.len() == 1 && found[0].starts_with(expected), "{found:?}");
         }
     }
@@ -130,22 +83,5 @@ mod tests {
             let found = super::of_values(&new.unwrap(), Some(&old));
             assert!(found.len() == 1 && found[0].ends_with(expected), "{found:?}");
         }
-    }
-
-    #[test]
-    fn a_repeated_create_names_what_it_resets_and_nothing_that_was_typed() {
-        for (former, expected) in [
-            ("|--title=Spring", "title: \"Spring\" → \"may\""),
-            ("|--time-zone=Europe/Berlin", "time_zone: Europe/Berlin → none"),
-            ("|--no-guests", "guests: no → yes"),
-            ("|--opens=2097-01-01T10:00Z", "sale_opens_at: 2097"),
-            ("|--opens=2097-01-01T10:00Z|--entry-opens=now", "draw.per: user → none"),
-        ] {
-            let found = warnings(former, "").concat();
-            assert!(found.contains(expected), "{found}");
-            assert_eq!(warnings(former, former).concat(), "");
-        }
-        let former = "|--venue=Hall|--address=Quay 1|--opens=2020-01-01T10:00Z";
-        assert_eq!(warnings(former, "|--venue=Club").concat(), "");
     }
 }

@@ -3,6 +3,7 @@
 use super::limits::{DRY_RUN_LOOKUP, FILE_MAX_BYTES};
 use super::show::MapOverview;
 use crate::concert::import::refusal;
+use crate::confirmation::Confirmation;
 use crate::seat_maps::SeatMapStore;
 use crate::{CommandContext, output};
 use anyhow::{Context as _, Result};
@@ -25,7 +26,8 @@ A table has one line for each seat; see ops/seats.example.csv. A line above them
   optional: section or sector, category, rank (lower is better), x and y
 With coordinates, a wide gap is an aisle, and the blocks near the stage are the best. Without them,
 a jump in the numbers is an aisle, and the first lines are the best. A rank goes before both.
-Every guess is a warning. Check a new hall with --dry-run --picture hall.svg.
+Every guess is a warning, which you must confirm. Check a new hall with
+--dry-run --picture hall.svg.
 
 The file of --access is a table with one line for each wheelchair space; see ops/access.example.csv.
   required: row, seat, and companions (up to three seats, such as \"2 3\")
@@ -57,6 +59,8 @@ pub(super) struct SeatImportArgs {
     /// Without arbiters, the region that stores the map [default: the first]
     #[arg(long)]
     region: Option<RegionName>,
+    #[command(flatten)]
+    confirmation: Confirmation,
 }
 
 /// The ending also keeps the picture from replacing the file of the hall.
@@ -86,9 +90,13 @@ pub(super) async fn run(context: &CommandContext, args: SeatImportArgs) -> Resul
         std::fs::write(path, picture::draw(&map, assumed_stage))
             .with_context(|| format!("writing {}", path.display()))?;
     }
+    let mut unprinted = warnings.as_slice();
     if !args.dry_run {
         let cluster = &ClusterFile::read(&context.home)?;
         let maps = SeatMapStore { cluster, region: args.region.as_ref() };
+        if !warnings.is_empty() && maps.find(map.id()).await?.is_none() {
+            args.confirmation.ask_if_doubtful(std::mem::take(&mut unprinted))?;
+        }
         maps.put(&map).await?;
         if let Some(name) = args.name {
             let failed = || format!("the map {} is stored, but not its name", map.id());
@@ -103,7 +111,7 @@ pub(super) async fn run(context: &CommandContext, args: SeatImportArgs) -> Resul
         seats: block.seats.iter().collect(),
     }));
     if context.json {
-        warn(&warnings);
+        warn(unprinted);
         return output::json(&SeatImportReport { overview, order_of_sale, warnings });
     }
     overview.print();
@@ -111,7 +119,7 @@ pub(super) async fn run(context: &CommandContext, args: SeatImportArgs) -> Resul
         print_blocks(&order_of_sale);
     }
     // After the list, which may fill many screens.
-    warn(&warnings);
+    warn(unprinted);
     output::note(match args.dry_run {
         true => "dry run, nothing was stored".to_owned(),
         false => format!(

@@ -3,9 +3,7 @@
 use super::command::fetch_seated_concert;
 use super::selection::SeatSelection;
 use crate::concert::save::{save_concert, wait_until_saved};
-use crate::confirmation::Confirmation;
 use crate::seat_maps::{SeatMapStore, count_text, short_names};
-use crate::typed_price::TypedPrice;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result};
 use arbiter_api::{ChangeConcertRequest, CommandReply};
@@ -14,7 +12,7 @@ use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use region_api::body::Checked as _;
 use region_api::wire::{ConcertDefinition, SeatMove, TierDefinition};
-use region_api::{ConcertName, RegionName, SeatMap, SeatSet, TierName};
+use region_api::{ConcertName, Money, RegionName, SeatMap, SeatSet, TierName};
 use serde_json::{Value, json};
 
 /// Arguments of `ops seats move`.
@@ -37,8 +35,8 @@ pub(super) struct SeatMoveArgs {
     #[arg(long, conflicts_with_all = ["to", "price"])]
     out_of_sale: bool,
     /// Create the tier of --to with this price, such as 45.00EUR
-    #[arg(long, value_parser = TypedPrice::parse)]
-    price: Option<TypedPrice>,
+    #[arg(long, value_parser = Money::parse_tier_price)]
+    price: Option<Money>,
     /// Keep the new tier for the box office and for buyers with its code
     #[arg(long, requires = "price")]
     hidden: bool,
@@ -54,8 +52,9 @@ pub(super) struct SeatMoveArgs {
     /// Without arbiters, the region that sells the concert [default: the first]
     #[arg(long)]
     region: Option<RegionName>,
-    #[command(flatten)]
-    confirmation: Confirmation,
+    /// Has no effect: the command asks nothing
+    #[arg(long = "yes")]
+    _yes: bool,
 }
 
 /// A move that the definition and the map allow.
@@ -90,7 +89,7 @@ impl SeatMoveArgs {
             return Ok(None);
         };
         let known = before.tiers.iter().find(|tier| tier.tier == *name);
-        match (known, self.price.map(|it| it.money)) {
+        match (known, self.price) {
             (None, Some(price)) => {
                 let tier = TierDefinition::new(name.clone(), price, 0).with_seats(SeatSet::EMPTY);
                 Ok(Some(TierDefinition { hidden: *hidden, wheelchair: *wheelchair, ..tier }))
@@ -117,8 +116,6 @@ pub(super) async fn run(context: &CommandContext, args: SeatMoveArgs) -> Result<
     let maps = SeatMapStore { cluster, region: args.region.as_ref() };
     let (before, map) = fetch_seated_concert(maps, &args.concert).await?;
     let planned = args.plan(&before, &map).map_err(CommandFailure::Usage)?;
-    let warning = args.price.and_then(|price| price.warning("--price"));
-    args.confirmation.unless(args.dry_run).ask_or_warn(warning.as_slice())?;
     planned.carry_out(context, maps, &args.concert, args.dry_run).await
 }
 

@@ -43,7 +43,7 @@ pub(super) async fn run(office: &Office) {
         .await;
     }
 
-    let remove = "concert change fan-club --public-opens none --personal-codes fans=none";
+    let remove = "concert change fan-club --public-opens none --personal-codes fans=none --yes";
     let said = String::from_utf8(run_ops(cluster, &words(remove)).await.stderr).unwrap();
     assert!(said.contains("the last series stays"), "{said}");
 

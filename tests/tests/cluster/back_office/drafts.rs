@@ -17,12 +17,16 @@ async fn ask_shops(office: &Office, path: &str) -> Vec<(u16, String)> {
 
 pub(super) async fn run(office: &mut Office) {
     let (cluster, console) = (&office.cluster, office.log_in("programme").await);
-    let create =
-        ["concert", "create", "hush", "--tier=A=30@20.00EUR", "--title=Surprise", "--draft"];
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let rows = "concert,title,sale_opens_at,tier,total,price\n\
+                hush,Surprise,2020-01-01 9:00Z,A,30,20.00EUR";
+    std::fs::write(&file, rows).unwrap();
     let first =
         ["concert", "create", "hush", "--tier=B=9@5.00USD", "--tier=A=9@5.00USD", "--draft"];
     run_ops_json(cluster, &first).await;
-    let replaced = run_ops_json(cluster, &create).await;
+    run_ops_json(cluster, &["concert", "import", file.path().to_str().unwrap(), "--yes"]).await;
+    // Changes nothing more, and waits for the regions.
+    let replaced = run_ops_json(cluster, &["concert", "change", "hush", "--draft"]).await;
     assert_eq!((&replaced["tiers"][0]["tier"], &replaced["tiers"][1]), (&json!("A"), &json!(null)));
     let link = console.get("/console/concerts/hush/shop").await.location;
     let preview = &link[link.find("/concerts/hush?preview=").unwrap()..];

@@ -117,8 +117,12 @@ async fn the_form_keeps_a_colleague_s_change_and_the_seller_of_invoices(office: 
 }
 
 async fn invoices_wait_for_an_address(office: &Office) {
-    let cleared = run_ops(&office.cluster, &["shop", "change", "--address", ""]).await;
-    assert!(String::from_utf8_lossy(&cleared.stderr).contains("invoices wait"), "{cleared:?}");
+    let clear = ["shop", "change", "--address", "", "--yes"];
+    for (line, status) in [(&clear[..4], 2), (&clear[..], 0)] {
+        let said = run_ops(&office.cluster, line).await;
+        assert!(String::from_utf8_lossy(&said.stderr).contains("invoices wait"), "{said:?}");
+        assert_eq!(said.status.code(), Some(status));
+    }
     let admin = office.log_in("admin").await;
     wait_until("the readiness list leads to the address", async || {
         let list = admin.get("/console/concerts/brand/readiness").await.text;
