@@ -9,7 +9,8 @@ use url::Url;
 
 /// The settings of the watcher. Fails with the line of a mistake.
 pub(crate) fn settings(source: &SourceText, file: &InstallationFile) -> Result<AlertSettings> {
-    let AlertsDescription { webhook_url, heartbeat_url, mail_to, mail } = &file.alerts;
+    let AlertsDescription { webhook_url, webhook_format, heartbeat_url, mail_to, mail } =
+        &file.alerts;
     let web_address = |url: &Spanned<Url>| {
         let is_web = matches!(url.get_ref().scheme(), "http" | "https");
         source.require(is_web, url, "must begin with https://").map(|()| url.get_ref().clone())
@@ -34,6 +35,7 @@ pub(crate) fn settings(source: &SourceText, file: &InstallationFile) -> Result<A
     };
     Ok(AlertSettings {
         webhook_url: webhook_url.as_ref().map(web_address).transpose()?,
+        webhook_format: *webhook_format,
         heartbeat_url: heartbeat_url.as_ref().map(web_address).transpose()?,
         mail: mail_to.first().map(by_mail).transpose()?,
     })

@@ -158,6 +158,7 @@ pub(crate) struct MailDescription {
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct AlertsDescription {
     pub(crate) webhook_url: Option<Spanned<Url>>,
+    pub(crate) webhook_format: Option<operator::alerts::WebhookFormat>,
     pub(crate) heartbeat_url: Option<Spanned<Url>>,
     pub(crate) mail_to: Vec<Spanned<String>>,
     /// Takes the place of `[mail]` for alerts.

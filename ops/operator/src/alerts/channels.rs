@@ -1,19 +1,22 @@
 //! An alert in words, and its delivery by webhook or mail.
 
-use super::limits::DELIVERY_TIMEOUT;
+use super::limits::{DELIVERY_TIMEOUT, REFUSALS_BEFORE_SUBJECT, SHORT_SUBJECT_MAX_BYTES};
 use super::settings::{AlertMailSettings, AlertSettings, mailbox};
 use super::tracker::AlertEvent;
-use crate::alarms;
-use anyhow::{Context as _, Result, ensure};
+use super::webhook_format::{WebhookFormat, shorten};
+use crate::{alarms, output};
+use anyhow::{Context as _, Result, anyhow};
 use arbiter_api::overview::ConsoleAlarm;
 use lettre::message::header::ContentType;
 use lettre::{AsyncTransport as _, Message};
 use region_api::Timestamp;
+use reqwest::header::CONTENT_TYPE;
 use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
 use url::Url;
 use uuid::Uuid;
 
-/// One message. Its JSON is the body of the webhook.
+/// One message. Its JSON is the body of the webhook in the format `full`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct AlertMessage {
     /// The same in each attempt.
@@ -26,6 +29,9 @@ pub(super) struct AlertMessage {
     /// The whole message in words. Slack and Mattermost show this field.
     text: String,
     findings: Vec<ConsoleAlarm>,
+    /// How often its channel has refused the content.
+    #[serde(skip)]
+    refusals: u32,
 }
 
 impl AlertMessage {
@@ -51,14 +57,30 @@ impl AlertMessage {
             subject: format!("{mark}: {headings}"),
             text: format!("{paragraphs}Boxoffice at {installation}, {at}"),
             findings,
+            refusals: 0,
         }
+    }
+
+    fn with_subject_only(&self) -> Self {
+        let subject = shorten(&self.subject, SHORT_SUBJECT_MAX_BYTES);
+        Self { text: subject.clone(), subject, findings: Vec::new(), ..self.clone() }
+    }
+}
+
+/// Marks an error that is about the content, such as its length, and not about the channel.
+#[derive(Debug)]
+struct RefusedContent;
+
+impl std::fmt::Display for RefusedContent {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str("the message is refused")
     }
 }
 
 /// A way to a person.
 #[derive(Clone, Copy)]
 pub(super) enum AlertChannel<'a> {
-    Webhook(&'a Url),
+    Webhook(&'a Url, WebhookFormat),
     Mail(&'a AlertMailSettings, &'a str),
 }
 
@@ -66,28 +88,63 @@ impl<'a> AlertChannel<'a> {
     /// Each recipient is a channel, so that one refused address stops no mail to the others.
     pub(super) fn all_in(settings: &'a AlertSettings) -> Vec<Self> {
         let mails = settings.mail.iter().flat_map(|it| it.to.iter().map(|to| Self::Mail(it, to)));
-        settings.webhook_url.iter().map(Self::Webhook).chain(mails).collect()
+        let format = |url| settings.webhook_format.unwrap_or_else(|| WebhookFormat::of(url));
+        settings
+            .webhook_url
+            .iter()
+            .map(|url| Self::Webhook(url, format(url)))
+            .chain(mails)
+            .collect()
     }
 
     pub(super) fn name(self) -> String {
         match self {
-            Self::Webhook(_) => "webhook".to_owned(),
+            Self::Webhook(..) => "webhook".to_owned(),
             Self::Mail(_, to) => format!("mail to {to}"),
+        }
+    }
+
+    /// Sends the waiting alerts in their order, until one has to wait for the next round.
+    ///
+    /// An alert whose very subject is refused gives way to the next one. The last one stays, so
+    /// that a channel which refuses everything stops the heartbeat.
+    pub(super) async fn send_waiting(self, queue: &mut VecDeque<AlertMessage>) {
+        while let Some(alert) = queue.front_mut() {
+            let is_short = alert.refusals >= REFUSALS_BEFORE_SUBJECT;
+            let short = is_short.then(|| alert.with_subject_only());
+            if let Err(error) = self.send(short.as_ref().unwrap_or(alert)).await {
+                let is_refused = error.is::<RefusedContent>();
+                alert.refusals += u32::from(is_refused && !is_short);
+                let (name, waiting) = (self.name(), queue.len());
+                if !(is_refused && is_short && waiting > 1) {
+                    return output::note(format_args!("{name}: {waiting} alerts wait: {error:#}"));
+                }
+                output::note(format_args!("{name}: an alert is given up: {error:#}"));
+            }
+            queue.pop_front();
         }
     }
 
     /// Makes one attempt.
     pub(super) async fn send(self, alert: &AlertMessage) -> Result<()> {
         match self {
-            Self::Webhook(url) => call(client()?.post(url.clone()).json(alert)).await,
+            Self::Webhook(url, format) => {
+                let (kind, body) = format.body(serde_json::to_value(alert)?, &alert.text);
+                call(client()?.post(url.clone()).header(CONTENT_TYPE, kind).body(body)).await
+            }
             Self::Mail(settings, to) => {
                 let mail = Message::builder().from(mailbox(&settings.from)?).to(mailbox(to)?);
                 let mail = mail.message_id(None).subject(format!("Boxoffice {}", alert.subject));
                 let mail = mail.header(ContentType::TEXT_PLAIN).body(alert.text.clone())?;
                 let transport = settings.transport()?;
                 let sent = tokio::time::timeout(DELIVERY_TIMEOUT, transport.send(mail)).await;
-                sent.context("no answer in time")??;
-                Ok(())
+                sent.context("no answer in time")?.map(drop).map_err(|error| {
+                    // Too large, and rejected as spam (RFC 5321, 4.2.3).
+                    match error.status().map(u16::from) {
+                        Some(552 | 554) => anyhow!(error).context(RefusedContent),
+                        _ => error.into(),
+                    }
+                })
             }
         }
     }
@@ -104,6 +161,70 @@ fn client() -> Result<reqwest::Client> {
 
 async fn call(request: reqwest::RequestBuilder) -> Result<()> {
     let status = request.send().await.map_err(reqwest::Error::without_url)?.status();
-    ensure!(status.is_success(), "the answer is {status}");
-    Ok(())
+    let error = anyhow!("the answer is {status}");
+    match status.as_u16() {
+        200..300 => Ok(()),
+        400 | 413 | 422 => Err(error.context(RefusedContent)),
+        _ => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::sync::{Arc, Mutex};
+    use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
+    use tokio::net::TcpListener;
+
+    /// Answers with the status for each body, and keeps the accepted ones.
+    async fn receive(listener: TcpListener, accepted: Arc<Mutex<Vec<String>>>) {
+        while let Ok((stream, _)) = listener.accept().await {
+            let (mut stream, mut head) = (BufReader::new(stream), String::new());
+            while !head.ends_with("\r\n\r\n") && stream.read_line(&mut head).await.unwrap() > 0 {}
+            let length = head.lines().find_map(|line| line.strip_prefix("content-length: "));
+            let mut body = vec![0; length.unwrap().parse().unwrap()];
+            stream.read_exact(&mut body).await.unwrap();
+
+            let body = String::from_utf8(body).unwrap();
+            let status = match &body {
+                it if it.contains("Down") => 503,
+                it if it.contains("Odd") || it.len() > 1_000 => 400,
+                _ => 200,
+            };
+            let first_line = body.lines().next().map(str::to_owned);
+            accepted.lock().unwrap().extend(first_line.filter(|_| status == 200));
+            let answer = format!("HTTP/1.1 {status} X\r\ncontent-length: 0\r\n\r\n");
+            stream.write_all(answer.as_bytes()).await.unwrap();
+        }
+    }
+
+    fn alert(heading: &str) -> AlertMessage {
+        let meaning = if heading == "Long" { "word ".repeat(300) } else { String::new() };
+        let finding =
+            arbiter_api::findings::urgent(heading.to_owned(), &meaning, "Look.", String::new());
+        AlertMessage::new(AlertEvent::Began, vec![finding], "shop")
+    }
+
+    #[tokio::test]
+    async fn a_refused_alert_stops_no_other_but_a_failing_channel_keeps_all() {
+        let (listener, accepted) =
+            (TcpListener::bind("127.0.0.1:0").await.unwrap(), Arc::default());
+        let url = format!("http://{}", listener.local_addr().unwrap()).parse().unwrap();
+        tokio::spawn(receive(listener, Arc::clone(&accepted)));
+
+        for (headings, expected, waiting) in [
+            (["Long", "Next"], &["ALARM: Long", "ALARM: Next"][..], 0),
+            (["Odd", "Next"], &["ALARM: Next"], 0),
+            (["Next", "Odd"], &["ALARM: Next"], 1),
+            (["Down", "Next"], &[], 2),
+        ] {
+            let mut queue = VecDeque::from(headings.map(alert));
+            for _ in 0..=REFUSALS_BEFORE_SUBJECT {
+                AlertChannel::Webhook(&url, WebhookFormat::Plain).send_waiting(&mut queue).await;
+            }
+            let found = std::mem::take(&mut *accepted.lock().unwrap());
+            let subjects = Vec::from_iter(found.iter().filter_map(|it| it.split('.').next()));
+            assert_eq!((subjects.as_slice(), queue.len()), (expected, waiting), "{headings:?}");
+        }
+    }
 }

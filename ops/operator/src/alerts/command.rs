@@ -205,13 +205,8 @@ impl AlertWatcher<'_> {
     async fn deliver(&mut self) -> bool {
         let channels = AlertChannel::all_in(&self.settings);
         let deliveries = self.state.waiting.iter_mut().map(async |(name, queue)| {
-            let channel = channels.iter().find(|channel| channel.name() == *name);
-            while let (Some(channel), Some(alert)) = (channel, queue.front()) {
-                if let Err(error) = channel.send(alert).await {
-                    output::note(format_args!("{name}: {} alerts wait: {error:#}", queue.len()));
-                    break;
-                }
-                queue.pop_front();
+            if let Some(channel) = channels.iter().find(|channel| channel.name() == *name) {
+                channel.send_waiting(queue).await;
             }
         });
         join_all(deliveries).await;

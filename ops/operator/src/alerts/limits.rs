@@ -12,3 +12,11 @@ pub(super) const ROUNDS_PER_HEARTBEAT: u64 = 6;
 pub(super) const WAITING_ALERTS_MAX: usize = 100;
 /// Time for one delivery. A channel that hangs delays the next round by this.
 pub(super) const DELIVERY_TIMEOUT: Duration = Duration::from_secs(10);
+/// Refusals of an alert's content before only its subject is sent. One may be a passing fault.
+pub(super) const REFUSALS_BEFORE_SUBJECT: u32 = 3;
+/// Length of that subject, which names every finding of the alert.
+pub(super) const SHORT_SUBJECT_MAX_BYTES: usize = 200;
+/// Length of a text for ntfy, which turns more than 4,096 bytes into a file, and for Google Chat.
+pub(super) const TEXT_MAX_BYTES: usize = 4_000;
+/// Discord refuses more than 2,000 characters.
+pub(super) const DISCORD_TEXT_MAX_BYTES: usize = 2_000;

@@ -8,6 +8,8 @@ mod command;
 mod limits;
 mod settings;
 mod tracker;
+mod webhook_format;
 
 pub use command::{AlertsArgs, lacks_watcher, run};
 pub use settings::{AlertMailSettings, AlertSettings};
+pub use webhook_format::WebhookFormat;

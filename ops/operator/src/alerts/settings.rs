@@ -1,5 +1,6 @@
 //! `secrets/alerts.json`: the receivers of alerts, which `init` writes into the home.
 
+use super::webhook_format::WebhookFormat;
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
 use cluster::secrets::write_if_changed;
@@ -15,6 +16,9 @@ use url::Url;
 #[serde(default, deny_unknown_fields)]
 pub struct AlertSettings {
     pub webhook_url: Option<Url>,
+    /// Default: that of the service at `webhook_url`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub webhook_format: Option<WebhookFormat>,
     pub heartbeat_url: Option<Url>,
     pub mail: Option<AlertMailSettings>,
 }
