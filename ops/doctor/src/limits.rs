@@ -25,6 +25,8 @@ pub(crate) const CONCERT_PAGES_MAX: usize = 20;
 /// Minor units on a payment page in a currency that is not on sale: between Stripe's minimum and
 /// the methods' maximum in most currencies.
 pub(crate) const GUESSED_PRICE: i64 = 100_000;
+/// Terms of an SPF record, with all that it includes, that may ask the DNS (RFC 7208, 4.6.4).
+pub(crate) const SPF_LOOKUPS_MAX: usize = 10;
 /// Requests for one page. A cache keeps it for a second, so it answers one of them itself.
 pub(crate) const CACHE_REQUESTS: usize = 4;
 /// Longest time for which nodes let a browser keep a page or document that changes during a sale.

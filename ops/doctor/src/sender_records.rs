@@ -2,7 +2,7 @@
 //! fault is a warning.
 
 use crate::check::{CheckLine, NamedCheck};
-use crate::limits::REQUEST_TIMEOUT;
+use crate::limits::{REQUEST_TIMEOUT, SPF_LOOKUPS_MAX};
 use anyhow::{Context as _, Result};
 use hickory_proto::rr::RData;
 use hickory_resolver::TokioResolver;
@@ -47,7 +47,7 @@ async fn look_up_all(
 ) -> Result<Vec<CheckLine>> {
     let resolver = open_resolver(server)?;
     let texts = async |name: String| look_up(&resolver, &name).await;
-    let mut lines = vec![judge_spf(domain, &texts(domain.to_owned()).await?.unwrap_or_default())];
+    let mut lines = vec![check_spf(&resolver, domain).await?];
 
     for selector in selectors {
         let name = format!("{selector}._domainkey.{domain}");
@@ -98,21 +98,83 @@ async fn look_up(resolver: &TokioResolver, name: &str) -> Result<Option<Vec<Stri
     Ok(Some(texts.collect()))
 }
 
-/// RFC 7208. The mail service may use another domain for bounces, whose record then counts.
-fn judge_spf(domain: &str, texts: &[String]) -> CheckLine {
-    let check = NamedCheck("spf", domain);
-    let is_spf = |text: &&String| text.to_lowercase().split(' ').next() == Some("v=spf1");
-    match Vec::from_iter(texts.iter().filter(is_spf))[..] {
-        [] => check.warning(
-            "has no record",
-            "publish the mail service's TXT record `v=spf1 …`, unless it has a bounce domain",
-        ),
-        [record] if record.split(' ').any(|term| term == "all" || term == "+all") => {
-            check.warning("allows every server", "end the record with ~all or -all")
+async fn spf_records(resolver: &TokioResolver, name: &str) -> Result<Vec<String>> {
+    let mut texts = look_up(resolver, name).await?.unwrap_or_default();
+    texts.retain(|text| text.to_lowercase().split(' ').next() == Some("v=spf1"));
+    Ok(texts)
+}
+
+/// A mechanism of an SPF record, or its `redirect`.
+struct SpfTerm {
+    /// Whether a server that matches may send.
+    allows: bool,
+    name: String,
+    target: String,
+}
+
+/// The terms that a receiver evaluates: none after `all`, and `redirect` only without it.
+fn spf_terms(record: &str) -> Vec<SpfTerm> {
+    let mut terms = Vec::new();
+    for term in record.to_lowercase().split_whitespace().skip(1) {
+        let allows = !term.starts_with(['-', '~', '?']);
+        let term = term.trim_start_matches(['+', '-', '~', '?']);
+        let (name, target) = term.split_once([':', '=', '/']).unwrap_or((term, ""));
+        if name == "redirect" || !term[name.len()..].starts_with('=') {
+            terms.push(SpfTerm { allows, name: name.to_owned(), target: target.to_owned() });
         }
-        [record] => check.ok(record),
-        _ => check.warning("has several records, so none counts", "join them into one"),
+        if name == "all" {
+            terms.retain(|it| it.name != "redirect");
+            break;
+        }
     }
+    terms
+}
+
+/// RFC 7208. The mail service may use another domain for bounces, whose record then counts.
+async fn check_spf(resolver: &TokioResolver, domain: &str) -> Result<CheckLine> {
+    let check = NamedCheck("spf", domain);
+    let publish = "publish the mail service's TXT record `v=spf1 …`, unless it has a bounce domain";
+    let records = spf_records(resolver, domain).await?;
+    let record = match &records[..] {
+        [] => return Ok(check.warning("has no record", publish)),
+        [record] => record,
+        _ => return Ok(check.warning("has several records, so none counts", "join them into one")),
+    };
+
+    let terms = spf_terms(record);
+    if terms.iter().any(|term| term.allows && term.name == "all") {
+        return Ok(check.warning("allows every server", "end the record with ~all or -all"));
+    }
+    if !terms.iter().any(|term| term.allows) {
+        return Ok(check.warning(format!("allows no server: {record}"), publish));
+    }
+    Ok(match find_spf_error(resolver, terms).await? {
+        Some(error) => check.warning(error, "remove the services that you no longer use"),
+        None => check.ok(record),
+    })
+}
+
+/// Follows the terms into other records, and finds the permanent errors of RFC 7208, 4.6.4 and 5.2.
+async fn find_spf_error(
+    resolver: &TokioResolver,
+    mut open: Vec<SpfTerm>,
+) -> Result<Option<String>> {
+    let mut lookups = 0;
+    while let Some(SpfTerm { name, target, .. }) = open.pop() {
+        let names_record = matches!(name.as_str(), "include" | "redirect");
+        lookups += usize::from(names_record || ["a", "mx", "ptr", "exists"].contains(&&*name));
+        if lookups > SPF_LOOKUPS_MAX {
+            return Ok(Some(format!("is invalid: it needs over {SPF_LOOKUPS_MAX} DNS lookups")));
+        }
+        // A name with a macro depends on the mail.
+        if names_record && !target.contains('%') {
+            match &spf_records(resolver, target.trim_end_matches('.')).await?[..] {
+                [record] => open.extend(spf_terms(record)),
+                _ => return Ok(Some(format!("is invalid: {target} has no single SPF record"))),
+            }
+        }
+    }
+    Ok(None)
 }
 
 /// RFC 6376, 3.6.1. An empty key is a revoked one.
@@ -153,7 +215,7 @@ mod tests {
     use hickory_proto::rr::Record;
     use hickory_proto::rr::rdata::TXT;
 
-    const ZONE: [(&str, &str); 10] = [
+    const ZONE: &[(&str, &str)] = &[
         ("mail.good.example.", "site-verification=1"),
         ("mail.good.example.", "v=spf1 include:relay.example| -all"),
         ("one._domainkey.mail.good.example.", "k=rsa; p=MIGf|MA0"),
@@ -164,6 +226,15 @@ mod tests {
         ("_dmarc.twice.example.", "v=DMARC1; p=none"),
         ("_dmarc.twice.example.", "v=DMARC1; p=reject"),
         ("open.example.", "v=spf1 +all"),
+        ("relay.example.", "v=spf1 ip4:192.0.2.0/24 ~all"),
+        ("unused.example.", "v=spf1 -all"),
+        ("late.example.", "v=spf1 exp=why.example redirect=relay.example ~ALL mx"),
+        ("moved.example.", "v=spf1 redirect=relay.example"),
+        ("five.example.", "v=spf1 a a/24 mx ptr exists:%{i}.example ip6:2001:db8::/32 -all"),
+        ("ten.example.", "v=spf1 include:five.example a mx include:%{d}.example a:b.example -all"),
+        ("eleven.example.", "v=spf1 include:ten.example -all"),
+        ("loop.example.", "v=spf1 include:loop.example -all"),
+        ("stale.example.", "v=spf1 include:gone.example -all"),
     ];
 
     /// Answers from [`ZONE`], in which `|` separates the strings of a record.
@@ -183,12 +254,34 @@ mod tests {
         }
     }
 
-    #[tokio::test]
-    async fn each_missing_or_invalid_record_is_a_warning() {
+    async fn start_server() -> Option<SocketAddr> {
         let socket = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let server = socket.local_addr().ok();
         tokio::spawn(serve_zone(socket));
+        server
+    }
 
+    #[tokio::test]
+    async fn an_spf_record_that_lets_no_mail_pass_is_a_warning() {
+        let server = start_server().await;
+        for (name, result, finding) in [
+            ("unused", "Warning", "allows no server"),
+            ("late", "Warning", "allows no server"),
+            ("moved", "Ok", "v=spf1"),
+            ("ten", "Ok", "v=spf1"),
+            ("eleven", "Warning", "over 10 DNS lookups"),
+            ("loop", "Warning", "over 10 DNS lookups"),
+            ("stale", "Warning", "gone.example has no single SPF record"),
+        ] {
+            let line = check(&format!("{name}.example"), &[], server).await.remove(0);
+            assert_eq!(format!("{} {:?}", line.check, line.result), format!("spf {result}"));
+            assert!(format!("{line:?}").contains(finding), "{line:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn each_missing_or_invalid_record_is_a_warning() {
+        let server = start_server().await;
         for (domain, selector, expected) in [
             ("mail.good.example", Some("one"), "spf Ok, dkim Ok, dmarc Ok"),
             ("mail.good.example", Some("two"), "spf Ok, dkim Warning, dmarc Ok"),
