@@ -157,6 +157,7 @@ fn command_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
         .route("/v1/revoked-keys/{fingerprint}", put(revoked_keys::revoke))
         .route("/v1/concerts/{concert}/archive", post(settlement::archive))
         .route("/v1/settlement", post(settlement::advance))
+        .route("/v1/settlement/backup", post(settlement::backup_after))
         .route("/v1/settlement/status", post(settlement::status))
         .route("/v1/team", get(team::list))
         .route("/v1/team/{name}", delete(team::remove))

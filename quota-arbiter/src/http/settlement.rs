@@ -1,5 +1,6 @@
 //! The routes that settle and archive concerts.
 
+use arbiter_common::commands::new_id;
 use axum::Json;
 use region_api::{
     Code, ConcertName, Timestamp,
@@ -9,8 +10,14 @@ use region_api::{
     },
 };
 
-use super::{ApiContext, Refusal, command_request::CommandRequest};
-use crate::{log_entry::OperatorCommand, node::ReadConsistency};
+use super::{ApiContext, Refusal, command_request::CommandRequest, views};
+use crate::{
+    backup::StateBackup,
+    log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest},
+    node::ReadConsistency,
+    raft::StateMachine as _,
+    state::ReplicatedState,
+};
 
 type SettlementResponse = Result<Json<SettlementAnswer>, Refusal>;
 
@@ -34,19 +41,51 @@ pub(super) async fn archive(mut request: CommandRequest) -> SettlementResponse {
     check_and_execute(request, wanted).await
 }
 
+/// `POST /v1/settlement/backup`: a backup of the state as it will be after this request, which is
+/// not executed. Regions delete their rows as soon as a concert is archived, and arbiters from an
+/// older backup would halt them. So the newer backup has to exist first.
+pub(super) async fn backup_after(
+    mut request: CommandRequest,
+) -> Result<Json<StateBackup>, Refusal> {
+    let wanted = request.body().await?;
+    let order = OperatorCommand::AdvanceSettlement(check(&request.context, &wanted).await?);
+    let work =
+        EntryPayload::Request(OperatorRequest { id: new_id(), who: request.operator, order });
+    let (meta, snapshot) = views::read_snapshot(&request.context).await?;
+
+    let entry = LogEntry::new(meta.as_of.ms(), work);
+    let apply = move || -> anyhow::Result<Vec<u8>> {
+        let mut state = ReplicatedState::default();
+        state.restore(&snapshot)?;
+        state.apply(&entry.encode()?)?;
+        Ok(state.to_json())
+    };
+    let after = tokio::task::spawn_blocking(apply).await.map_err(anyhow::Error::from).flatten();
+    let after = after.map_err(|error| Refusal::new(Code::Internal, error.to_string()))?;
+    views::sign_backup(&request.context, meta, &after)
+}
+
 async fn check_and_execute(
     mut request: CommandRequest,
     wanted: SettlementRequest,
 ) -> SettlementResponse {
-    let (known, now) = read_status(&request.context, wanted.concerts.clone()).await?;
-    let changes = wanted.changes(&known.concerts, now).map_err(|refused| match refused {
-        SettlementRefused::NoSuchConcert(_) => Refusal::new(Code::NotFound, refused.to_string()),
-        SettlementRefused::Conflict(why) => Refusal::new(Code::Conflict, why),
-    })?;
+    let changes = check(&request.context, &wanted).await?;
     if !changes.concerts.is_empty() {
         request.execute_step(OperatorCommand::AdvanceSettlement(changes)).await?;
     }
     Ok(Json(read_status(&request.context, wanted.concerts).await?.0))
+}
+
+/// The part of a request that changes something.
+async fn check(
+    context: &ApiContext,
+    wanted: &SettlementRequest,
+) -> Result<SettlementRequest, Refusal> {
+    let (known, now) = read_status(context, wanted.concerts.clone()).await?;
+    wanted.changes(&known.concerts, now).map_err(|refused| match refused {
+        SettlementRefused::NoSuchConcert(_) => Refusal::new(Code::NotFound, refused.to_string()),
+        SettlementRefused::Conflict(why) => Refusal::new(Code::Conflict, why),
+    })
 }
 
 /// Also returns the time of the reading.

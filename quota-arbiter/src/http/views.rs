@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use arbiter_api::{
     AppliedMove, ClusterMember, ClusterView, MemberRole, QuotaView, RegionOverview, RegionQuota,
-    RegionsView, TicketPlace, TierQuota,
+    RegionsView, ReplyMeta, TicketPlace, TierQuota,
     continuation::RegionRooms,
     server_findings::{CertificateReserve, judge_disk},
 };
@@ -249,12 +249,24 @@ fn cluster_view(view: &NodeView<'_>, known_leader: &Option<KnownLeader>) -> Clus
 pub(super) async fn backup(
     State(context): State<Arc<ApiContext>>,
 ) -> Result<Json<StateBackup>, Refusal> {
+    let (meta, snapshot) = read_snapshot(&context).await?;
+    sign_backup(&context, meta, &snapshot)
+}
+
+pub(super) async fn read_snapshot(context: &ApiContext) -> Result<(ReplyMeta, Vec<u8>), Refusal> {
     // Raft waits while the closure runs, so the snapshot is hashed afterwards.
     let read = context
         .node
         .read(ReadConsistency::Linearizable, |view| (view.meta(), view.state().to_json()));
-    let (meta, snapshot) = read.await?;
-    let signed = StateBackup::of(meta, &snapshot).signed(&context.certificates.load_full().key);
+    Ok(read.await?)
+}
+
+pub(super) fn sign_backup(
+    context: &ApiContext,
+    meta: ReplyMeta,
+    snapshot: &[u8],
+) -> Result<Json<StateBackup>, Refusal> {
+    let signed = StateBackup::of(meta, snapshot).signed(&context.certificates.load_full().key);
     let signed = signed.map_err(|error| Refusal::new(Code::Internal, error.to_string()))?;
     Ok(Json(signed))
 }

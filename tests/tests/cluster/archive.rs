@@ -87,6 +87,27 @@ async fn archive_is_checked_without_a_cluster(ops: &OpsProgram) {
     stranger.refused(verify, "changed after it was signed").await;
 }
 
+/// What `init` writes for a continuous backup. The store's folder does not exist yet.
+const SET_UP_BACKUPS: &str = r##"
+    mkdir -p secrets && age-keygen > secrets/backup.key
+    echo "# store: {\"folder\": \"$PWD/store\"}" | cat - secrets/backup.key > secrets/recovery.key
+    echo '{"folder": "daily", "keep_days": 1, "skip_regions": []}' > backup.json"##;
+
+/// No service runs, so the store has only what `archive` has put there before the deletion.
+async fn restore_arbiters_from_the_store(test_cluster: &mut TestCluster, ops: &OpsProgram) {
+    let download = "age -d -i secrets/recovery.key store/*-gone.*.archive.age-* > copy
+        cmp copy books/gone.archive
+        age -d -i secrets/recovery.key store/*-arbiters.age-* > arbiters";
+    ops.run_script(download).await;
+    test_cluster.arbiters[0].kill();
+    test_cluster.restore_arbiters(&ops.path("arbiters"), 0).unwrap();
+    test_cluster.wait_until_arbiters_ready().await.unwrap();
+    wait_until("both regions have registered", async || {
+        ops.json("arbiter status").await["cluster"]["awaited"].is_null()
+    })
+    .await;
+}
+
 async fn late_dispute_is_recorded(test_cluster: &TestCluster, ops: &OpsProgram, intent: &str) {
     change_payment(test_cluster.http(), &test_cluster.cluster_file(), intent, "dispute").await;
     let find = format!("concert find-payment {intent}");
@@ -134,6 +155,11 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
     )
     .await;
 
+    ops.run_script(SET_UP_BACKUPS).await;
+    ops.refused("concert archive gone --into books --yes", "the regions keep the books").await;
+    assert_eq!(count(&sql[0], "ticket").await, 2);
+    std::fs::create_dir(ops.path("store")).unwrap();
+
     test_cluster.cut_region(1);
     let archived = ops.json("concert archive gone --into books --yes --wait 2s").await;
     assert_eq!(archived["deleted"], false, "west is away");
@@ -158,6 +184,7 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
     late_dispute_is_recorded(test_cluster, &ops, &in_west.intent).await;
 
     // The deleted counters do not make the database look like an older copy.
+    restore_arbiters_from_the_store(test_cluster, &ops).await;
     test_cluster.regions[0].node.stop();
     test_cluster.restart_node(0).unwrap();
     test_cluster.wait_until_ready().await.unwrap();

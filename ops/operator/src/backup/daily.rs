@@ -144,7 +144,7 @@ async fn planned_regions<'a>(cluster: &'a ClusterFile, plan: &BackupPlan) -> Vec
     regions
 }
 
-fn copy(command: &str, backup: &Path) -> Result<()> {
+pub(super) fn copy(command: &str, backup: &Path) -> Result<()> {
     let mut shell = Command::new("sh");
     shell.args(["-ec", command]).env("BACKUP", backup).stdout(std::io::stderr());
     let status = shell.status().context("running backup.copy_command")?;

@@ -4,6 +4,7 @@
 //! machine that stores backups cannot read them, and they can be restored without this program.
 //! A file or folder gets its final name only when it is complete.
 
+mod archive_copies;
 mod continuous;
 mod daily;
 mod findings;
@@ -16,6 +17,7 @@ mod rehearsal;
 mod wal_archive;
 mod writer;
 
+pub(crate) use archive_copies::{ArchiveStore, ArchiveToCopy};
 #[doc(hidden)]
 pub use continuous::{
     BackupCondition, BackupStore, BucketLogin, ContinuousStatus, archive_into_folder,

@@ -124,8 +124,12 @@ impl BackupWriter<'_> {
 
     pub(super) async fn write_arbiters(self, folder: &Path, cluster: &ClusterFile) -> Result<()> {
         let state = ArbiterClient::of(cluster)?.download("/v1/backup").await?;
-        let mut age = spawn(self.encrypt(&folder.join(ARBITERS_FILE)).stdin(Stdio::piped()))?;
-        let written = age.stdin.take().context("age has no input")?.write_all(&state);
+        self.write_bytes(&folder.join(ARBITERS_FILE), &state)
+    }
+
+    pub(super) fn write_bytes(self, file: &Path, bytes: &[u8]) -> Result<()> {
+        let mut age = spawn(self.encrypt(file).stdin(Stdio::piped()))?;
+        let written = age.stdin.take().context("age has no input")?.write_all(bytes);
         finish(age)?;
         Ok(written?)
     }

@@ -2,7 +2,8 @@
 //! regions delete them.
 //!
 //! Invariant: a concert becomes archived only after its file is on disk, was read back and has
-//! passed the audit, and its salts are in every region.
+//! passed the audit, its salts are in every region, and the installation's backups have the file
+//! and the arbiters' state.
 
 use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
 use super::concert_archive::{
@@ -14,6 +15,7 @@ use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
 };
 use crate::CommandContext;
+use crate::backup::{ArchiveStore, ArchiveToCopy};
 use crate::clock::now;
 use crate::confirmation::Confirmation;
 use crate::output::{self, ProgressStep};
@@ -21,7 +23,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use cluster::ClusterFile;
 use common::files::replace_durably;
 use region_api::archive_file::{seal_archive, sha256_hex};
-use region_api::limits::SALTS_PER_REQUEST_MAX;
+use region_api::limits::{SALTS_PER_REQUEST_MAX, SETTLEMENT_CONCERTS_MAX};
 use region_api::wire::ledger::LedgerKind;
 use region_api::wire::people::PersonSalts;
 use region_api::wire::settlement::{SettlementStage, SettlementStatus};
@@ -41,7 +43,8 @@ pub const EXTENSION: &str = "archive";
 pub struct ArchiveArgs {
     #[command(flatten)]
     selection: SettlementSelection,
-    /// Folder for the files, one NAME.archive for each concert. Keep copies of it elsewhere
+    /// Folder for the files, one NAME.archive for each concert. The backups of an installation get
+    /// copies
     #[arg(long, value_name = "FOLDER")]
     into: PathBuf,
     #[command(flatten)]
@@ -55,14 +58,13 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ArchiveA
     let before = cluster.check_order(SettlementStage::Archived).await?;
     let names = names_before(&before, SettlementStage::Archived);
     if !names.is_empty() {
-        args.confirmation.ask(&consequences(&before), &confirmation_word(&names))?;
+        let store = ArchiveStore::of(&context.home)?;
+        let consequences = consequences(&before) + if store.is_none() { UNCOPIED } else { "" };
+        args.confirmation.ask(&consequences, &confirmation_word(&names))?;
         let digests = write_archives(&mut cluster, &names, &args.into, draws).await?;
-        cluster.advance(&names, SettlementStage::Archived, &digests).await?;
-        if cluster.sources.arbiters.is_some() {
-            output::note(
-                "Make a new backup of the arbiters now. Restored from an older one, they would \
-                 miss the deleted rows and halt the regions.",
-            );
+        match &store {
+            Some(store) => back_up_and_advance(&cluster, store, &digests, &args.into).await?,
+            None => cluster.advance(&names, SettlementStage::Archived, &digests).await?,
         }
     }
     let step = ProgressStep::begin("deletion in the regions");
@@ -91,9 +93,40 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ArchiveA
     Ok(())
 }
 
+/// Archives the concerts, each only after the backups have its file and the arbiters' state.
+async fn back_up_and_advance(
+    cluster: &SettlementCluster,
+    store: &ArchiveStore<'_>,
+    digests: &BTreeMap<ConcertName, String>,
+    folder: &Path,
+) -> Result<()> {
+    for names in Vec::from_iter(digests.keys().cloned()).chunks(SETTLEMENT_CONCERTS_MAX) {
+        let step = ProgressStep::begin("copies");
+        let archives = Vec::from_iter(names.iter().map(|concert| ArchiveToCopy {
+            concert,
+            sha256: &digests[concert],
+            file: path_of(folder, concert),
+        }));
+        let arbiters = cluster.backup_after_archiving(names, digests).await?;
+        let place = store.put(&archives, arbiters.as_deref()).await;
+        let place = place.context("the backups have no copy, so the regions keep the books")?;
+        step.done(format_args!("are in {place}"));
+        cluster.advance(names, SettlementStage::Archived, digests).await?;
+    }
+    if cluster.sources.arbiters.is_some() {
+        store.renew_daily_backup().await;
+    }
+    Ok(())
+}
+
 fn path_of(folder: &Path, concert: &ConcertName) -> PathBuf {
     folder.join(format!("{concert}.{EXTENSION}"))
 }
+
+/// For a home that has no backups.
+const UNCOPIED: &str = "\nThis home has no backups, so the files will be the only copy of the \
+    books. In an installation, run the command on the machine with its home. Otherwise copy the \
+    files, and back up the arbiters at once: from an older backup, they would halt the regions.";
 
 fn consequences(all: &[SettlementStatus]) -> String {
     let new = all.iter().filter(|status| status.stage < SettlementStage::Archived);

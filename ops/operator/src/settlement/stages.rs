@@ -121,15 +121,26 @@ impl SettlementCluster {
         archives: &BTreeMap<ConcertName, String>,
     ) -> Result<()> {
         for names in names.chunks(SETTLEMENT_CONCERTS_MAX) {
-            let archive = |name: &ConcertName| Some((name.clone(), archives.get(name)?.clone()));
-            let archives = names.iter().filter_map(archive).collect();
-            let request = SettlementRequest { stage, concerts: names.to_vec(), archives };
+            let request = request_for(names, stage, archives);
             let after = self.authority()?.post("/v1/settlement", &request).await?.concerts;
             if let Some(reopened) = names_before(&after, stage).first() {
                 bail!("{reopened} was reopened meanwhile");
             }
         }
         Ok(())
+    }
+
+    /// A backup of the arbiters as they will be when these concerts are archived. `None` without
+    /// arbiters. Takes at most [`SETTLEMENT_CONCERTS_MAX`] names.
+    pub(super) async fn backup_after_archiving(
+        &self,
+        names: &[ConcertName],
+        archives: &BTreeMap<ConcertName, String>,
+    ) -> Result<Option<Vec<u8>>> {
+        let Some((arbiters, _)) = &self.sources.arbiters else { return Ok(None) };
+        let request = request_for(names, SettlementStage::Archived, archives);
+        let backup: serde_json::Value = arbiters.post("/v1/settlement/backup", &request).await?;
+        Ok(Some(serde_json::to_vec(&backup)?))
     }
 
     /// Waits until every server has these concerts at `stage` or later, and without open work.
@@ -216,6 +227,16 @@ impl SettlementCluster {
         require_nothing_owed(&evidence)?;
         Ok((evidence, verdict))
     }
+}
+
+fn request_for(
+    names: &[ConcertName],
+    stage: SettlementStage,
+    archives: &BTreeMap<ConcertName, String>,
+) -> SettlementRequest {
+    let archive = |name: &ConcertName| Some((name.clone(), archives.get(name)?.clone()));
+    let archives = names.iter().filter_map(archive).collect();
+    SettlementRequest { stage, concerts: names.to_vec(), archives }
 }
 
 /// Regions wait only for their own refunds. The provider's list also has those of its dashboard.

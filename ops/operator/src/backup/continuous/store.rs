@@ -32,7 +32,7 @@ pub(in crate::backup) struct OpenStore {
 }
 
 /// The entries of one installation.
-pub(super) struct StoreListing(Vec<String>);
+pub(in crate::backup) struct StoreListing(Vec<String>);
 
 /// The contents of a path.
 pub(super) struct PathContents {
@@ -78,7 +78,7 @@ impl OpenStore {
     }
 
     /// Fails for a folder that does not exist, such as one on a disk that is not mounted.
-    pub(super) async fn list(&self) -> Result<StoreListing> {
+    pub(in crate::backup) async fn list(&self) -> Result<StoreListing> {
         let listed = run(self.rclone(&["lsf", &self.remote("")]), STORE_TIMEOUT).await;
         let listed = listed.context("listing the store")?;
         let names = listed.lines().map(|name| name.trim_end_matches('/').to_owned());
@@ -94,7 +94,11 @@ impl OpenStore {
     }
 
     /// Uploads a file with one of the names in a daily backup, and removes old ones.
-    pub(super) async fn upload(&self, listing: &StoreListing, file: &Path) -> Result<()> {
+    pub(in crate::backup) async fn upload(
+        &self,
+        listing: &StoreListing,
+        file: &Path,
+    ) -> Result<()> {
         let part = &file.file_name().unwrap_or_default().to_string_lossy();
         let to = self.remote(&self.next_name(listing, part));
         let copied = run(self.rclone(&["copyto", &file.to_string_lossy(), &to]), STORE_TIMEOUT);
