@@ -10,6 +10,7 @@ pub mod gates;
 #[doc(hidden)]
 pub mod human_check;
 pub mod node_values;
+pub mod passkeys;
 pub mod proxy;
 pub mod raw_http;
 pub mod region;

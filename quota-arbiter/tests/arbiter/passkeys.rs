@@ -1,10 +1,11 @@
 //! Invitations, logins with passkeys and the page of the team, at a real arbiter.
 
+use tests::passkeys::{FormFields, MemberBrowser, SoftwarePasskey};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 use super::{
     arbiter_cluster::{ArbiterCluster, TOKEN, sha256},
-    member_browser::{FormFields, MemberBrowser, SoftwarePasskey, invite},
+    member_browser::{invite, join_team, new_browser},
 };
 
 const NO_FIELDS: FormFields = Vec::new();
@@ -24,7 +25,7 @@ async fn only_a_good_passkey_uses_a_link_up(cluster: &ArbiterCluster) -> MemberB
     let replaced = invite(cluster, "owner", &["admin"]).await;
     let link = invite(cluster, "owner", &["admin"]).await;
     let secret = [("secret", link.split_once('#').unwrap().1)];
-    let mut owner = MemberBrowser::new(cluster);
+    let mut owner = new_browser(cluster);
     assert_answer(owner.accept(&replaced).await, 404, "was used, has expired");
     assert_answer(owner.send("/console/passkey-options", &secret).await, 200, "\"owner\"");
     let without_passkey = [secret[0], ("label", "Phone")];
@@ -34,7 +35,7 @@ async fn only_a_good_passkey_uses_a_link_up(cluster: &ArbiterCluster) -> MemberB
 
     owner.passkey.verifies_user = true;
     assert_eq!(owner.accept(&link).await.0, 204);
-    assert_answer(MemberBrowser::new(cluster).accept(&link).await, 404, "was used");
+    assert_answer(new_browser(cluster).accept(&link).await, 404, "was used");
     owner
 }
 
@@ -47,7 +48,7 @@ async fn wrong_logins_change_nothing(
     let login = owner.passkey.sign(&challenge);
     assert_eq!(owner.send("/console/login", &login).await.0, 204);
 
-    let (before, mut stranger) = (commands(cluster).await, MemberBrowser::new(cluster));
+    let (before, mut stranger) = (commands(cluster).await, new_browser(cluster));
     assert_answer(stranger.send("/console/login", &login).await, 403, "sent twice");
     assert_answer(stranger.log_in().await, 403, "not known here");
     let mut forged = stranger.passkey.sign(&owner.challenge().await);
@@ -73,7 +74,7 @@ async fn wrong_logins_change_nothing(
 
 async fn a_session_counts_only_at_its_own_port(cluster: &ArbiterCluster, owner: &MemberBrowser) {
     let secret = owner.cookie.split_once('=').unwrap().1;
-    let mut operator = MemberBrowser::new(cluster);
+    let mut operator = new_browser(cluster);
     operator.origin = cluster.arbiters[&1].operator_url("");
     operator.cookie = format!("__Host-console={secret}; {}", owner.cookie);
     assert_eq!(operator.open("/console/session").await.status(), 401);
@@ -86,7 +87,7 @@ async fn a_session_counts_only_at_its_own_port(cluster: &ArbiterCluster, owner: 
     assert!(!backup.contains(secret));
     for secret in [operator.cookie.split_once('=').unwrap().1, &sha256(secret)] {
         let cookie = format!("local-console={secret}; {}", operator.cookie);
-        let stranger = MemberBrowser { cookie, ..MemberBrowser::new(cluster) };
+        let stranger = MemberBrowser { cookie, ..new_browser(cluster) };
         assert_eq!(stranger.open("/console/session").await.status(), 401);
     }
 }
@@ -113,7 +114,7 @@ async fn the_owner_manages_the_team(cluster: &ArbiterCluster, owner: &mut Member
         assert_answer(refused, status, &format!("value=\"{name}\""));
     }
 
-    let mut kim = MemberBrowser::join(cluster, "kim", &["programme"]).await;
+    let mut kim = join_team(cluster, "kim", &["programme"]).await;
     assert_eq!(kim.open("/console/new-concert").await.status(), 200);
     assert_eq!(owner.send("/console/team/kim", &finance).await.0, 303);
     assert_eq!(kim.open("/console/new-concert").await.status(), 403);
@@ -152,7 +153,7 @@ async fn a_passkey_logs_in_once_for_each_challenge_and_its_session_outlasts_a_re
     a_second_passkey_replaces_the_first(&mut owner).await;
     the_owner_manages_the_team(&cluster, &mut owner).await;
 
-    let copied = MemberBrowser { cookie: owner.cookie.clone(), ..MemberBrowser::new(&cluster) };
+    let copied = MemberBrowser { cookie: owner.cookie.clone(), ..new_browser(&cluster) };
     assert_eq!(owner.send("/console/logout", &NO_FIELDS).await.0, 303);
     assert_eq!(copied.open("/console/session").await.status(), 401);
 }

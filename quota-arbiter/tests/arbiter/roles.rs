@@ -2,10 +2,11 @@
 //! the console.
 
 use serde_json::{Value, json};
+use tests::passkeys::MemberBrowser;
 
 use super::{
     arbiter_cluster::{ArbiterCluster, sha256},
-    member_browser::MemberBrowser,
+    member_browser::{join_team, new_browser},
 };
 
 const ROLES: [&str; 4] = ["admin", "programme", "finance", "box_office"];
@@ -102,16 +103,16 @@ async fn members_and_strangers(cluster: &ArbiterCluster) -> Vec<TestOperator> {
     let mut people = Vec::new();
     for roles in ROLES.chunks(1).chain([&ROLES[2..], &ROLES[1..3]]) {
         let name = format!("member-{}", people.len());
-        let member = TestOperator::member(MemberBrowser::join(cluster, &name, roles).await, roles);
+        let member = TestOperator::member(join_team(cluster, &name, roles).await, roles);
         pages_offer_only_what_the_role_may_use(&member).await;
         people.push(member);
     }
-    let removed = MemberBrowser::join(cluster, "removed", &["admin"]).await;
+    let removed = join_team(cluster, "removed", &["admin"]).await;
     let removal = cluster.send_to_leader(reqwest::Method::DELETE, "/v1/team/removed", None);
     assert_eq!(removal.await.0, 200);
     let origin = cluster.arbiters[&1].operator_url("");
-    let at_operators_port = MemberBrowser { origin, ..MemberBrowser::new(cluster) };
-    let strangers = [removed, MemberBrowser::new(cluster), at_operators_port];
+    let at_operators_port = MemberBrowser { origin, ..new_browser(cluster) };
+    let strangers = [removed, new_browser(cluster), at_operators_port];
     people.extend(strangers.map(|browser| TestOperator::member(browser, &[])));
     people
 }

@@ -13,10 +13,10 @@ const REQUESTS: &str = "requests.txt";
 const ANSWERS: &str = "answers.txt";
 
 /// Names in the data set that look like fields where they are keys of a map.
-const NAMES: [&str; 21] = [
+const NAMES: [&str; 25] = [
     "east", "west", "north", "spring", "summer", "past", "play", "lobby", "jubilee", "gala",
     "ballot", "agency", "reunion", "club", "opera", "meadow", "express", "premiere", "fri", "sat",
-    "weekend",
+    "weekend", "cabaret", "finale", "fair", "sleeper",
 ];
 
 pub(super) async fn record(release: &Release) {

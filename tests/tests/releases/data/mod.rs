@@ -9,6 +9,7 @@ mod clock;
 mod draws;
 mod features;
 mod legacy;
+mod office;
 mod programme;
 mod requests;
 mod sale;

@@ -25,6 +25,8 @@ use tests::buyer::reservation;
 use tests::raw_http::{self, RawAnswer, assert_refused};
 use tests::wait_until;
 
+const CONCERTS: [&str; 6] = ["reunion", "club", "opera", "meadow", "express", "premiere"];
+
 /// What buyers and promoters have got from the release.
 #[derive(Serialize, Deserialize)]
 pub(super) struct SavedProgramme {
@@ -50,7 +52,7 @@ impl SavedProgramme {
             pass: record_pass(cluster).await,
             trip: record_trip(cluster).await,
             preview: record_draft(cluster).await,
-            definitions: read_definitions(cluster).await,
+            definitions: read_definitions(cluster, &CONCERTS).await,
         }
     }
 
@@ -67,26 +69,35 @@ impl SavedProgramme {
     }
 
     pub(super) async fn check_definitions(&self, cluster: &StoredCluster) {
-        assert_contains(&read_definitions(cluster).await, &self.definitions, "definitions");
+        assert_contains(
+            &read_definitions(cluster, &CONCERTS).await,
+            &self.definitions,
+            "definitions",
+        );
     }
 }
 
-async fn read_definitions(cluster: &StoredCluster) -> Value {
+pub(super) async fn read_definitions(cluster: &StoredCluster, concerts: &[&str]) -> Value {
     let (arbiter, mut definitions) = (cluster.servers.operator().unwrap(), json!({}));
-    for concert in ["reunion", "club", "opera", "meadow", "express", "premiere"] {
+    for concert in concerts {
         let mut view: Value = arbiter.get(&format!("/v1/concerts/{concert}")).await.unwrap();
-        definitions[concert] = view["definition"].take();
+        definitions[*concert] = view["definition"].take();
     }
     definitions
 }
 
-async fn create(cluster: &StoredCluster, concert: &str, settings: &str) {
+pub(super) async fn create(cluster: &StoredCluster, concert: &str, settings: &str) {
     cluster.ops(&format!("concert create {concert} {settings} --hold 1h --shards 1")).await;
     wait_until_served(cluster, &format!("/v1/concerts/{concert}")).await;
 }
 
 /// Sends a request without a session.
-async fn ask(cluster: &StoredCluster, region: usize, method: &str, path: &str) -> RawAnswer {
+pub(super) async fn ask(
+    cluster: &StoredCluster,
+    region: usize,
+    method: &str,
+    path: &str,
+) -> RawAnswer {
     raw_http::ask(cluster.servers.regions[region].node.public, method, path, &[], b"").await
 }
 
@@ -111,7 +122,7 @@ async fn join(
     (order, answer)
 }
 
-async fn buy_in_east(cluster: &StoredCluster, concert: &str, wish: Value) -> SavedOrder {
+pub(super) async fn buy_in_east(cluster: &StoredCluster, concert: &str, wish: Value) -> SavedOrder {
     let (mut order, answer) = join(cluster, EAST, concert, wish).await;
     order.reservation = reservation(&answer);
     order.complete(cluster).await;
@@ -119,7 +130,7 @@ async fn buy_in_east(cluster: &StoredCluster, concert: &str, wish: Value) -> Sav
 }
 
 /// The reason why a join gets no tickets, at once or at its turn.
-async fn refusal_in_west(cluster: &StoredCluster, concert: &str, wish: Value) -> Value {
+pub(super) async fn refusal_in_west(cluster: &StoredCluster, concert: &str, wish: Value) -> Value {
     let (order, answer) = join(cluster, WEST, concert, wish).await;
     if answer.status != 202 {
         return answer.json()["code"].take();
@@ -298,7 +309,7 @@ async fn check_pass(cluster: &StoredCluster, pass: &SavedOrder) {
 
     let used = json!({"valid": true, "first_use": false});
     assert_contains(&pass.show_at_door(cluster).await, &used, "first day");
-    cluster.ops("concert change meadow --admits sat=now/12h").await;
+    cluster.ops("concert change meadow --admits sat=now/12h --yes").await;
     let admits = async || pass.show_at_door(cluster).await["first_use"] == true;
     wait_until("the pass admits on the second day", admits).await;
 }
@@ -333,7 +344,7 @@ async fn record_draft(cluster: &StoredCluster) -> String {
          --vat-rate 0 --vat-id XX456 --vat-exemption Culture"
     );
     cluster.ops(&create).await;
-    let path = poster_path(&read_definitions(cluster).await["premiere"]);
+    let path = poster_path(&read_definitions(cluster, &CONCERTS).await["premiere"]);
     wait_until_served(cluster, &path).await;
     let poster = ask(cluster, EAST, "GET", &path).await.body;
     std::fs::write(cluster.home.join("poster.jpg"), poster).unwrap();

@@ -2,21 +2,22 @@
 //!
 //! The recorded answers leave out `docker`, `package`, `sandbox` and `mail-viewer`, and all that
 //! needs a standby, a second arbiter, an installation or a restored database: `region promote`,
-//! `region standby`, `arbiter remove`, `backup daily`, `backup confirm-key`, `backup install`, and
-//! `region continue` with its writing routes.
+//! `region standby`, `arbiter remove`, `backup daily`, `backup confirm-key`, `backup install`,
+//! `backup continuous`, `alerts`, and `region continue` with its writing routes.
 //!
 //! They leave out what gives no JSON: `concert demo`, `concert export`, `codes export`,
-//! `invoice export`, `completions`, and the routes that take or give a picture or a PDF file.
+//! `invoice export`, `invoice xml`, `completions`, and the routes that take or give a file or a page.
 //!
 //! Also missing are the routes that only servers or `doctor` call,
-//! `POST /v1/concerts/{concert}/archive`, a standalone node's `POST /v1/settlement` and
-//! `POST /v1/concerts/{concert}/messages`, later pages of `/v1/ledger`, the quota commands in
-//! `/v1/log`, and fields that appear only during a fault, except in `reports.txt`.
+//! `POST /v1/concerts/{concert}/archive`, an order's `undo`, a standalone node's routes for
+//! settlement, messages, cancelled tiers and names of halls, later pages of `/v1/ledger`, the quota
+//! commands in `/v1/log`, and fields that appear only during a fault, except in `reports.txt`.
 
 use super::features::SavedFeatures;
+use super::office::SavedOffice;
 use super::programme::SavedProgramme;
 use super::sale::{EAST, SavedOrders, text};
-use super::stored_cluster::{StoredCluster, redis_timeout_ms, try_shell};
+use super::stored_cluster::{StoredCluster, try_shell};
 use crate::release::Release;
 use harness::cluster::client::AdminClient;
 use harness::cluster::edge_config::EdgeRegion;
@@ -24,6 +25,7 @@ use harness::cluster::home::ClusterHome;
 use harness::cluster::secrets::{SecretFiles, write_once};
 use harness::cluster::{ClusterFile, read_secret};
 use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec};
+use region_api::OrderNumber;
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -46,8 +48,7 @@ impl RequestTargets {
         let cluster = StoredCluster::open(release).await;
         let home = ClusterHome::new(Some(cluster.home.clone())).unwrap();
         let edge = start_edge(&cluster, &home).await;
-        let spec = TestRegionSpec { redis_timeout_ms: redis_timeout_ms(), ..Default::default() };
-        let standalone = TestRegion::start(spec).await.unwrap();
+        let standalone = TestRegion::start(TestRegionSpec::default()).await.unwrap();
 
         let mut addresses = cluster.servers.cluster_file();
         addresses.edges.push(edge.edge.clone());
@@ -57,7 +58,7 @@ impl RequestTargets {
         addresses.regions[EAST].postgres.superuser_password_file = Some(password_file);
         addresses.write(&home).unwrap();
 
-        let SavedOrders { paid, archived, refunded, features, programme, .. } =
+        let SavedOrders { paid, archived, refunded, features, programme, office, .. } =
             SavedOrders::read(&cluster);
         let mut placeholders = vec![
             ("{user}", paid.user_id),
@@ -84,6 +85,14 @@ impl RequestTargets {
                 ("{opera_order}", text(&opera.invoice["order"])),
                 ("{opera_invoice}", text(&opera.invoice["number"])),
                 ("{opera_ticket}", opera.order.tickets[0].clone()),
+            ]);
+        }
+        if let Some(SavedOffice { cabaret, .. }) = office {
+            let id = cabaret.sold.id();
+            placeholders.extend([
+                ("{cabaret_order}", OrderNumber::of(&id).to_string()),
+                ("{cabaret_entry}", id.entry.to_i64().to_string()),
+                ("{cabaret_hall}", cabaret.hall),
             ]);
         }
         let http = cluster.servers.operator_files().client().unwrap();

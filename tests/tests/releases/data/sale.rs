@@ -1,10 +1,12 @@
 //! The sale that a data set holds, and what its buyers keep: sessions, ids and ticket codes.
 //!
 //! `spring` is paused and has an order in each state. Simulated buyers have bought tickets of
-//! `summer`. `past` is archived. [`super::features`] and [`super::programme`] add further concerts.
+//! `summer`. `past` is archived. [`super::features`], [`super::programme`] and [`super::office`]
+//! add further concerts.
 
 use super::clock::OPENED_AT_S;
 use super::features::SavedFeatures;
+use super::office::SavedOffice;
 use super::programme::SavedProgramme;
 use super::stored_cluster::{StoredCluster, run_shell};
 use crate::release::Release;
@@ -34,6 +36,8 @@ pub(super) struct SavedOrders {
     pub(super) features: Option<SavedFeatures>,
     /// Absent before 0d58abe.
     pub(super) programme: Option<SavedProgramme>,
+    /// Absent before 8661115.
+    pub(super) office: Option<SavedOffice>,
 }
 
 impl SavedOrders {
@@ -173,7 +177,7 @@ pub(super) fn text(value: &Value) -> String {
 pub(super) async fn record(release: &Release) {
     let cluster = StoredCluster::create().await;
     for concert in ["spring", "summer", "past"] {
-        let settings = "--tier A=200@1000EUR --hold 1h --refundable --shards 1";
+        let settings = "--tier A=200@10.00EUR --hold 1h --refundable --shards 1";
         cluster.ops(&format!("concert create {concert} {settings}")).await;
         wait_until_stocked(&cluster.servers, concert).await;
     }
@@ -194,6 +198,7 @@ pub(super) async fn record(release: &Release) {
     refunded.refund(&cluster).await;
     let features = SavedFeatures::record(&cluster).await;
     let programme = SavedProgramme::record(&cluster, &features.play.seat_map).await;
+    let office = SavedOffice::record(&cluster).await;
 
     let mut held = SavedOrder::join(&cluster, EAST, "spring").await;
     held.open_payment(&cluster).await;
@@ -210,6 +215,7 @@ pub(super) async fn record(release: &Release) {
         archived,
         features: Some(features),
         programme: Some(programme),
+        office: Some(office),
     };
     let orders = serde_json::to_string_pretty(&orders).unwrap() + "\n";
     std::fs::write(cluster.home.join("orders.json"), orders).unwrap();

@@ -73,7 +73,6 @@ impl StoredCluster {
         let spec = TestClusterSpec {
             regions: REGIONS.to_vec(),
             arbiters: 1,
-            redis_timeout_ms: redis_timeout_ms(),
             ..TestClusterSpec::default()
         };
         run_shell(&home, "cp -R test-keys secrets").await;
@@ -178,12 +177,6 @@ pub(super) async fn load_redis_dump(redis: &mut LocalRedis, dumps: &Path) {
     let base = redis.folder().join("appendonlydir/appendonly.aof.1.base.rdb");
     fs::write(base, fs::read(dumps.join("redis.rdb")).unwrap()).unwrap();
     redis.start_again().await.unwrap();
-}
-
-/// The tests' time limit for Redis, except in a recording: not every release has that setting.
-pub(super) fn redis_timeout_ms() -> Option<u64> {
-    let is_recording = std::env::var_os("BOXOFFICE_RELEASE_PROGRAMS").is_some();
-    TestClusterSpec::default().redis_timeout_ms.filter(|_| !is_recording)
 }
 
 /// Runs shell lines in a state folder, all successfully. Returns their output.

@@ -22,6 +22,9 @@ pub(super) async fn check(release: &Release) {
     if let Some(programme) = &mut orders.programme {
         programme.check(&cluster).await;
     }
+    if let Some(office) = &orders.office {
+        office.check(&cluster).await;
+    }
     the_books_verify(&cluster).await;
 
     the_backup_restores(&mut cluster, &orders).await;
@@ -117,6 +120,9 @@ async fn the_backup_restores(cluster: &mut StoredCluster, orders: &SavedOrders) 
     }
     if let Some(programme) = &orders.programme {
         programme.check_definitions(cluster).await;
+    }
+    if let Some(office) = &orders.office {
+        office.check_arbiter(cluster).await;
     }
     let arbiter = cluster.servers.operator().unwrap();
     wait_until("both regions have registered again", async || {
