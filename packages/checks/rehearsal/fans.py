@@ -107,8 +107,8 @@ class Fan:
 
     async def pay(self, path: str) -> bool:
         """On the provider's page. False if the hold has ended meanwhile."""
-        # Some give their address only there, which release 0.1.3 ignores.
-        if self.number % 20 or self.concert == "spring":
+        # Some give their address only there.
+        if self.number % 20:
             await self.call("PUT", path + "/contact", {"name": "A Fan", "email": self.email})
         wish = {"checkout": True, "return_url": f"https://{SHOP}/r/{self.reservation}"}
         opened = await self.call("POST", path + "/payment", wish)
