@@ -28,7 +28,11 @@ impl Rule {
     pub(crate) const SALE_END: Self =
         Self("manual", "joins and offers end with the ticket's own day or departure");
     pub(crate) const RETURNS_END: Self =
-        Self("manual", "returns end when the ticket's first day or its trip begins");
+        Self("manual", "returns end when the doors open, or the ticket's first day or trip begins");
+    pub(crate) const DOORS_OPEN: Self =
+        Self("manual", "once its doors are open, a ticket gets no new owner and no new code");
+    pub(crate) const STRAY_LINK: Self =
+        Self("manual", "the links that a former address has got show no code");
     pub(crate) const CODE_LIMIT: Self =
         Self("manual", "a code gives no more than its limit, also if it was removed meanwhile");
     pub(crate) const WINNER: Self = Self("winner_served", "a winner gets a hold");

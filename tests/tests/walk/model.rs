@@ -35,6 +35,8 @@ pub(crate) struct Night {
     pub(crate) days: Vec<Day>,
     pub(crate) is_train: bool,
     pub(crate) has_new_venue: bool,
+    /// Whether `doors_open_at` has passed.
+    pub(crate) has_opened_doors: bool,
 }
 
 /// The content of a join.
@@ -154,6 +156,12 @@ impl Night {
         !self.is_cancelled && self.days_of(tier).all(Day::is_on_sale)
     }
 
+    /// Whether a door may admit a ticket without a connection. A pass has lost its cancelled days.
+    pub(crate) fn are_doors_open(&self, tier: usize) -> bool {
+        let has_begun = |day: &Day| day.timing != Timing::Ahead && !day.is_cancelled;
+        self.has_opened_doors || self.days_of(tier).any(has_begun)
+    }
+
     /// The departure of a trip, or the end of a ticket's first window.
     pub(crate) fn sale_end(&self, tier: usize) -> Option<Timestamp> {
         self.days_of(tier).next().map(|day| if self.is_train { day.from } else { day.until })
@@ -252,6 +260,20 @@ impl Ticket {
         Rule::ANSWER.require(code != self.record.code, "the former code is still the ticket's")?;
         self.former_codes.push(std::mem::replace(&mut self.record.code, code));
         Ok(())
+    }
+
+    /// Enters the code after a new name or address. Returns the former one if it was replaced.
+    pub(crate) fn renew_code(
+        &mut self,
+        code: String,
+        are_doors_open: bool,
+    ) -> Checked<Option<String>> {
+        if are_doors_open {
+            Rule::DOORS_OPEN.require(code == self.record.code, "the code has changed")?;
+            return Ok(None);
+        }
+        self.replace_code(code)?;
+        Ok(self.former_codes.last().cloned())
     }
 
     /// The owner sees the present code, perhaps not for the first time.

@@ -19,7 +19,7 @@ pub(crate) const PASS: usize = 3;
 /// Opens the presale, the hidden tier and the category `member`.
 pub(crate) const CODE: &str = "CREW-77";
 
-/// A concert with late codes begins this long after its creation, and has one of two settings.
+/// A concert with a date begins this long after its creation. Late codes have one of two settings.
 pub(crate) const LATE_START_MS: u64 = 100 * 86_400_000;
 pub(crate) const CODES_HIDDEN_MS: u64 = LATE_START_MS / 2;
 pub(crate) const CODES_SHOWN_MS: u64 = LATE_START_MS * 2;
@@ -66,10 +66,12 @@ pub(crate) enum Feature {
     /// Never with times, which would hide and show codes too.
     LateCodes,
     Names,
+    /// The concert has a date, and steps open its doors. Never with times or late codes.
+    Doors,
 }
 
 /// Each feature with its share of the seeds.
-const FEATURES: [(Feature, f64); 15] = [
+const FEATURES: [(Feature, f64); 16] = [
     (Feature::Draw, 0.4),
     (Feature::Presale, 0.2),
     (Feature::PersonalCodes, 0.7),
@@ -85,6 +87,7 @@ const FEATURES: [(Feature, f64); 15] = [
     (Feature::Times, 0.8),
     (Feature::LateCodes, 0.5),
     (Feature::Names, 0.4),
+    (Feature::Doors, 0.5),
 ];
 
 impl ConcertSetup {
@@ -99,6 +102,9 @@ impl ConcertSetup {
         }
         if features.contains(&Feature::Times) {
             features.retain(|feature| *feature != Feature::LateCodes);
+        }
+        if features.contains(&Feature::Times) || features.contains(&Feature::LateCodes) {
+            features.retain(|feature| *feature != Feature::Doors);
         }
         let is_train = features.contains(&Feature::Train);
         features.retain(|feature| !is_train || *feature != Feature::GuestList);
@@ -145,6 +151,15 @@ impl ConcertSetup {
 
     pub(crate) fn has_late_codes(&self) -> bool {
         self.has(Feature::LateCodes)
+    }
+
+    pub(crate) fn has_doors(&self) -> bool {
+        self.has(Feature::Doors)
+    }
+
+    /// Whether the concert begins [`LATE_START_MS`] after its creation.
+    pub(crate) fn starts_late(&self) -> bool {
+        self.has_late_codes() || self.has_doors()
     }
 
     pub(crate) fn has_names(&self) -> bool {

@@ -119,6 +119,11 @@ impl Walk {
         }
     }
 
+    pub(crate) fn are_doors_open(&self, ticket: usize) -> bool {
+        let order = &self.orders[self.tickets[ticket].order];
+        self.nights[order.wish.night].are_doors_open(order.tier)
+    }
+
     pub(crate) fn live_nights(&self) -> Vec<usize> {
         (0..self.nights.len()).filter(|night| !self.nights[*night].is_cancelled).collect()
     }

@@ -67,7 +67,13 @@ pub(super) async fn scan(walk: &mut Walk) -> Checked {
     scan_code(walk, at, &code).await
 }
 
-pub(super) async fn scan_code(walk: &mut Walk, at: usize, code: &str) -> Checked {
+/// Whoever has seen a code that was just replaced comes to the door.
+pub(super) async fn scan_former_code(walk: &mut Walk, at: usize, code: Option<String>) -> Checked {
+    let Some(code) = code.filter(|code| is_seen(code)) else { return Ok(()) };
+    scan_code(walk, at, &code).await
+}
+
+async fn scan_code(walk: &mut Walk, at: usize, code: &str) -> Checked {
     let (door, day) = (walk.clients.door(selling_region(walk, at)), open_day(walk, at));
     check_code(&door, &mut walk.tickets[at].record, code, day).await.map(drop)
 }

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 /// Marks the picture of a code on a page.
-const QR_CODE: &str = "class=\"qr\"";
+pub(super) const QR_CODE: &str = "class=\"qr\"";
 
 /// The code of a valid ticket as its owner gets it, or a new placeholder.
 pub(super) fn read_code(delivery: CodeDelivery, shown: &Value) -> Checked<String> {

@@ -68,6 +68,7 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(tickets::refund_amount, Sale: 1, Partition: 1, Evening: 1),
     step!(tickets::void, Sale: 1, Partition: 1, Evening: 1),
     step!(tickets::change_address, Sale: 2, Partition: 2, Evening: 1),
+    step!(tickets::correct_address, Sale: 3, Partition: 2, Evening: 1),
     step!(names::name_early, Entry: 6, Sealed: 1, Sale: 3; ConcertSetup::has_names),
     step!(names::rename, Sale: 4, Partition: 3, Evening: 1; ConcertSetup::has_names),
     step!(late_codes::switch_codes, Sale: 3, Partition: 3, Evening: 1;
@@ -89,6 +90,7 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(doors::admit_offline, Sale: 1, Evening: 1),
     step!(doors::undo_scan, Sale: 1, Evening: 1),
     step!(seller::change, Sealed: 1, Sale: 2),
+    step!(seller::switch_doors, Sale: 4, Partition: 3, Evening: 2; ConcertSetup::has_doors),
     step!(seller::enlarge, Sale: 1),
     step!(seller::channel, Sale: 3),
     step!(seller::cancel, Entry: 1, Sealed: 2, Evening: 1),

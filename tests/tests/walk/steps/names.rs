@@ -1,10 +1,10 @@
 //! Names on tickets: buyers give them while they wait, and staff change one.
 
-use super::doors::scan_code;
+use super::doors::scan_former_code;
 use super::late_codes::read_code;
 use super::tickets::{choose_ticket, staff_path};
 use crate::breach::{Checked, Rule};
-use crate::model::{Order, OrderState, Ticket, TicketState, is_seen};
+use crate::model::{Order, OrderState, Ticket, TicketState};
 use crate::walk::Walk;
 use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
@@ -38,12 +38,13 @@ pub(super) async fn name_early(walk: &mut Walk) -> Checked {
     Ok(())
 }
 
-/// Staff give a ticket another name, whoever has it. Its former code must be refused at once.
+/// Staff give a ticket another name, whoever has it. A former code must be refused at once.
 pub(super) async fn rename(walk: &mut Walk) -> Checked {
     let is_unused = |it: &Ticket| it.record.state == TicketState::Unused;
     let Some(at) = choose_ticket(walk, "is renamed", is_unused) else { return Ok(()) };
     let name = format!("改名 {}", walk.dice.random::<u32>());
     let path = staff_path(walk, walk.tickets[at].order, "name");
+    let are_doors_open = walk.are_doors_open(at);
 
     let ticket = &mut walk.tickets[at];
     let order = &walk.orders[ticket.order];
@@ -54,8 +55,7 @@ pub(super) async fn rename(walk: &mut Walk) -> Checked {
     let shown = owner.get(&format!("/v1/tickets/{}", ticket.id)).await?;
     Rule::NAME.require(shown["name"] == name, &shown)?;
 
-    let former = ticket.record.code.clone();
-    ticket.replace_code(read_code(walk.delivery, &shown)?)?;
+    let former = ticket.renew_code(read_code(walk.delivery, &shown)?, are_doors_open)?;
     ticket.record.name = Some(name);
-    if is_seen(&former) { scan_code(walk, at, &former).await } else { Ok(()) }
+    scan_former_code(walk, at, former).await
 }

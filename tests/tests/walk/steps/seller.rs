@@ -28,7 +28,7 @@ pub(crate) async fn create_concerts(walk: &Walk, entry_ms: u64) -> Checked {
             let mut concert = walk.setup.definition();
             (concert["concert"], concert["sale_opens_at"]) = (json!(night.name), json!(now));
             walk.setup.set_times(&mut concert, &night.days);
-            if walk.setup.has_late_codes() {
+            if walk.setup.starts_late() {
                 concert["starts_at"] = json!(now.plus_ms(LATE_START_MS));
             }
             if walk.setup.has(Feature::Draw) {
@@ -93,6 +93,17 @@ pub(super) async fn change(walk: &mut Walk) -> Checked {
     for night in walk.live_nights() {
         walk.nights[night].has_new_venue |= !venue.is_empty();
         change_definition(walk, night, change).await?;
+    }
+    Ok(())
+}
+
+/// Opens the doors of all nights, or puts that off again.
+pub(super) async fn switch_doors(walk: &mut Walk) -> Checked {
+    for night in walk.live_nights() {
+        walk.nights[night].has_opened_doors ^= true;
+        let opening = walk.nights[night].has_opened_doors.then(now);
+        walk.note(format_args!("the doors of night {night} open at {}", json!(opening)));
+        change_definition(walk, night, |it| it["doors_open_at"] = json!(opening)).await?;
     }
     Ok(())
 }
@@ -182,8 +193,8 @@ pub(super) async fn cancel(walk: &mut Walk) -> Checked {
 
 /// The wave archives all such concerts at its end, with one command.
 pub(super) async fn archive(walk: &mut Walk) -> Checked {
-    // Doors need the tickets until a train's last stop, or the start of a concert with late codes.
-    let is_ahead = walk.setup.is_train() && walk.setup.has_times() || walk.setup.has_late_codes();
+    // Doors need the tickets until a train's last stop, or the start of a concert with a date.
+    let is_ahead = walk.setup.is_train() && walk.setup.has_times() || walk.setup.starts_late();
     if !is_ahead && !std::mem::replace(&mut walk.wants_archive, true) {
         walk.note("the concerts will be archived");
     }

@@ -1,8 +1,8 @@
 //! Steps that change a sold ticket: transfers, returns, refunds, voiding and new addresses.
 
-use super::late_codes::read_code;
+use super::doors::scan_former_code;
+use super::late_codes::{QR_CODE, read_code};
 use crate::breach::{Checked, Rule, eventually};
-use crate::days::Timing;
 use crate::model::{Order, Ticket, TicketState};
 use crate::setup::Feature;
 use crate::walk::Walk;
@@ -30,11 +30,12 @@ fn is_unused(ticket: &Ticket) -> bool {
     ticket.record.state == TicketState::Unused
 }
 
-/// Gives a ticket to a new person, or back to its buyer.
+/// Gives a ticket to a new person, or back to its buyer, unless its doors are open.
 pub(super) async fn transfer(walk: &mut Walk) -> Checked {
     let is_allowed = walk.setup.has(Feature::Transfers);
     let chosen = choose_ticket(walk, "is transferred", |it| is_allowed && is_unused(it));
-    let Some(ticket) = chosen.map(|at| &mut walk.tickets[at]) else { return Ok(()) };
+    let Some(at) = chosen else { return Ok(()) };
+    let (are_doors_open, ticket) = (walk.are_doors_open(at), &mut walk.tickets[at]);
     let order = &walk.orders[ticket.order];
     let friend = match ticket.given_to.is_some() && walk.dice.random_bool(0.3) {
         true => None,
@@ -43,7 +44,12 @@ pub(super) async fn transfer(walk: &mut Walk) -> Checked {
 
     let [from, to] = [&ticket.given_to, &friend].map(|it| it.as_ref().unwrap_or(&order.buyer));
     let path = format!("/v1/tickets/{}", ticket.id);
-    let link = from.ask("POST", &format!("{path}/transfer"), Value::Null).await?;
+    let link = from.send("POST", &format!("{path}/transfer"), Value::Null).await?;
+    if are_doors_open {
+        walk.note("  no, its doors are open");
+        return Rule::DOORS_OPEN.require(link.status == 409, &link);
+    }
+    let link = link.success()?;
     let mark = walk.dice.random::<u64>();
     let wants_mails = walk.dice.random_bool(0.4) || walk.setup.has_late_codes();
     let email = wants_mails.then(|| format!("owner{mark}@{}.example", walk.name));
@@ -65,21 +71,19 @@ pub(super) async fn give_back(walk: &mut Walk) -> Checked {
     let night = &walk.nights[order.wish.night];
     let is_sold_out =
         night.is_on_sale(order.tier) && night.stocks(order.tier).any(|it| it.unsold().is_empty());
-    let begun = Vec::from_iter(night.days_of(order.tier).filter(|it| it.timing != Timing::Ahead));
-    // The manual does not say whether the start of a cancelled day ends the returns of a pass.
-    let (may_be_late, is_late) = (!begun.is_empty(), begun.iter().any(|day| !day.is_cancelled));
+    let is_late = night.are_doors_open(order.tier);
 
     let ask = async |is_owed: bool| {
         let body = json!({"tickets": [ticket.id]});
         let answer = order.buyer.send("POST", &order.path("/refund"), body).await?;
         Rule::RETURNS_END.require(!is_late || answer.status == 409, &answer)?;
-        let is_owed = is_owed && !may_be_late;
+        let is_owed = is_owed && !is_late;
         Rule::RETURN.require(answer.status == 202 || answer.status == 409 && !is_owed, &answer)?;
         Ok(answer.status == 202)
     };
     let is_accepted = match (walk.setup.has(Feature::ReturnsIfWanted), is_sold_out) {
         // The region learns of the last sales elsewhere a moment later.
-        (true, true) if !may_be_late => eventually(async || ask(true).await).await?,
+        (true, true) if !is_late => eventually(async || ask(true).await).await?,
         (needs_demand, _) => ask(!needs_demand).await?,
     };
     if is_accepted {
@@ -156,27 +160,56 @@ pub(super) async fn void(walk: &mut Walk) -> Checked {
     Ok(())
 }
 
-/// An operator sends an order to a new address, which is then owed all its mails. So the order must
-/// have had no refund.
+/// An operator sends an order to a new address.
 pub(super) async fn change_address(walk: &mut Walk) -> Checked {
-    let refunded = walk.tickets.iter().filter(|it| it.is_void() || it.refunded_part > 0);
-    let refunded = Vec::from_iter(refunded.map(|it| it.order));
-    let is_kept = |it: &Ticket| is_unused(it) && it.given_to.is_none();
-    let may_change = |it: &Ticket| is_kept(it) && !refunded.contains(&it.order);
-    let Some(at) = choose_ticket(walk, "gets a new address", may_change) else { return Ok(()) };
-    let (of, mark) = (walk.tickets[at].order, walk.dice.random::<u64>());
-    let email = format!("new{mark}@{}.example", walk.name);
+    let Some((of, email)) = choose_address(walk, "gets a new address") else { return Ok(()) };
     let (path, body) = (staff_path(walk, of, "contact"), json!({ "email": email }));
     walk.clients.operator(walk.orders[of].wish.region).ask("PUT", &path, body).await?;
+    enter_address(walk, of, email).await
+}
 
-    let order = &mut walk.orders[of];
-    order.is_owed_move_mail = false;
-    if order.email.replace(email).is_none() {
-        return Ok(());
+/// The buyer has mistyped the address, and corrects it.
+pub(super) async fn correct_address(walk: &mut Walk) -> Checked {
+    let Some((of, email)) = choose_address(walk, "gets a corrected address") else { return Ok(()) };
+    let order = &walk.orders[of];
+    order.buyer.ask("PUT", &order.path("/contact"), json!({"name": "Ann", "email": email})).await?;
+    enter_address(walk, of, email).await
+}
+
+fn is_kept(ticket: &Ticket) -> bool {
+    is_unused(ticket) && ticket.given_to.is_none()
+}
+
+/// An order and its new address, which is then owed all its mails. So the order must have had no
+/// refund.
+fn choose_address(walk: &mut Walk, event: &str) -> Option<(usize, String)> {
+    let refunded = walk.tickets.iter().filter(|it| it.is_void() || it.refunded_part > 0);
+    let refunded = Vec::from_iter(refunded.map(|it| it.order));
+    let at = choose_ticket(walk, event, |it| is_kept(it) && !refunded.contains(&it.order))?;
+    Some((
+        walk.tickets[at].order,
+        format!("new{}@{}.example", walk.dice.random::<u64>(), walk.name),
+    ))
+}
+
+/// Whoever reads the former address tries its codes and links.
+async fn enter_address(walk: &mut Walk, of: usize, email: String) -> Checked {
+    walk.orders[of].is_owed_move_mail = false;
+    let Some(former_email) = walk.orders[of].email.replace(email) else { return Ok(()) };
+
+    for at in 0..walk.tickets.len() {
+        let (are_doors_open, ticket) = (walk.are_doors_open(at), &mut walk.tickets[at]);
+        if ticket.order == of && is_kept(ticket) {
+            let shown = walk.orders[of].buyer.get(&format!("/v1/tickets/{}", ticket.id)).await?;
+            let former = ticket.renew_code(read_code(walk.delivery, &shown)?, are_doors_open)?;
+            ticket.has_copied_link = false;
+            scan_former_code(walk, at, former).await?;
+        }
     }
-    for ticket in walk.tickets.iter_mut().filter(|it| it.order == of && is_kept(it)) {
-        let shown = order.buyer.get(&format!("/v1/tickets/{}", ticket.id)).await?;
-        ticket.replace_code(read_code(walk.delivery, &shown)?)?;
+    let stranger = walk.clients.visitor(walk.orders[of].wish.region);
+    for link in walk.clients.mail.linked_paths(&former_email, "/r/") {
+        let page = stranger.send("GET", &link, Value::Null).await?;
+        Rule::STRAY_LINK.require(!page.text.contains(QR_CODE), &page)?;
     }
     Ok(())
 }
