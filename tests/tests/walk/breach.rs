@@ -36,6 +36,10 @@ impl Rule {
     pub(crate) const CODE_LIMIT: Self =
         Self("manual", "a code gives no more than its limit, also if it was removed meanwhile");
     pub(crate) const WINNER: Self = Self("winner_served", "a winner gets a hold");
+    pub(crate) const ONE_DRAW: Self = Self(
+        "winner_served",
+        "a draw waits for a region unless it is skipped, and has the same winners in all",
+    );
     pub(crate) const ENTRANT: Self =
         Self("winner_served", "no entrant is rejected while the wished tickets are free");
     pub(crate) const ADMISSION: Self =

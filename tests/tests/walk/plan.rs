@@ -54,7 +54,9 @@ impl WalkPlan {
 
         let mut steps = Vec::new();
         for (phase, count) in STEPS_PER_PHASE {
-            if phase < Phase::Sale && !setup.has(Feature::Draw) {
+            if phase < Phase::Sale && !setup.has(Feature::Draw)
+                || phase == Phase::Sealed && setup.has(Feature::EarlyBeacon)
+            {
                 continue;
             }
             for _ in 0..dice.random_range(count) {

@@ -68,10 +68,14 @@ pub(crate) enum Feature {
     Names,
     /// The concert has a date, and steps open its doors. Never with times or late codes.
     Doors,
+    /// Applies with a draw: its beacon arrives while a region is down.
+    EarlyBeacon,
+    /// Applies with an early beacon: the operator draws without that region.
+    SkippedRegion,
 }
 
 /// Each feature with its share of the seeds.
-const FEATURES: [(Feature, f64); 16] = [
+const FEATURES: [(Feature, f64); 18] = [
     (Feature::Draw, 0.4),
     (Feature::Presale, 0.2),
     (Feature::PersonalCodes, 0.7),
@@ -88,6 +92,8 @@ const FEATURES: [(Feature, f64); 16] = [
     (Feature::LateCodes, 0.5),
     (Feature::Names, 0.4),
     (Feature::Doors, 0.5),
+    (Feature::EarlyBeacon, 0.5),
+    (Feature::SkippedRegion, 0.5),
 ];
 
 impl ConcertSetup {

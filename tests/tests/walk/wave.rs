@@ -100,14 +100,16 @@ impl WalkCluster {
 
     async fn run_wave(&mut self, walks: &mut [Walk]) {
         let (first_seed, begun) = (walks[0].report.taken.seed, Instant::now());
+        let mut dice = SmallRng::seed_from_u64(first_seed);
         open_sales(walks).await;
+        self.close_draws_in_outage(walks, dice.random_range(0..REGIONS.len())).await;
         let sale = advance(walks, async |walk| {
             if walk.setup.has(Feature::Draw) {
                 draws::run_draw(walk).await?;
             }
             walk.take_steps(Phase::Sale).await
         });
-        tokio::join!(sale, self.crash_servers(first_seed));
+        tokio::join!(sale, self.crash_servers(&mut dice));
         self.run_partition(walks).await;
         let evening = advance(walks, async |walk| {
             walk.take_steps(Phase::Evening).await?;
@@ -125,20 +127,36 @@ impl WalkCluster {
         eprintln!("{} walks took {:.0?}", walks.len(), begun.elapsed());
     }
 
+    /// Kills a region's node, and starts it again when `work` is done.
+    async fn during_outage(&mut self, region: usize, work: impl Future<Output = ()>) {
+        self.servers.regions[region].node.kill();
+        work.await;
+        self.servers.restart_node(region).unwrap();
+        self.servers.wait_until_ready().await.unwrap();
+    }
+
+    async fn close_draws_in_outage(&mut self, walks: &mut [Walk], region: usize) {
+        if !walks.iter().any(|walk| walk.setup.has(Feature::Draw)) {
+            return;
+        }
+        let closing = advance(walks, async |walk| match walk.setup.has(Feature::Draw) {
+            true => draws::close_without(walk, region).await,
+            false => Ok(()),
+        });
+        self.during_outage(region, closing).await;
+    }
+
     /// Kills a node, the arbiter and another node, at random moments of the draws and sales.
-    async fn crash_servers(&mut self, seed: u64) {
-        let (servers, mut dice) = (&mut self.servers, SmallRng::seed_from_u64(seed));
+    async fn crash_servers(&mut self, dice: &mut SmallRng) {
         for is_node in [true, false, true].into_iter().filter(|_| self.has_crashes) {
             tokio::time::sleep(Duration::from_millis(dice.random_range(1_000..10_000))).await;
             if is_node {
                 let region = dice.random_range(0..REGIONS.len());
-                servers.regions[region].node.kill();
-                servers.restart_node(region).unwrap();
-                servers.wait_until_ready().await.unwrap();
+                self.during_outage(region, async {}).await;
             } else {
-                servers.arbiters[0].kill();
-                servers.restart_arbiter(1).unwrap();
-                servers.wait_until_arbiters_ready().await.unwrap();
+                self.servers.arbiters[0].kill();
+                self.servers.restart_arbiter(1).unwrap();
+                self.servers.wait_until_arbiters_ready().await.unwrap();
             }
         }
     }

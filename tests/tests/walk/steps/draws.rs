@@ -7,7 +7,7 @@ use crate::breach::{Checked, Rule};
 use crate::clients::{REGIONS, text};
 use crate::model::{Order, OrderState, Wish};
 use crate::plan::Phase;
-use crate::setup::TIERS;
+use crate::setup::{Feature, TIERS};
 use crate::walk::Walk;
 use futures::future::try_join_all;
 use rand::RngExt as _;
@@ -41,26 +41,67 @@ fn path(walk: &Walk, below: &str) -> String {
     format!("/v1/draws/{}{below}", walk.name)
 }
 
-/// Waits until the draw has one of these states in each region. Returns its status.
-async fn wait_for_state(walk: &Walk, states: &[&str]) -> Checked<Value> {
+/// Waits until the draw has one of these states in each of the regions. Returns its status there.
+async fn wait_for_state(walk: &Walk, regions: &[usize], states: &[&str]) -> Checked<Vec<Value>> {
     let is_reached = |draw: &Value| states.iter().any(|state| draw["state"] == *state);
-    let mut status = Value::Null;
-    for region in 0..REGIONS.len() {
-        status = walk.clients.operator(region).wait_for(&path(walk, ""), is_reached).await?;
+    let mut statuses = Vec::new();
+    for region in regions {
+        statuses.push(walk.clients.operator(*region).wait_for(&path(walk, ""), is_reached).await?);
     }
-    Ok(status)
+    Ok(statuses)
 }
 
-/// Leads the draw from the close of its entry to its end.
-pub(crate) async fn run_draw(walk: &mut Walk) -> Checked {
-    let round = wait_for_state(walk, &["sealed"]).await?["round"].take();
-    walk.take_steps(Phase::Sealed).await?;
-
-    walk.phase = Phase::Sale;
+async fn supply_beacon(walk: &Walk, region: usize) -> Checked {
+    let operator = walk.clients.operator(region);
+    let round = operator.get(&path(walk, "")).await?["round"].take();
     let beacon_path = format!("/control/beacon/{round}");
     let beacon = walk.clients.sandbox().wait_for(&beacon_path, |_| true).await?;
-    walk.clients.operator(0).ask("PUT", &path(walk, "/beacon"), beacon).await?;
-    wait_for_state(walk, &["drawn", "done"]).await?;
+    operator.ask("PUT", &path(walk, "/beacon"), beacon).await.map(drop)
+}
+
+/// The entry closes while a region is down. The others may get the beacon, and go on without it.
+pub(crate) async fn close_without(walk: &mut Walk, down: usize) -> Checked {
+    walk.note(format_args!("{} is down", REGIONS[down]));
+    let others = Vec::from_iter((0..REGIONS.len()).filter(|region| *region != down));
+    wait_for_state(walk, &others, &["sealed"]).await?;
+    if !walk.setup.has(Feature::EarlyBeacon) {
+        return Ok(());
+    }
+
+    supply_beacon(walk, others[0]).await?;
+    let has_beacon = |draw: &Value| draw["beacon"].is_string();
+    let status = walk.clients.operator(others[1]).wait_for(&path(walk, ""), has_beacon).await?;
+    // On a slow machine, the region has sealed its list before it went down.
+    let has_list =
+        status["seals"].as_array().unwrap().iter().any(|it| it["region"] == REGIONS[down]);
+    Rule::ONE_DRAW.require(has_list || status["state"] == "sealed", &status)?;
+
+    if walk.setup.has(Feature::SkippedRegion) {
+        walk.note(format_args!("{} is skipped", REGIONS[down]));
+        walk.clients.ops(&format!("draw skip {} {} --yes", walk.name, REGIONS[down])).await?;
+        wait_for_state(walk, &others, &["drawn", "done"]).await?;
+    }
+    Ok(())
+}
+
+/// Leads the draw from the return of the region to its end.
+pub(crate) async fn run_draw(walk: &mut Walk) -> Checked {
+    let all = Vec::from_iter(0..REGIONS.len());
+    if !walk.setup.has(Feature::EarlyBeacon) {
+        wait_for_state(walk, &all, &["sealed"]).await?;
+        walk.take_steps(Phase::Sealed).await?;
+        supply_beacon(walk, 0).await?;
+    }
+
+    walk.phase = Phase::Sale;
+    let drawn = wait_for_state(walk, &all, &["drawn", "done"]).await?;
+    let may_lack_one =
+        walk.setup.has(Feature::EarlyBeacon) && walk.setup.has(Feature::SkippedRegion);
+    for status in &drawn {
+        let is_complete = may_lack_one || status["missing"] == json!([]);
+        let is_same = status["winners"]["root"] == drawn[0]["winners"]["root"];
+        Rule::ONE_DRAW.require(is_complete && is_same, format_args!("{status}, {}", drawn[0]))?;
+    }
     serve_winners(walk).await?;
 
     for night in walk.live_nights() {

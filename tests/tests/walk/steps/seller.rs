@@ -13,7 +13,7 @@ use rand::seq::IndexedRandom as _;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// No draw goes on without a region, or without serving a winner, because a walk is slow.
+/// No draw goes on without serving a winner because a walk is slow.
 const DRAW_WAIT_MS: u64 = 600_000;
 
 pub(crate) async fn create_concerts(walk: &Walk, entry_ms: u64) -> Checked {
