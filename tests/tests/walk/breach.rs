@@ -33,6 +33,8 @@ impl Rule {
         Self("manual", "once its doors are open, a ticket gets no new owner and no new code");
     pub(crate) const STRAY_LINK: Self =
         Self("manual", "the links that a former address has got show no code");
+    pub(crate) const DEADLINE: Self =
+        Self("manual", "the time of a hold or an offer does not run while its region is down");
     pub(crate) const CODE_LIMIT: Self =
         Self("manual", "a code gives no more than its limit, also if it was removed meanwhile");
     pub(crate) const WINNER: Self = Self("winner_served", "a winner gets a hold");

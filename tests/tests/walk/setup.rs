@@ -72,10 +72,12 @@ pub(crate) enum Feature {
     EarlyBeacon,
     /// Applies with an early beacon: the operator draws without that region.
     SkippedRegion,
+    /// A waiting list has made an offer in the region that goes down after the sale.
+    OfferInOutage,
 }
 
 /// Each feature with its share of the seeds.
-const FEATURES: [(Feature, f64); 18] = [
+const FEATURES: [(Feature, f64); 19] = [
     (Feature::Draw, 0.4),
     (Feature::Presale, 0.2),
     (Feature::PersonalCodes, 0.7),
@@ -94,6 +96,7 @@ const FEATURES: [(Feature, f64); 18] = [
     (Feature::Doors, 0.5),
     (Feature::EarlyBeacon, 0.5),
     (Feature::SkippedRegion, 0.5),
+    (Feature::OfferInOutage, 0.3),
 ];
 
 impl ConcertSetup {

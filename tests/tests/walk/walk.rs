@@ -9,6 +9,7 @@ use crate::days::{Day, Timing, now};
 use crate::model::{CodeDelivery, Night, Order, OrderState, RefusalVerdict, Ticket, Wish};
 use crate::plan::{Phase, PlannedStep, WalkPlan};
 use crate::setup::{CODE, ConcertSetup, TIERS, pools};
+use crate::steps::outages::ExposedHolds;
 use crate::stock::{Place, TierStock};
 use futures::future::try_join_all;
 use rand::SeedableRng as _;
@@ -34,6 +35,8 @@ pub(crate) struct Walk {
     pub(crate) phase: Phase,
     pub(crate) delivery: CodeDelivery,
     pub(crate) wants_archive: bool,
+    /// During an outage: the holds and the offer that it concerns.
+    pub(crate) exposed: ExposedHolds,
     /// The random numbers of the present step.
     pub(crate) dice: SmallRng,
     pub(crate) report: WalkReport,
@@ -72,6 +75,7 @@ impl Walk {
                 false => CodeDelivery::Shown,
             },
             wants_archive: false,
+            exposed: ExposedHolds::default(),
             dice: SmallRng::seed_from_u64(plan.seed),
             steps: std::mem::take(&mut plan.steps),
             report: WalkReport { taken: plan, breach: None, notes: Vec::new() },

@@ -5,7 +5,7 @@ use crate::breach::{Checked, WAIT_MAX};
 use crate::clients::{ClusterClients, REGIONS};
 use crate::plan::{Phase, WalkPlan};
 use crate::setup::Feature;
-use crate::steps::{days, documents, doors, draws, late_codes, seller};
+use crate::steps::{days, documents, doors, draws, late_codes, outages, seller};
 use crate::walk::{Walk, WalkReport};
 use futures::future::join_all;
 use harness::local::testing::temporary_folder;
@@ -21,6 +21,8 @@ pub(crate) const WAVE_SIZE: usize = 34;
 /// Length of the entry of the draws. Regions need longer to learn of many.
 const ENTRY_MIN_MS: u64 = 5_000;
 const ENTRY_PER_DRAW_MS: u64 = 500;
+/// The shortest outage for which holds get their time back.
+const HOLD_OUTAGE: Duration = Duration::from_secs(5);
 
 pub(crate) struct WalkCluster {
     servers: TestCluster,
@@ -110,6 +112,7 @@ impl WalkCluster {
             walk.take_steps(Phase::Sale).await
         });
         tokio::join!(sale, self.crash_servers(&mut dice));
+        self.hold_through_outage(walks, dice.random_range(0..REGIONS.len())).await;
         self.run_partition(walks).await;
         let evening = advance(walks, async |walk| {
             walk.take_steps(Phase::Evening).await?;
@@ -144,6 +147,12 @@ impl WalkCluster {
             false => Ok(()),
         });
         self.during_outage(region, closing).await;
+    }
+
+    async fn hold_through_outage(&mut self, walks: &mut [Walk], region: usize) {
+        advance(walks, async |walk| outages::expose_holds(walk, region).await).await;
+        self.during_outage(region, async { tokio::time::sleep(HOLD_OUTAGE).await }).await;
+        advance(walks, async |walk| outages::check_holds(walk, HOLD_OUTAGE).await).await;
     }
 
     /// Kills a node, the arbiter and another node, at random moments of the draws and sales.

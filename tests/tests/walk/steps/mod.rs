@@ -10,6 +10,7 @@ pub(crate) mod draws;
 pub(crate) mod late_codes;
 mod list_changes;
 mod names;
+pub(crate) mod outages;
 mod review;
 mod seats;
 pub(crate) mod seller;

@@ -91,9 +91,33 @@ impl OpenList {
         self.enter(walk, Wish { discount, ..self.wish.clone() }, code).await
     }
 
-    /// A new person enters in any region, and confirms the entry.
+    /// A new person enters in any region.
     async fn enter(&mut self, walk: &mut Walk, wish: Wish, code: &str) -> Checked<String> {
         let wish = Wish { region: walk.dice.random_range(0..REGIONS.len()), ..wish };
+        self.enter_and_confirm(walk, wish, code).await
+    }
+
+    /// A first person enters in this region, and gets the offer. Returns the session and the path
+    /// of that hold.
+    pub(super) async fn make_offer_in(
+        &mut self,
+        walk: &mut Walk,
+        region: usize,
+    ) -> Checked<(Caller, String)> {
+        let email =
+            self.enter_and_confirm(walk, Wish { region, ..self.wish.clone() }, CODE).await?;
+        self.refund(walk).await?;
+        let buyer = self.entrants[0].buyer.clone();
+        let (_, hold) = self.wait_for_offer(walk, &buyer, &email).await?;
+        Ok((buyer, hold))
+    }
+
+    async fn enter_and_confirm(
+        &mut self,
+        walk: &mut Walk,
+        wish: Wish,
+        code: &str,
+    ) -> Checked<String> {
         let email = format!("list{}@{}.example", walk.dice.random::<u32>(), walk.name);
         walk.note(format_args!("  {email} waits for {wish}"));
 
@@ -139,10 +163,7 @@ impl OpenList {
         has_price: impl Fn(&Value) -> bool,
     ) -> Checked {
         let ListEntrant { buyer, email, wish } = self.entrants.remove(self.next_served().unwrap());
-        let link = self.wait_for_offer(walk, &email).await?;
-        let key = link.split_once('?').unwrap().1;
-        let entry = buyer.wait_for(&self.path, |shown| shown["status"] == "offered").await?;
-        let hold = format!("/v1/reservations/{}", text(&entry["reservation"]));
+        let (key, hold) = self.wait_for_offer(walk, &buyer, &email).await?;
         let (night, tier) = (wish.night, wish.tiers[0]);
         // Polls are answered from the node's cache, which may be older than the offer.
         eventually(async || {
@@ -176,16 +197,25 @@ impl OpenList {
         Ok(())
     }
 
-    /// The link in the mail of an offer, which none of the other entrants may get.
-    async fn wait_for_offer(&self, walk: &Walk, email: &str) -> Checked<String> {
+    /// The key in the mail of an offer, which no other entrant may get, and the path of its hold.
+    async fn wait_for_offer(
+        &self,
+        walk: &Walk,
+        buyer: &Caller,
+        email: &str,
+    ) -> Checked<(String, String)> {
         let link_of = |email: &str| walk.clients.mail.linked_paths(email, OFFER_LINK).pop();
-        eventually(async || {
-            if let Some(other) = self.entrants.iter().find(|it| link_of(&it.email).is_some()) {
+        let link = eventually(async || {
+            let mut others = self.entrants.iter().filter(|it| it.email != email);
+            if let Some(other) = others.find(|it| link_of(&it.email).is_some()) {
                 return Ok(Err(Rule::OFFER.broken(format_args!("{} passed {email}", other.email))));
             }
             link_of(email).map(Ok).ok_or_else(|| Rule::OFFER.broken(format!("{email} has none")))
         })
-        .await?
+        .await??;
+        let entry = buyer.wait_for(&self.path, |shown| shown["status"] == "offered").await?;
+        let key = link.split_once('?').unwrap().1.to_owned();
+        Ok((key, format!("/v1/reservations/{}", text(&entry["reservation"]))))
     }
 
     pub(super) async fn close(self, walk: &Walk) -> Checked {
