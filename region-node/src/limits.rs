@@ -372,6 +372,8 @@ pub(crate) const FINDINGS_INTERVAL: Duration = Duration::from_secs(10);
 pub(crate) const FOUND_CONCERTS_MAX: usize = 3;
 /// Time for which the mail server must have failed, so that a restart of it is no finding.
 pub(crate) const MAIL_FAULT_MIN: Duration = Duration::from_secs(20);
+/// Longest wait of a starting node for its holds to be moved. Commits may wait for a lost standby.
+pub(crate) const HOLD_CLOCK_START_WAIT: Duration = Duration::from_secs(2);
 /// Failed calls to the provider in the period of rates below which there is no alarm.
 pub const PROVIDER_FAILURES_MIN: u64 = 3;
 /// Shortest pause of a buyer whose payment opens soon: far from polling too often.

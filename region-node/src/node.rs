@@ -4,6 +4,7 @@
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
 mod draw_vitals;
+mod hold_outages;
 mod office_changes;
 mod outside_clocks;
 mod public_ports;
@@ -153,6 +154,7 @@ async fn build_and_serve(
     tasks.spawn(checker.await.context("postgres")?.run(shutdown.clone()));
     tasks.spawn(outside_clocks::start(app.clone()).await.context("clock")?);
     spawn_tasks(&mut tasks, &app);
+    hold_outages::start(&mut tasks, &app).await;
     if app.config.has_role(NodeRole::Allocator) {
         tasks.spawn(inventory::draws::run(draw_context(&app)?, shutdown.clone()));
     }

@@ -29,6 +29,10 @@ pub(crate) const BACKLOG_JOBS_AT_ONCE: usize = 4;
 /// An opening counts as failed after this time, because its request may be dropped before the call
 /// to the provider ends. Stripe normally answers within two seconds.
 pub(crate) const OPENING_STALLED_AFTER: Duration = Duration::from_secs(5);
+/// Pause between a node's own calls to a provider whose last call has failed.
+pub(crate) const PROVIDER_PROBE_INTERVAL: Duration = Duration::from_secs(2);
+/// Time for such a call: longer than Stripe's usual answer. No hold is moved meanwhile.
+pub(crate) const PROVIDER_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Longest pause for a client that asks before its opening, which may move forward: a hold's poll.
 pub(crate) const OPENING_RETRY_MAX: Duration = Duration::from_secs(5);
 /// Payments on a page of the searches after a restore and for payers: the most that Stripe lists.

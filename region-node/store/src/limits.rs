@@ -116,8 +116,17 @@ pub(crate) const MONOTONIC_DRIFT_DIVISOR: u64 = 10_000;
 pub(crate) const CLOCK_READING_ERROR_MAX_MS: u64 = 500;
 /// How often a wrong clock is read again, and how often tasks look whether they may go on.
 pub(crate) const WRONG_CLOCK_CHECK_INTERVAL: Duration = Duration::from_millis(500);
-/// Most time that a hold gets after a wrong clock: enough to notice and to pay.
+
+/// How often a node confirms that buyers can pay. A hold ends up to this much later.
+pub(crate) const HOLD_CLOCK_INTERVAL: Duration = Duration::from_secs(1);
+/// A shorter gap is no outage: a slow commit, or a wait that buyers take for a slow page.
+pub(crate) const HOLD_OUTAGE_MIN: Duration = Duration::from_secs(5);
+/// Most time that a hold gets to pay after an outage, unless it had more: enough to notice its end.
 pub(crate) const HOLD_RENEWAL_MAX: Duration = Duration::from_secs(600);
+/// During an outage, holds are moved so long before their end: longer than a page takes to reload.
+pub(crate) const HOLDS_KEPT_AHEAD: Duration = Duration::from_secs(60);
+/// Holds that one statement moves: a few tenths of a second.
+pub(crate) const HOLDS_MOVED_MAX: i64 = 5_000;
 
 /// JSON of the seat maps in a node's memory: 16 stadiums, or 3,000 theatres. Reading triples it.
 pub const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;

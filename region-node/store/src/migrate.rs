@@ -106,6 +106,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V46__test_payments_compatible",
         include_str!("../../../migrations/V46__test_payments_compatible.sql"),
     ),
+    (
+        "V47__hold_clock_compatible",
+        include_str!("../../../migrations/V47__hold_clock_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -8,6 +8,8 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("clock_watch", crate::db::clock_watch::sql::STATEMENTS),
     ("continuation", crate::holder::continuation::STATEMENTS),
     ("due_work", crate::db::due_work::STATEMENTS),
+    ("hold_clock", crate::hold_clock::STATEMENTS),
+    ("hold_clock::outage", crate::hold_clock::outage::STATEMENTS),
     ("holder", crate::holder::STATEMENTS),
     ("idle_watch", crate::db::idle_watch::sql::STATEMENTS),
     ("notifications::store", crate::notifications::store::STATEMENTS),

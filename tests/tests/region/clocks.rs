@@ -209,11 +209,14 @@ async fn a_wrong_clock_of_the_database_opens_ends_and_deletes_nothing() {
                  hold_expires_at = hold_expires_at - interval '1 hour' WHERE intent IS NULL
                  AND state = 'held'";
     assert_eq!(test_region.sql().await.unwrap().execute(lapse, &[]).await.unwrap(), 1);
+    let began = "UPDATE hold_clock SET running_at = running_at - interval '1 hour'";
+    test_region.sql().await.unwrap().execute(began, &[]).await.unwrap();
     set_clock(folder.path(), 0);
     test_region.wait_until_ready().await.unwrap();
 
     paying.until(&begun, &["sold"]).await;
-    // Only a running hold can be paid.
+    let ended = "SELECT count(*) FROM reservation WHERE state = 'held' AND hold_expires_at < now()";
+    wait_until("the hold is moved", async || query_number(&test_region, ended).await == 0).await;
     slow.payment(&unpaid).await;
     assert_eq!(slow.cancel(&unpaid).await.status, 200);
     waiting.until(&place, &["held"]).await;

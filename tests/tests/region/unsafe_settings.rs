@@ -87,15 +87,33 @@ async fn without_fsync_nothing_is_held_or_sold_until_it_is_on_again() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_change_of_redis_stops_sales_also_after_a_restart_unless_its_risk_is_accepted() {
     let test_region = &mut region(10).await;
+    let buyer = Buyer::new(test_region).await;
+    let held = buyer.hold(1).await;
     let mut redis = test_region.redis.connect().await.unwrap();
     let change = ["SET", "appendfsync", "everysec"];
     redis::cmd("CONFIG").arg(&change).exec_async(&mut redis).await.unwrap();
     assert_stops(test_region, "appendfsync").await;
 
+    // The time to pay runs out while every payment is refused.
+    let sql = test_region.sql().await.unwrap();
+    sql.batch_execute("UPDATE reservation SET hold_expires_at = now()").await.unwrap();
+    let running = "SELECT FROM reservation WHERE state = 'held' AND hold_expires_at > now()";
+    wait_until("the hold is moved", async || sql.execute(running, &[]).await.unwrap() == 1).await;
+
     restart(test_region, &[("BOXOFFICE_NODE_ACCEPTED_RISKS__REDIS_EVICTION", "true")]);
     assert_stops(test_region, "accepted_risks.redis_without_log").await;
-    restart(test_region, &[("BOXOFFICE_NODE_ACCEPTED_RISKS__REDIS_WITHOUT_LOG", "true")]);
+
+    // It runs out again while no node runs, for an hour.
+    test_region.nodes[0].kill();
+    let hour = "UPDATE hold_clock SET running_at = running_at - interval '1 hour';
+        UPDATE reservation SET hold_expires_at = hold_expires_at - interval '1 hour',
+            held_at = held_at - interval '1 hour', changed_at = changed_at - interval '1 hour'";
+    sql.batch_execute(hour).await.unwrap();
+    let accepted = [("BOXOFFICE_NODE_ACCEPTED_RISKS__REDIS_WITHOUT_LOG", "true")];
+    test_region.nodes[0].start_again(&accepted).unwrap();
     assert_warns(test_region, "appendfsync").await;
+    buyer.confirm(test_region, &buyer.payment(&held).await).await;
+    buyer.until(&held, &["sold"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

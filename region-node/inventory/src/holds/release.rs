@@ -9,6 +9,7 @@ use store::concerts::concert_lock::{self, CommittedBatch, FencingSource};
 use store::db::clock_watch::ClockNeed;
 use store::db::statements::statements;
 use store::db::{Db, DbError, db_fail_point, query_one, to_u64};
+use store::hold_time;
 
 /// `last_payment_at` of a hold whose payment the provider did not open, as SQL. It is older than
 /// every answer of a bank. Nodes of 0.1.3 read and write this value too.
@@ -67,8 +68,8 @@ macro_rules! expire_unpaid {
         concat!("
 WITH due AS MATERIALIZED (
     SELECT ctid FROM reservation r
-    WHERE concert_id = $1 AND state = 'held' AND hold_expires_at <= now() AND intent IS NULL
-        ", $($condition,)* "
+    WHERE concert_id = $1 AND state = 'held' AND intent IS NULL
+        AND hold_expires_at <= ", hold_time!(), " ", $($condition,)* "
     ORDER BY hold_expires_at LIMIT $3 FOR NO KEY UPDATE SKIP LOCKED
 ), released AS (
     UPDATE reservation SET state = 'expired', changed_at = now()
@@ -81,22 +82,22 @@ SELECT count(*) FROM released")
 
 statements! {
     /// Without halted concerts, whose holds would fill the limit.
-    CONCERTS_WITH_EXPIRED_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = "
+    CONCERTS_WITH_EXPIRED_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = concat!("
 SELECT DISTINCT concert_id FROM (
     SELECT concert_id FROM reservation
-    WHERE state = 'held' AND hold_expires_at <= now() AND intent IS NULL
+    WHERE state = 'held' AND hold_expires_at <= ", hold_time!(), " AND intent IS NULL
         AND concert_id <> ALL (ARRAY(
             SELECT concert_id FROM concert_lock WHERE halt_reason IS NOT NULL ORDER BY concert_id))
-    ORDER BY hold_expires_at LIMIT 10000) due";
+    ORDER BY hold_expires_at LIMIT 10000) due");
 
     /// Also without the concerts `$1`.
-    OTHERS_WITH_EXPIRED_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = "
+    OTHERS_WITH_EXPIRED_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = concat!("
 SELECT DISTINCT concert_id FROM (
     SELECT concert_id FROM reservation
-    WHERE state = 'held' AND hold_expires_at <= now() AND intent IS NULL
+    WHERE state = 'held' AND hold_expires_at <= ", hold_time!(), " AND intent IS NULL
         AND concert_id <> ALL ($1::integer[] || ARRAY(
             SELECT concert_id FROM concert_lock WHERE halt_reason IS NOT NULL ORDER BY concert_id))
-    ORDER BY hold_expires_at LIMIT 10000) due";
+    ORDER BY hold_expires_at LIMIT 10000) due");
 
     /// For a region without mails, where a waiting one would never leave.
     EXPIRE_UNPAID finds ["reservation_hold_end(hold_expires_at)"] = expire_unpaid!();

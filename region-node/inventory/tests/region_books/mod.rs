@@ -5,6 +5,7 @@ mod busy_region;
 mod cancel_batches;
 mod failing_provider;
 mod former_limits;
+mod hold_clock;
 mod hold_intents;
 mod interleave;
 mod leases;

@@ -1,8 +1,8 @@
 //! Expired holds with an open payment, and payments that have no hold any more.
 //!
 //! The provider is asked first, then the payment is cancelled there, and only then are the tickets
-//! released. If the payment cannot be cancelled, or the provider does not answer, the hold is kept
-//! for a limited time. No transaction is open during a call to the provider.
+//! released. If the payment cannot be read or cancelled, the hold is kept for a limited time, and
+//! throughout a [`super::provider_outage`]. No transaction is open during a call to the provider.
 //!
 //! Paid holds are sold in one transaction for each batch. Work that may wait for a lock goes to the
 //! [`super::backlog`].

@@ -20,6 +20,7 @@ mod event_store;
 mod expiry;
 mod follow_ups;
 mod payer_search;
+mod provider_outage;
 pub mod refunds;
 mod restore_search;
 mod sales_speed;

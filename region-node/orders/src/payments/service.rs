@@ -149,7 +149,7 @@ impl PaymentService {
             payables: start::reading_task(db.clone(), context.clone()),
             openings: start::storing_task(db.clone()),
             webhook_calls: super::follow_ups::counting_task(db.clone()),
-            failed_openings: start::keeping_task(db.clone(), config.keep),
+            failed_openings: start::keeping_task(db.clone()),
             card_sales: batch_sale::card_sales_task(db.clone(), context.clone()),
             webhooks: store.start(),
             db,

@@ -117,12 +117,12 @@ pub(super) fn storing_task(db: Db) -> DbBatcher<PaymentToAttach, AttachOutcome> 
     })
 }
 
-/// Creates the task that extends holds after failed openings, each by at most `delay_max`.
-pub(super) fn keeping_task(db: Db, delay_max: Duration) -> DbBatcher<(i32, i64), ()> {
+/// Creates the task that extends holds after failed openings.
+pub(super) fn keeping_task(db: Db) -> DbBatcher<(i32, i64), ()> {
     DbBatcher::spawn(OPENING_MAX, move |holds: Vec<(i32, i64)>| {
         let db = db.clone();
         async move {
-            sql::failed_openings::keep_holds(&db, &holds, delay_max).await?;
+            sql::failed_openings::keep_holds(&db, &holds).await?;
             Ok(vec![(); holds.len()])
         }
     })

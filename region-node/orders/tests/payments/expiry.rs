@@ -112,7 +112,31 @@ async fn payments_of_expired_holds_are_closed_no_faster_than_the_provider_allows
 }
 
 #[tokio::test]
-async fn while_the_provider_is_down_a_hold_outlasts_its_end_for_a_while_and_then_expires() {
+async fn no_hold_with_a_price_ends_while_the_provider_is_down() {
+    let region = PaymentRegion::with(3, |config| config.keep = LONG_TIMEOUT).await;
+    tokio::spawn(region.payments.clone().keep_holds_in_outages(region.stop.clone()));
+    let paying = region.hold(1, LONG_HOLD_MS).await;
+    let started = region.start_payment(paying).await;
+    let (_unopened, free) = (region.hold(1, 50_000.0).await, region.hold(1, 50_000.0).await);
+    let make_free = "UPDATE reservation SET amount = 0 WHERE entry = $1";
+    region.sql.execute(make_free, &[&free.to_i64()]).await.unwrap();
+
+    // Only the check at the end of the first hold shows the outage.
+    region.faults(json!({"fail_before": 1.0})).await;
+    region.end_hold(paying).await;
+    region.wait_for_state(paying, "expiring").await;
+    region.wait_for_state(paying, "held").await;
+    let moved = "SELECT bool_and((hold_expires_at > held_at + interval '51 s') = (amount > 0))
+                 FROM reservation WHERE intent IS NULL";
+    region.wait_until_true(moved).await;
+
+    region.faults(json!({})).await;
+    assert_eq!(region.pay(&started, "pm_card_visa").await, 200);
+    region.wait_for_state(paying, "sold").await;
+}
+
+#[tokio::test]
+async fn a_hold_whose_payment_cannot_be_read_outlasts_its_end_for_a_while_and_then_expires() {
     let region = PaymentRegion::new(3).await;
     let entry = region.hold(1, LONG_HOLD_MS).await;
     let started = region.start_payment(entry).await;

@@ -143,11 +143,10 @@ async fn batches_with_the_same_webhooks_in_another_order_do_not_deadlock() {
 
 #[tokio::test]
 async fn a_hold_whose_payment_does_not_open_lasts_longer_and_ends_without_a_lapse() {
-    let keep = Duration::from_secs(60);
-    let region = PaymentRegion::without_background(12, |config| config.keep = keep).await;
+    let region = PaymentRegion::without_background(12, |_| {}).await;
     let (tried, idle) = (region.hold(1, LONG_HOLD_MS).await, region.hold(1, LONG_HOLD_MS).await);
-    let age = "UPDATE reservation SET held_at = held_at - interval '5 min',
-        hold_expires_at = hold_expires_at - interval '5 min'";
+    let age = "UPDATE reservation SET held_at = held_at - interval '1 hour',
+        hold_expires_at = now() + interval '1 min'";
     region.sql.batch_execute(age).await.unwrap();
 
     region.faults(json!({"fail_before": 1.0, "operations": ["create"]})).await;
@@ -160,9 +159,9 @@ async fn a_hold_whose_payment_does_not_open_lasts_longer_and_ends_without_a_laps
         region.payments.start(region.concert_id, other, ID_TEXT).await.unwrap_err();
     }
     assert!(region.context.opening_watch.is_failing());
-    let longest_s =
-        "SELECT extract(epoch FROM max(hold_expires_at - held_at))::bigint FROM reservation";
-    assert_eq!(region.query_number(longest_s).await, 660);
+    let renewed =
+        "SELECT count(*) FROM reservation WHERE hold_expires_at > now() + interval '8 min'";
+    assert_eq!(region.query_number(renewed).await, 10, "all but the idle one");
 
     let refuse_card = "UPDATE reservation SET last_payment = 'refused', last_payment_at = now()
         WHERE entry = $1";

@@ -209,12 +209,12 @@ async fn recover_if_right(db: &Db) -> Result<(), DbError> {
         return Ok(());
     }
 
-    let renewed_holds = sql::renew_deadlines(db).await?;
+    sql::renew_deadlines(db).await?;
     sql::advance_future_work(db).await?;
     let mut state = watch.state.lock();
     state.fault = None;
     watch.is_wrong.store(false, Ordering::Relaxed);
     db.idle().note_activity();
-    tracing::info!(renewed_holds, "clock.agreed");
+    tracing::info!("clock.agreed");
     Ok(())
 }

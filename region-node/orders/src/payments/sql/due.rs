@@ -8,6 +8,7 @@ use std::time::Duration;
 use store::db::seconds;
 use store::db::statements::statements;
 use store::db::{Db, DbError};
+use store::hold_time;
 use tokio_postgres::Row;
 
 /// Changes of an `UPDATE`. `$2` and `$3` are the seconds of a [`RecheckSchedule`].
@@ -26,10 +27,10 @@ SET status = 'cancelled',
 
 statements! {
     /// The jitter spreads thousands of holds that expire together, to protect the provider.
-    MARK_DUE finds ["reservation_hold_end(hold_expires_at)", "payment_pkey(intent)"] = "
+    MARK_DUE finds ["reservation_hold_end(hold_expires_at)", "payment_pkey(intent)"] = concat!("
 WITH due AS MATERIALIZED (
     SELECT ctid FROM reservation
-    WHERE state = 'held' AND hold_expires_at <= now() AND intent IS NOT NULL
+    WHERE state = 'held' AND hold_expires_at <= ", hold_time!(), " AND intent IS NOT NULL
     ORDER BY hold_expires_at LIMIT $1 FOR NO KEY UPDATE SKIP LOCKED
 ), expiring AS (
     UPDATE reservation SET state = 'expiring', changed_at = now()
@@ -37,7 +38,7 @@ WITH due AS MATERIALIZED (
     RETURNING intent
 )
 UPDATE payment SET check_after = now() + random() * make_interval(secs => $2)
-WHERE intent = ANY (ARRAY(SELECT intent FROM expiring))";
+WHERE intent = ANY (ARRAY(SELECT intent FROM expiring))");
 
     /// Payments without a hold are checked at growing intervals of up to one hour.
     CLAIM_DUE finds ["payment_open(check_after)", "reservation_pkey(concert_id, entry)"] = "

@@ -1,19 +1,14 @@
 //! Keeps the holds of buyers whose payment the provider did not open.
 
 use inventory::unopened_payment_time;
-use std::time::Duration;
 use store::db::statements::statements;
-use store::db::{Db, DbError, seconds};
+use store::db::{Db, DbError};
 
 statements! {
     /// Marks holds to end without a cool-down. Skips locked rows: their buyers try again.
-    /// An opening that has moved counts from the first failure, at most from its first time.
     KEEP_UNOPENED finds ["reservation_pkey(concert_id, entry)"] = concat!("
 WITH hold AS MATERIALIZED (
-    SELECT r.ctid, r.state, r.intent, c.length, CASE
-        WHEN r.last_payment_at IS NULL AND r.pay_opens_at IS NOT NULL
-            THEN greatest(r.pay_opens_at, least(now(), r.hold_expires_at - c.length))
-        ELSE r.pay_opens_at END AS opens_at
+    SELECT r.ctid, r.state, r.intent, c.length
     FROM unnest($1::integer[], $2::bigint[]) asked (concert_id, entry)
     CROSS JOIN LATERAL (
         SELECT hold_ms * interval '1 ms' AS length FROM concert c
@@ -24,26 +19,20 @@ WITH hold AS MATERIALIZED (
         WHERE a.concert_id = asked.concert_id AND a.entry = asked.entry LIMIT 1
     ) a
     CROSS JOIN LATERAL (
-        SELECT ctid, state, intent, last_payment_at, pay_opens_at, hold_expires_at
-        FROM reservation r
+        SELECT ctid, state, intent FROM reservation r
         WHERE r.concert_id = asked.concert_id AND r.entry = a.entry LIMIT 1
         FOR NO KEY UPDATE SKIP LOCKED
     ) r
 )
 UPDATE reservation r
 SET last_payment_at = coalesce(r.last_payment_at, ", unopened_payment_time!(), "),
-    pay_opens_at = hold.opens_at, hold_expires_at = greatest(r.hold_expires_at, hold.length
-        + least(now(), coalesce(hold.opens_at, r.held_at) + make_interval(secs => $3)))
+    changed_at = now(), hold_expires_at = greatest(r.hold_expires_at, now() + hold.length)
 FROM hold WHERE r.ctid = hold.ctid AND hold.state = 'held' AND hold.intent IS NULL");
 }
 
-/// Starts the time to pay again for these concerts and entries, at most `delay_max` later than it
-/// first began.
-pub(crate) async fn keep_holds(
-    db: &Db,
-    holds: &[(i32, i64)],
-    delay_max: Duration,
-) -> Result<(), DbError> {
+/// Starts the time to pay again for these concerts and entries. It also covers a provider that
+/// answers other calls.
+pub(crate) async fn keep_holds(db: &Db, holds: &[(i32, i64)]) -> Result<(), DbError> {
     let (concerts, entries): (Vec<i32>, Vec<i64>) = holds.iter().copied().unzip();
-    db.execute(KEEP_UNOPENED.sql, &[&concerts, &entries, &seconds(delay_max)]).await.map(drop)
+    db.execute(KEEP_UNOPENED.sql, &[&concerts, &entries]).await.map(drop)
 }

@@ -1,8 +1,7 @@
 //! Repairs deadlines and due times after a clock was wrong. Several nodes may do so at once.
 
 use crate::db::statements::statements;
-use crate::db::{Db, DbError, seconds};
-use crate::limits::HOLD_RENEWAL_MAX;
+use crate::db::{Db, DbError};
 
 /// Assignments that move a row from the future to the present. `$written` is its time of creation.
 macro_rules! set_to_present {
@@ -21,17 +20,6 @@ WHERE ctid = ANY (ARRAY(SELECT ctid FROM late WHERE ",
 }
 
 statements! {
-    /// Each hold gets its length again, up to `$1` seconds. A locked one is being sold or renewed.
-    RENEW_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = "
-WITH short AS MATERIALIZED (
-    SELECT ctid FROM reservation
-    WHERE state = 'held' AND hold_expires_at < now() + make_interval(secs => $1)
-    ORDER BY hold_expires_at FOR NO KEY UPDATE SKIP LOCKED
-)
-UPDATE reservation SET changed_at = now(), hold_expires_at = greatest(hold_expires_at, now()
-    + least(hold_expires_at - coalesce(pay_opens_at, held_at), make_interval(secs => $1)))
-WHERE ctid = ANY (ARRAY(SELECT ctid FROM short))";
-
     FUTURE_NOTIFICATIONS finds ["notification_due(channel, try_after)"] = concat!("
 WITH late AS MATERIALIZED (
     SELECT ctid, created_at FROM notification
@@ -61,12 +49,11 @@ const FUTURE_PACES: [&str; 3] = [
     "UPDATE concert SET voiding_due_at = now() WHERE voiding_due_at > now() + interval '1 minute'",
 ];
 
-/// Nobody could pay, and no winner of a draw was served, while the clock was wrong.
-pub(super) async fn renew_deadlines(db: &Db) -> Result<u64, DbError> {
+/// No winner of a draw was served while the clock was wrong. Holds have [`crate::hold_clock`].
+pub(super) async fn renew_deadlines(db: &Db) -> Result<(), DbError> {
     let draws = "UPDATE draw SET waiting_since = now()
                  WHERE state IN ('sealed', 'drawn') AND waiting_since < now()";
-    db.execute(draws, &[]).await?;
-    db.execute(RENEW_HOLDS.sql, &[&seconds(HOLD_RENEWAL_MAX)]).await
+    db.execute(draws, &[]).await.map(drop)
 }
 
 /// Work that was stored under a fast clock would wait for as long as that was ahead.

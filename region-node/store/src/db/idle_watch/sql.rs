@@ -13,7 +13,8 @@ SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint
        (date_part('epoch', pg_postmaster_start_time()) * 1000)::bigint AS started_ms,
        (date_part('epoch', now()) * 1000)::bigint AS now_ms,
        CASE WHEN stock_confirmed_at > now() - interval '10 seconds' THEN stock_confirmed_at END
-           AS heartbeat_at
+           AS heartbeat_at,
+       (SELECT running_at FROM hold_clock WHERE only_row) AS hold_clock_at
 FROM region";
 
 statements! {
@@ -40,6 +41,7 @@ pub(super) struct CommitSample {
     started_ms: u64,
     /// The latest confirmation of the other regions' stock, while that counts as fresh.
     heartbeat_at: Option<SystemTime>,
+    hold_clock_at: Option<SystemTime>,
     pub(super) now_ms: u64,
 }
 
@@ -54,16 +56,19 @@ impl CommitSample {
             transactions: row.number("transactions"),
             started_ms: row.number("started_ms"),
             heartbeat_at: row.get("heartbeat_at"),
+            hold_clock_at: row.get("hold_clock_at"),
             now_ms: row.number("now_ms"),
         })
     }
 
-    /// Whether nothing was committed but one heartbeat, which stores only its time.
+    /// Whether nothing was committed but one heartbeat and one step of the clock of holds, which
+    /// store only their times.
     pub(super) fn is_unchanged_since(&self, earlier: &Self) -> bool {
         let heartbeats = u64::from(self.heartbeat_at != earlier.heartbeat_at);
+        let steps = u64::from(self.hold_clock_at != earlier.hold_clock_at);
         self.started_ms == earlier.started_ms
             && self.heartbeat_at.is_some() == earlier.heartbeat_at.is_some()
-            && self.transactions == earlier.transactions + heartbeats
+            && self.transactions == earlier.transactions + heartbeats + steps
     }
 
     /// In the form of HTTP's `ETag`.
@@ -88,12 +93,15 @@ mod tests {
 
     fn sample(started_ms: u64, transactions: u64, heartbeat_s: Option<u64>) -> CommitSample {
         let heartbeat_at = heartbeat_s.map(|s| SystemTime::UNIX_EPOCH + Duration::from_secs(s));
-        CommitSample { transactions, started_ms, heartbeat_at, now_ms: 0 }
+        CommitSample { transactions, started_ms, heartbeat_at, hold_clock_at: None, now_ms: 0 }
     }
 
     #[test]
     fn everything_but_a_heartbeat_is_a_change() {
+        let stepped = |sample| CommitSample { hold_clock_at: Some(SystemTime::UNIX_EPOCH), ..sample };
         for (case, later, is_unchanged) in [
+            ("a step of the clock of holds", stepped(sample(1, 71, Some(5))), true),
+            ("a step and a commit", stepped(sample(1, 72, Some(5))), false),
             ("nothing", sample(1, 70, Some(5)), true),
             ("a heartbeat", sample(1, 71, Some(7)), true),
             ("a commit", sample(1, 71, Some(5)), false),
