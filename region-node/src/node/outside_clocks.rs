@@ -59,10 +59,11 @@ pub(super) async fn start(app: Arc<AppState>) -> anyhow::Result<impl Future<Outp
     Ok(async move {
         let app = &*app;
         let outside = readers.into_iter().zip(answered).enumerate();
-        let outside = outside.map(|(place, (mut reader, mut has_answered))| async move {
+        let outside = outside.map(|(place, (mut reader, first))| async move {
+            let mut is_settled = first.unwrap_or(false);
             loop {
-                pause(app, has_answered).await;
-                has_answered |= reader.read(app, place).await;
+                pause(app, is_settled).await;
+                is_settled = reader.read(app, place).await.unwrap_or(is_settled);
             }
         });
         let redis = async {
@@ -77,9 +78,9 @@ pub(super) async fn start(app: Arc<AppState>) -> anyhow::Result<impl Future<Outp
     })
 }
 
-async fn pause(app: &AppState, has_answered: bool) {
+async fn pause(app: &AppState, is_settled: bool) {
     sleep(CLOCK_RETRY_INTERVAL).await;
-    if has_answered {
+    if is_settled {
         let rest = CLOCK_READ_INTERVAL - CLOCK_RETRY_INTERVAL;
         let _ = timeout(rest, app.db.clock().wait_until_wrong()).await;
     }
@@ -108,8 +109,8 @@ impl ClockReader {
         }
     }
 
-    /// Returns whether the server has told its time. Any status will do.
-    async fn read(&mut self, app: &AppState, place: usize) -> bool {
+    /// Returns whether the reading counts, or `None` without one. Any status will do.
+    async fn read(&mut self, app: &AppState, place: usize) -> Option<bool> {
         let request = match &mut self.source {
             ClockSource::Provider(client) => {
                 client.head(self.url.clone()).header(CACHE_CONTROL, "no-cache")
@@ -121,9 +122,8 @@ impl ClockReader {
         };
         let asked = Instant::now();
         let response = request.timeout(CLOCK_READ_TIMEOUT).send().await;
-        let Some(date) = response.ok().and_then(|it| read_date(it.headers())) else { return false };
-        app.db.clock().note_outside(place, ClockReading::of_date(asked, date));
-        true
+        let date = read_date(response.ok()?.headers())?;
+        Some(app.db.clock().note_outside(place, ClockReading::of_date(asked, date)))
     }
 }
 

@@ -23,7 +23,7 @@ use std::time::Instant;
 use tokio::sync::Notify;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use votes::{ClockDistance, median_distance};
+use votes::{ClockDistance, ReadingHistory, median_distance};
 
 /// What a piece of work needs to know about the clock. Each level includes the one before.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -48,7 +48,7 @@ pub struct ClockWatch {
 
 #[derive(Debug, Default)]
 struct ClockState {
-    outside: Vec<(OutsideClock, Option<ClockReading>)>,
+    outside: Vec<(OutsideClock, ReadingHistory)>,
     redis: Vec<ClockReading>,
     tolerance_ms: u64,
     /// The server with the wrong clock.
@@ -57,7 +57,8 @@ struct ClockState {
 
 impl ClockState {
     fn distance(&self, own: ClockReading) -> Option<ClockDistance> {
-        median_distance(own, self.outside.iter().filter_map(|(clock, it)| Some((*clock, (*it)?))))
+        let counted = self.outside.iter().filter_map(|(clock, it)| Some((*clock, it.counted()?)));
+        median_distance(own, counted)
     }
 
     fn find_fault(&self, database: ClockReading) -> Option<(&'static str, ClockDistance)> {
@@ -71,7 +72,7 @@ impl ClockState {
 
     fn is_confirmed(&self) -> bool {
         let others = || self.outside.iter().filter(|it| it.0 != OutsideClock::LocalArbiter);
-        others().next().is_none() || others().any(|(_, reading)| reading.is_some())
+        others().next().is_none() || others().any(|(_, readings)| readings.counted().is_some())
     }
 }
 
@@ -79,15 +80,16 @@ impl ClockWatch {
     /// Names the outside clocks, and the greatest offset that is no fault.
     pub fn compare_with(&self, clocks: impl Iterator<Item = OutsideClock>, tolerance_ms: u64) {
         let mut state = self.state.lock();
-        state.outside = clocks.map(|clock| (clock, None)).collect();
+        state.outside = clocks.map(|clock| (clock, ReadingHistory::default())).collect();
         state.tolerance_ms = tolerance_ms;
     }
 
-    /// Keeps a reading of the clock at this place of [`Self::compare_with`].
-    pub fn note_outside(&self, place: usize, reading: ClockReading) {
-        if let Some((_, kept)) = self.state.lock().outside.get_mut(place) {
-            *kept = Some(reading);
-        }
+    /// Keeps a reading of the clock at this place of [`Self::compare_with`]. Returns `false` if it
+    /// counts only once the next one agrees.
+    pub fn note_outside(&self, place: usize, reading: ClockReading) -> bool {
+        let mut state = self.state.lock();
+        let tolerance_ms = state.tolerance_ms;
+        state.outside.get_mut(place).is_none_or(|(_, readings)| readings.add(reading, tolerance_ms))
     }
 
     /// Keeps a reading of each primary of Redis.

@@ -27,6 +27,46 @@ impl ClockReading {
         let reading = Self::answered(asked, since_1970.as_millis() as u64 + 500);
         Self { error_ms: reading.error_ms + 500, ..reading }
     }
+
+    /// How far this clock is ahead of the other, and the part of that which no error explains.
+    fn compare(self, other: Self) -> ClockOffset {
+        let ms_since = |a: Instant, b: Instant| a.saturating_duration_since(b).as_millis() as i64;
+        let passed_ms = ms_since(self.at, other.at) - ms_since(other.at, self.at);
+        let ahead_ms = self.time_ms as i64 - other.time_ms as i64 - passed_ms;
+        let drift_ms = passed_ms.unsigned_abs() / MONOTONIC_DRIFT_DIVISOR;
+        let error_ms = self.error_ms + other.error_ms + drift_ms;
+        ClockOffset { ahead_ms, certain_ms: ahead_ms.unsigned_abs().saturating_sub(error_ms) }
+    }
+}
+
+struct ClockOffset {
+    ahead_ms: i64,
+    certain_ms: u64,
+}
+
+/// The readings of one outside clock. Nobody promises that a `Date` header is right, so a reading
+/// that contradicts the counted one counts only when the next one agrees with it.
+#[derive(Debug, Default)]
+pub(super) struct ReadingHistory {
+    counted: Option<ClockReading>,
+    doubted: Option<ClockReading>,
+}
+
+impl ReadingHistory {
+    pub(super) fn counted(&self) -> Option<ClockReading> {
+        self.counted
+    }
+
+    /// Returns whether the reading counts.
+    pub(super) fn add(&mut self, reading: ClockReading, tolerance_ms: u64) -> bool {
+        let agrees = |former| reading.compare(former).certain_ms <= tolerance_ms;
+        let counts = self.counted.is_none_or(agrees) || self.doubted.is_some_and(agrees);
+        self.doubted = (!counts).then_some(reading);
+        if counts {
+            self.counted = Some(reading);
+        }
+        counts
+    }
 }
 
 /// A machine whose clock is compared with those of the region.
@@ -66,16 +106,8 @@ pub(super) fn median_distance(
     others: impl Iterator<Item = (OutsideClock, ClockReading)>,
 ) -> Option<ClockDistance> {
     let distance = |(from, other): (OutsideClock, ClockReading)| {
-        let ms_since = |a: Instant, b: Instant| a.saturating_duration_since(b).as_millis() as i64;
-        let passed_ms = ms_since(own.at, other.at) - ms_since(other.at, own.at);
-        let ahead_ms = own.time_ms as i64 - other.time_ms as i64 - passed_ms;
-        let drift_ms = passed_ms.unsigned_abs() / MONOTONIC_DRIFT_DIVISOR;
-        let error_ms = own.error_ms + other.error_ms + drift_ms;
-        ClockDistance {
-            from,
-            ahead_ms,
-            certain_ms: ahead_ms.unsigned_abs().saturating_sub(error_ms),
-        }
+        let ClockOffset { ahead_ms, certain_ms } = own.compare(other);
+        ClockDistance { from, ahead_ms, certain_ms }
     };
     let mut distances: Vec<ClockDistance> = others.map(distance).collect();
     distances.sort_by_key(|it| (it.certain_ms, Reverse(it.from.votes())));
@@ -115,6 +147,16 @@ mod tests {
             let ahead_ms = median_distance(reading(NOW_MS), others).map_or(0, |it| it.ahead_ms);
             assert_eq!(ahead_ms, if is_contradicted { 280_000 } else { 0 }, "{case}");
         }
+    }
+
+    #[test]
+    fn a_reading_that_contradicts_its_predecessor_counts_only_when_the_next_agrees() {
+        let (at, mut readings) = (Instant::now(), ReadingHistory::default());
+        let counted_s = [0, 60, 1, 60, 120, 121, 1, 0].map(|ahead_s| {
+            readings.add(ClockReading { at, time_ms: NOW_MS + ahead_s * 1_000, error_ms: 0 }, 2_000);
+            (readings.counted().unwrap().time_ms - NOW_MS) / 1_000
+        });
+        assert_eq!(counted_s, [0, 0, 1, 1, 1, 121, 121, 0]);
     }
 
     #[test]
