@@ -319,7 +319,11 @@ pub(crate) const MAIL_OUTAGE_PAUSE: Duration = Duration::from_secs(30);
 /// A node logs in at a mail server that it has not used for this time, so that a fault is reported
 /// within two minutes.
 pub(crate) const MAIL_PROBE_INTERVAL: Duration = Duration::from_secs(30);
-/// The same at the beginning of a fault, so that a single failure is not reported.
+/// The same for a server that has worked, while no sale is near. Google throttles frequent logins.
+pub(crate) const MAIL_PROBE_QUIET_INTERVAL: Duration = Duration::from_secs(5 * 60);
+/// A sale is near so long before and after its opening: the time in which its crowd comes.
+pub(crate) const SALE_NEAR_WITHIN: Duration = Duration::from_secs(3_600);
+/// Interval of logins at the beginning of a fault, so that a single failure is not reported.
 pub(crate) const MAIL_PROBE_REPEAT: Duration = Duration::from_secs(10);
 /// Time for that login. Some servers delay their greeting by several seconds.
 pub(crate) const MAIL_PROBE_TIMEOUT: Duration = Duration::from_secs(15);

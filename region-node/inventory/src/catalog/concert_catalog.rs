@@ -151,6 +151,14 @@ impl ConcertCatalog {
     pub fn waiting(&self) -> u64 {
         self.waiting.load(Ordering::Relaxed) + self.joined.load(Ordering::Relaxed)
     }
+    /// Whether buyers wait, or the opening of a concert in memory is at most `within` away.
+    pub fn is_sale_near(&self, within: std::time::Duration) -> bool {
+        let opens_near = |view: &ConcertView| {
+            let opens_at = view.parts().concert.definition.sale_opens_at;
+            u128::from(opens_at.ms().abs_diff(self.now_ms())) <= within.as_millis()
+        };
+        self.waiting() > 0 || self.views().iter().any(|(_, view)| opens_near(view))
+    }
     /// Counts a new queue entry.
     pub fn note_joined(&self) {
         self.joined.fetch_add(1, Ordering::Relaxed);

@@ -564,6 +564,6 @@ impl NotificationSender for BuyerMailer {
     }
 
     async fn watch_receiver(&self) {
-        self.smtp.watch().await;
+        self.smtp.watch(|| self.catalog.is_sale_near(limits::SALE_NEAR_WITHIN)).await;
     }
 }

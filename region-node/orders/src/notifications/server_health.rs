@@ -5,7 +5,7 @@
 
 use super::sql::delivery::{DeliveryResult, UNAVAILABLE_SUFFIX};
 use crate::limits::{
-    MAIL_PROBE_INTERVAL, MAIL_PROBE_REPEAT, MAIL_REFUSAL_LIFE, MAIL_REFUSALS_KEPT_MAX,
+    MAIL_PROBE_INTERVAL, MAIL_PROBE_QUIET_INTERVAL, MAIL_PROBE_REPEAT, MAIL_REFUSAL_LIFE, MAIL_REFUSALS_KEPT_MAX,
 };
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -35,6 +35,7 @@ struct OpenFault {
 pub(super) struct MailServerHealth {
     fault: Option<OpenFault>,
     used_at: Instant,
+    has_logged_in: bool,
     accepted: u64,
     /// By `Message-ID`: a refusal without a cause, and the number of mails accepted before it.
     refusals: HashMap<String, (String, u64)>,
@@ -42,7 +43,7 @@ pub(super) struct MailServerHealth {
 
 impl MailServerHealth {
     pub(super) fn new(now: Instant) -> Self {
-        Self { fault: None, used_at: now, accepted: 0, refusals: HashMap::new() }
+        Self { fault: None, used_at: now, has_logged_in: false, accepted: 0, refusals: HashMap::new() }
     }
 
     pub(super) fn fault(&self, now: Instant) -> Option<MailServerFault> {
@@ -51,9 +52,14 @@ impl MailServerHealth {
     }
 
     /// Whether the server has been unused for so long that a login has to show its state.
-    pub(super) fn needs_probe(&self, now: Instant) -> bool {
-        let is_new_fault = self.fault(now).is_some_and(|it| it.lasted < MAIL_PROBE_INTERVAL);
-        now - self.used_at >= if is_new_fault { MAIL_PROBE_REPEAT } else { MAIL_PROBE_INTERVAL }
+    pub(super) fn needs_probe(&self, is_sale_near: bool, now: Instant) -> bool {
+        let has_worked = self.has_logged_in || self.accepted > 0;
+        let interval = match self.fault(now) {
+            Some(fault) if fault.lasted < MAIL_PROBE_INTERVAL => MAIL_PROBE_REPEAT,
+            None if has_worked && !is_sale_near => MAIL_PROBE_QUIET_INTERVAL,
+            _ => MAIL_PROBE_INTERVAL,
+        };
+        now - self.used_at >= interval
     }
 
     pub(super) fn note_probe(&mut self, login: Result<(), String>, now: Instant) {
@@ -104,6 +110,7 @@ impl MailServerHealth {
 
     /// In a quiet shop, no accepted mail may follow the refusal of one address.
     fn note_login(&mut self, now: Instant) {
+        self.has_logged_in = true;
         self.fault.take_if(|it| it.ends_with_login || now - it.last_failed_at > MAIL_REFUSAL_LIFE);
     }
 
@@ -200,12 +207,26 @@ mod tests {
     }
 
     #[test]
+    fn a_working_server_is_probed_rarely_unless_a_sale_is_near() {
+        let start = Instant::now();
+        let at = |seconds| start + Duration::from_secs(seconds);
+        let (mut health, mut probes) = (MailServerHealth::new(start), Vec::new());
+        for second in 0..750 {
+            if health.needs_probe(second >= 700, at(second)) {
+                health.note_probe(Ok(()), at(second));
+                probes.push(second);
+            }
+        }
+        assert_eq!(probes, [30, 330, 630, 700, 730]);
+    }
+
+    #[test]
     fn an_unused_server_is_probed_and_a_new_fault_is_confirmed_sooner() {
         let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
         let (mut health, mut probes) = (MailServerHealth::new(start), Vec::new());
         for second in 0..100 {
-            if health.needs_probe(at(second)) {
+            if health.needs_probe(false, at(second)) {
                 health.note_probe(Err("down".into()), at(second));
                 probes.push(second);
             }

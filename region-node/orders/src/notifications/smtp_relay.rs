@@ -73,10 +73,10 @@ impl SmtpRelay {
     }
 
     /// Logs in whenever the server has been unused for a while. Never ends.
-    pub(super) async fn watch(&self) {
+    pub(super) async fn watch(&self, is_sale_near: impl Fn() -> bool) {
         loop {
             tokio::time::sleep(limits::MAIL_PROBE_REPEAT / 2).await;
-            let is_due = self.health.lock().needs_probe(Instant::now());
+            let is_due = self.health.lock().needs_probe(is_sale_near(), Instant::now());
             if is_due {
                 self.probe().await;
             }
