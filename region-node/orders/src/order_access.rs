@@ -58,8 +58,8 @@ WHERE concert_id = $1 AND user_hash = $3 AND entry = coalesce(
     LOAD_ACCESS finds [
         "contact_pkey(concert_id, entry, user_hash)", "reservation_pkey(concert_id, entry)",
     ]
-    returns OrderAccessRow { email: String, has_code: bool, users: Vec<Uuid> } = "
-SELECT email, coalesce(access_code_until > now(), false) AS has_code, ARRAY(
+    returns OrderAccessRow { entry: i64, email: String, has_code: bool, users: Vec<Uuid> } = "
+SELECT entry, email, coalesce(access_code_until > now(), false) AS has_code, ARRAY(
     SELECT key::uuid FROM jsonb_each_text(access_grants) WHERE value::timestamptz > now()
 ) AS users FROM contact
 WHERE concert_id = $1 AND user_hash = $3 AND entry = coalesce(
@@ -92,6 +92,8 @@ impl OneTimeCode {
 /// The state of an order's code and grants.
 #[derive(Default)]
 pub struct OrderAccess {
+    /// The entry of the reservation, also if the key has that of an alias.
+    pub entry: i64,
     /// The address to which codes go. Empty if the order has none.
     pub email: String,
     /// Whether a code was sent that still works.
@@ -122,9 +124,9 @@ impl ContactKey {
         let Self { concert_id, entry, buyer } = self;
         let row = db.query_opt(LOAD_ACCESS.sql, &[&concert_id, &entry, &buyer]).await?;
         let Some(row) = row else { return Ok(OrderAccess::default()) };
-        let OrderAccessRow { email, has_code, users } = OrderAccessRow::read(&row);
+        let OrderAccessRow { entry, email, has_code, users } = OrderAccessRow::read(&row);
         let users = users.into_iter().map(UserHash::from_uuid).collect();
-        Ok(OrderAccess { email, has_code, users })
+        Ok(OrderAccess { entry, email, has_code, users })
     }
 
     /// Stores a mail with a code. Returns `false` if the order has had too many lately.

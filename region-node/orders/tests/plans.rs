@@ -33,11 +33,12 @@ const FOR_EACH_CONCERT: [&str; 4] =
     ["READ_STOCK", "SAMPLE_WAITLIST", "SERVABLE_WAITLIST", "DEMAND"];
 
 /// Statements that also run for several keys at once, with their parameters.
-const FOR_EACH_KEY: [(&str, &str, &[&str]); 7] = [
+const FOR_EACH_KEY: [(&str, &str, &[&str]); 8] = [
     ("notifications::order", "ORDER", &["concert", "entry", "id"]),
     ("notifications::order", "ADDRESS", &["concert", "entry"]),
     ("order_state", "ORDER_TICKETS", &["id"]),
     ("invoices::issued", "DOCUMENTS_OF_ORDER", &["concert", "entry", "id"]),
+    ("list_entries::mail_limit", "USED_TIME", &["id"]),
     ("list_entries::stored", "OF_MAIL", &["id"]),
     ("list_entries::stored", "OF_LINK", &["id"]),
     ("list_entries::stored", "OF_USER", &["concert", "id"]),

@@ -5,6 +5,7 @@ use crate::app::AppState;
 use crate::names;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
+use crate::pages::mailbox_wait::MailboxWait;
 use crate::requests::handler_helpers::PathParam;
 use crate::reservation::page::{IfLost, answer_form, show_draft};
 use axum::extract::State;
@@ -64,6 +65,7 @@ async fn store_form(
         {
             return show_draft(app, parts, &visitor, &owned, text.to_owned(), draft).await;
         }
+        let mut given = if has_contact { "contact=given" } else { "names=given" }.to_owned();
         if has_contact {
             let contact = match draft.check() {
                 Ok(contact) => contact,
@@ -72,9 +74,16 @@ async fn store_form(
                 }
             };
             action::give_contact(app, &owned, text, &contact, language).await?;
+            if let Some(mailer) = &app.mailer {
+                let (concert_id, entry) = (owned.view.concert_id(), owned.id.entry.to_i64());
+                let address = contact.address()?;
+                let wait = mailer.find_mailbox_wait(concert_id, entry, address.as_str());
+                if let Some(wait) = Box::pin(wait).await?.map(MailboxWait) {
+                    given = format!("{given}&{}", wait.to_parameter(app.catalog.now_ms()));
+                }
+            }
         }
-        let given = if has_contact { "contact=given" } else { "names=given" };
-        Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), given))?))
+        Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), &given))?))
     })
     .await
 }

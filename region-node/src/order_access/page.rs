@@ -21,6 +21,7 @@ use crate::join::action::buyer_hash;
 use crate::pages::frame::{
     PageFrame, PageRequest, key_in, private_page, query_value, redirect, redirect_with, render,
 };
+use crate::pages::mailbox_wait::MailboxWait;
 use crate::problems::cookies_needed;
 use crate::requests::handler_helpers::PathParam;
 use crate::reservation::home::{FoundReservation, OwnedReservation};
@@ -115,6 +116,11 @@ pub(crate) async fn show_form(
         _ => None,
     };
 
+    let full = |wait: MailboxWait| {
+        language.fill("access-mailbox-full", [("minutes", wait.minutes().into())])
+    };
+    let problem = request.mailbox_wait.map(full).or_else(|| problem.map(say));
+
     let mut page = PageFrame::new(&request, say(heading), &concert.title, "open", now);
     if problem.is_some() {
         page.title = language.fill("error-title", [("title", page.title.into())]);
@@ -124,7 +130,7 @@ pub(crate) async fn show_form(
         concert: ConcertFacts::new(&request, &concert),
         why: say(why),
         effect: say("access-effect"),
-        problem: problem.map(say),
+        problem,
         has_code: access.has_code,
         is_sent_again: result.as_deref() == Some("again"),
         can_send: app.mailer.is_some(),
@@ -164,13 +170,16 @@ pub(crate) async fn take_form(
         FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
     };
 
+    let contact = ContactKey::of(order.view.concert_id(), &order.id);
     let next = if let Some(typed) = read_field(&body, "code") {
         match try_code(&app, &visitor.session, &order, &typed).await? {
             true => request.link(&target),
             false => format!("{form}&result=wrong"),
         }
+    } else if let Some(wait) = MailboxWait::find(&app, contact).await? {
+        format!("{form}&{}", wait.to_parameter(app.catalog.now_ms()))
     } else if app.mailer.is_some() {
-        match ContactKey::of(order.view.concert_id(), &order.id).request_code(&app.db).await? {
+        match contact.request_code(&app.db).await? {
             true if read_field(&body, "again").is_some() => format!("{form}&result=again"),
             true => form,
             false => format!("{form}&result=limited"),

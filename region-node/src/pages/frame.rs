@@ -26,6 +26,7 @@ use super::assets;
 use super::billing_form::BillingDraft;
 use super::contact_form::ContactDraft;
 use super::language_links::language_links;
+use super::mailbox_wait::MailboxWait;
 use super::prepared_parts::PreparedParts;
 use crate::app::AppState;
 use crate::app::page_asset::ICON_URL;
@@ -94,6 +95,8 @@ pub(crate) struct PageRequest<'a> {
     /// Whether the page belongs to a gate, and speaks of a visit instead of tickets.
     is_gate: bool,
     contact_form: Option<ContactForm>,
+    /// Set while the buyer's mailbox is at its limit.
+    pub(crate) mailbox_wait: Option<MailboxWait>,
     draft: Option<&'a ContactDraft>,
     /// The fields for a billing address, if the page has them.
     billing: Option<&'a BillingDraft>,
@@ -130,6 +133,8 @@ impl<'a> PageRequest<'a> {
             is_test: app.payments.provider().has_test_key(),
             is_gate: false,
             contact_form: ContactForm::of(app, parts),
+            mailbox_wait: query_value(parts, MailboxWait::PARAMETER)
+                .and_then(|until| MailboxWait::read(&until, app.catalog.now_ms())),
             draft: parts.extensions.get(),
             billing: None,
             key: key_in(&parts.uri),
@@ -300,6 +305,7 @@ impl<'a> PageRequest<'a> {
             is_test: false,
             is_gate: false,
             contact_form: path.starts_with("/r/").then_some(ContactForm::Open),
+            mailbox_wait: None,
             draft: None,
             billing: None,
             key: None,
@@ -551,6 +557,16 @@ impl<'a> PageFrame<'a> {
         let text =
             CONTACT_TEXTS.with(|texts| texts.get([language.tag.as_str(), id, state], prepare));
         HtmlText::clone(&text)
+    }
+    /// Says which mail comes to the given address, or that none can for now.
+    pub(crate) fn announce_mail(&self) -> HtmlText {
+        let is_unpaid = ["draw", "queued", "held"].iter().any(|it| self.state.starts_with(it));
+        match self.request.mailbox_wait.filter(|_| is_unpaid) {
+            Some(wait) => {
+                self.language().fill("contact-limited", [("minutes", wait.minutes().into())])
+            }
+            None => self.about_contact("contact-given"),
+        }
     }
     pub(crate) fn is_updating(&self) -> bool {
         self.request.is_updating

@@ -9,6 +9,7 @@ pub(crate) mod billing_form;
 pub(crate) mod contact_form;
 pub(crate) mod frame;
 mod language_links;
+pub(crate) mod mailbox_wait;
 pub(crate) mod name_fields;
 pub(crate) mod order_page;
 pub(crate) mod poster;

@@ -12,6 +12,7 @@ use http::request::Parts;
 use http::{HeaderValue, StatusCode};
 use orders::history::order_state;
 use orders::notifications::sql::ticket_mail;
+use orders::order_access::ContactKey;
 use region_api::wire::{Concert, Reservation, ReservationStatus, Ticket};
 use region_api::{Code, ReservationId, Timestamp, unpack_products};
 use std::sync::Arc;
@@ -31,6 +32,7 @@ use crate::app::AppState;
 use crate::concerts::page::offers;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, key_in, private_page, query_value, redirect};
+use crate::pages::mailbox_wait::MailboxWait;
 use crate::pages::order_page::order_page;
 use crate::pages::price_form::PriceNotice;
 use crate::requests::caller;
@@ -189,7 +191,13 @@ async fn show(
     let billing = invoice_parts::load_billing_fields(app, parts, owned, lookup.status()).await?;
     let names = name_parts::load(app, parts, owned, lookup.status()).await?;
     let has_contact = lookup.has_contact() || names.as_ref().is_some_and(|it| it.has_address);
-    let page = PageRequest::of(app, parts).with_known_contact(has_contact);
+    let mut page = PageRequest::of(app, parts).with_known_contact(has_contact);
+    // A buyer who has stayed since the form has its answer, and needs no query.
+    let is_reopened = query_value(parts, "contact").is_none();
+    if has_contact && is_reopened && lookup.status() == ReservationStatus::Held {
+        let contact = ContactKey::of(view.concert_id(), id);
+        page.mailbox_wait = Box::pin(MailboxWait::find(app, contact)).await?;
+    }
     let is_buyer = visitor.is_buyer(app, id);
     let page = if is_buyer { page } else { page.without_contact_form() };
     let page = page.with_billing(billing.as_ref());

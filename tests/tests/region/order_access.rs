@@ -217,6 +217,7 @@ async fn a_code_pays_a_hold_and_has_limits_on_time_tries_and_mails() {
     let (order, laptop) = (MailedOrder::read(&server, ADDRESS).await, Buyer::new(&region).await);
     assert!(open(&region, &order.link).await.text().contains(&order.form));
     check_refused_requests(&region, &order, &laptop).await;
+    check_limit_of_mailbox(&region, &order, &buyer, &laptop).await;
 
     // The requests of somebody else with the link leave the buyer a code that works.
     let code = reach_limits(&region, &order, &first).await;
@@ -231,4 +232,29 @@ async fn a_code_pays_a_hold_and_has_limits_on_time_tries_and_mails() {
     change_contacts(&region, a_day_later).await;
     assert_eq!(get(&laptop, &order.path).await.status, 403);
     check_guest_of_box_office(&region, &server, &laptop).await;
+}
+
+/// No page announces a mail that the limit of its mailbox would drop.
+async fn check_limit_of_mailbox(
+    region: &TestRegion,
+    order: &MailedOrder<'_>,
+    buyer: &Buyer,
+    browser: &Buyer,
+) {
+    let sql = region.sql().await.unwrap();
+    let use_hours = async |hours: i32| {
+        let update = "UPDATE list_mail_limit SET used_until = now() + $1::integer * interval '1 h'";
+        assert_eq!(sql.execute(update, &[&hours]).await.unwrap(), 1);
+    };
+    use_hours(24).await;
+
+    assert_leads_to(browser, &order.form, "", "ask for a code in 180 minutes").await;
+    let codes = "SELECT count(*) FROM notification WHERE event = 'access.requested'";
+    assert_eq!(query_number(region, codes).await, 0);
+    let (contact, wait) = (format!("{}/contact", order.path), "the next one in 180 minutes");
+    assert_leads_to(buyer, &contact, &format!("email={}", order.email), wait).await;
+    assert!(get(buyer, &order.path).await.text().contains(wait));
+
+    use_hours(3).await;
+    assert!(get(buyer, &order.path).await.text().contains("when you have paid"));
 }

@@ -267,6 +267,7 @@ contact-given = { $state ->
     [held] Nach der Zahlung senden wir Ihnen Ihre Tickets per E-Mail.
    *[other] Wir senden Ihnen Ihre Tickets per E-Mail.
  }
+contact-limited = Wir haben schon viele E-Mails an diese Adresse gesendet und können die nächste erst in { $minutes } Minuten senden. Behalten Sie bis dahin diese Seite im Blick. Bezahlte Tickets senden wir immer.
 contact-change = Andere Adresse verwenden
 contact-wrong = Geben Sie eine E-Mail-Adresse wie name@example.org ein
 contact-accents = Geben Sie eine Adresse ein, die vor dem @ nur die Buchstaben a bis z hat, ohne Umlaute und Akzente

@@ -14,6 +14,7 @@ access-sent-again = Wir senden die E-Mail erneut.
 access-wrong = Dieser Code stimmt nicht. Geben Sie die { $digits } Ziffern aus unserer letzten E-Mail ein.
 access-ended = Der Code ist abgelaufen, wurde schon verwendet oder zu oft falsch eingegeben. Fordern Sie einen neuen an.
 access-too-often = Wir haben für diese Bestellung schon mehrere Codes gesendet. Spätestens in { $minutes } Minuten können Sie einen neuen anfordern.
+access-mailbox-full = Wir haben schon viele E-Mails an diese Adresse gesendet. In { $minutes } Minuten können Sie einen Code anfordern.
 access-back = Zurück zur Bestellung
 access-to-pay = Weiter zur Zahlung
 access-to-confirm = Weiter zur Bestätigung

@@ -268,6 +268,7 @@ contact-given = { $state ->
     [held] We will send you your tickets by e-mail when you have paid.
    *[other] We are sending you your tickets by e-mail.
  }
+contact-limited = We have sent many e-mails to this address, and can send the next one in { $minutes } minutes. Until then, keep an eye on this page. We always send tickets that you have paid for.
 contact-change = Use another address
 contact-wrong = Enter an e-mail address such as ann@example.org
 contact-accents = Enter an address that has only the letters a to z, without accents, before the @

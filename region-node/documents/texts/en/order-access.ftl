@@ -14,6 +14,7 @@ access-sent-again = We are sending the e-mail again.
 access-wrong = This code is not right. Enter the { $digits } digits from our latest e-mail.
 access-ended = The code has expired, was used, or was entered wrongly too often. Ask for a new one.
 access-too-often = We have sent several codes for this order. You can ask for another in { $minutes } minutes at the latest.
+access-mailbox-full = We have sent many e-mails to this address. You can ask for a code in { $minutes } minutes.
 access-back = Back to the order
 access-to-pay = Continue to the payment
 access-to-confirm = Continue to the confirmation

@@ -266,6 +266,7 @@ contact-given = { $state ->
     [held] Le enviaremos las entradas por correo electrónico cuando haya pagado.
    *[other] Le estamos enviando las entradas por correo electrónico.
  }
+contact-limited = Ya hemos enviado muchos correos a esta dirección y no podremos enviar otro hasta dentro de { $minutes } minutos. Mientras tanto, consulte esta página. Las entradas pagadas se envían siempre.
 contact-change = Usar otra dirección
 contact-wrong = Escriba una dirección de correo como ana@example.org
 contact-accents = Escriba una dirección que antes de la @ solo tenga letras de la a a la z, sin tildes ni eñes

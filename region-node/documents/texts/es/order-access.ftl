@@ -14,6 +14,7 @@ access-sent-again = Estamos reenviando el correo.
 access-wrong = Este código no es correcto. Escriba las { $digits } cifras de nuestro último correo.
 access-ended = El código ha caducado, ya se ha usado o se ha escrito mal demasiadas veces. Pida otro.
 access-too-often = Ya hemos enviado varios códigos para este pedido. Podrá pedir otro en { $minutes } minutos como máximo.
+access-mailbox-full = Ya hemos enviado muchos correos a esta dirección. Podrá pedir un código en { $minutes } minutos.
 access-back = Volver al pedido
 access-to-pay = Continuar con el pago
 access-to-confirm = Continuar con la confirmación

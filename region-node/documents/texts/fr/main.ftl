@@ -270,6 +270,7 @@ contact-given = { $state ->
     [held] Nous vous enverrons vos billets par e-mail après le paiement.
    *[other] Nous vous envoyons vos billets par e-mail.
  }
+contact-limited = Nous avons déjà envoyé beaucoup d’e-mails à cette adresse, et ne pourrons envoyer le prochain que dans { $minutes } minutes. D’ici là, surveillez cette page. Les billets payés sont toujours envoyés.
 contact-change = Utiliser une autre adresse
 contact-wrong = Saisissez une adresse e-mail, par exemple nom@example.org
 contact-accents = Saisissez une adresse dont les lettres avant le @ vont de a à z, sans accents

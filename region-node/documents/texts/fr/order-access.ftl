@@ -14,6 +14,7 @@ access-sent-again = Nous renvoyons l’e-mail.
 access-wrong = Ce code est incorrect. Saisissez les { $digits } chiffres de notre dernier e-mail.
 access-ended = Le code a expiré, a déjà servi ou a été mal saisi trop souvent. Demandez-en un nouveau.
 access-too-often = Nous avons envoyé plusieurs codes pour cette commande. Vous pourrez en demander un autre dans { $minutes } minutes au plus tard.
+access-mailbox-full = Nous avons déjà envoyé beaucoup d’e-mails à cette adresse. Vous pourrez demander un code dans { $minutes } minutes.
 access-back = Retour à la commande
 access-to-pay = Passer au paiement
 access-to-confirm = Passer à la confirmation

@@ -14,6 +14,7 @@ access-sent-again = メールを再送しています。
 access-wrong = 確認コードが違います。最新のメールにある{ $digits }桁の数字を入力してください。
 access-ended = この確認コードは期限切れ、使用済み、または入力回数の上限に達しています。新しい確認コードを取得してください。
 access-too-often = このご注文にはすでに複数の確認コードを送信しました。遅くとも{ $minutes }分後には再送できます。
+access-mailbox-full = このアドレスにはすでに多くのメールを送信しました。{ $minutes }分後に確認コードを送信できます。
 access-back = ご注文に戻る
 access-to-pay = お支払いに進む
 access-to-confirm = 受け取りの確定に進む

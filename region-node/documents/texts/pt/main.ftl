@@ -268,6 +268,7 @@ contact-given = { $state ->
     [held] Enviaremos seus ingressos por e-mail após o pagamento.
    *[other] Estamos enviando seus ingressos por e-mail.
  }
+contact-limited = Já enviamos muitos e-mails para este endereço e só poderemos enviar o próximo em { $minutes } minutos. Até lá, acompanhe esta página. Os ingressos pagos são sempre enviados.
 contact-change = Usar outro e-mail
 contact-wrong = Digite um e-mail como ana@example.org
 contact-accents = Digite um e-mail que tenha apenas letras de a a z, sem acentos, antes do @

@@ -14,6 +14,7 @@ access-sent-again = Estamos reenviando o e-mail.
 access-wrong = Este código está incorreto. Digite os { $digits } dígitos do nosso e-mail mais recente.
 access-ended = O código expirou, já foi usado ou foi digitado errado muitas vezes. Peça um novo.
 access-too-often = Já enviamos vários códigos para este pedido. Você poderá pedir outro em no máximo { $minutes } minutos.
+access-mailbox-full = Já enviamos muitos e-mails para este endereço. Você poderá pedir um código em { $minutes } minutos.
 access-back = Voltar ao pedido
 access-to-pay = Ir para o pagamento
 access-to-confirm = Ir para a confirmação

@@ -217,6 +217,7 @@ contact-given = { $state ->
     [held] 付款后，我们会用邮件把票发给您。
    *[other] 我们正在用邮件把票发给您。
  }
+contact-limited = 我们已向此地址发送多封邮件，{ $minutes } 分钟后才能发送下一封。在此之前，请留意此页面。已付款的门票始终会发送。
 contact-change = 使用其他邮箱地址
 contact-wrong = 请填写类似 ann@example.org 的邮箱地址
 contact-accents = 邮箱地址在 @ 之前不能有汉字或带重音的字母

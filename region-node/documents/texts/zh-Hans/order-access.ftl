@@ -14,6 +14,7 @@ access-sent-again = 我们正在重新发送邮件。
 access-wrong = 验证码不正确。请输入最新邮件中的 { $digits } 位数字。
 access-ended = 验证码已过期、已被使用或输错次数过多。请重新获取。
 access-too-often = 此订单已多次发送验证码。最多等待 { $minutes } 分钟即可再次获取。
+access-mailbox-full = 我们已向此地址发送多封邮件。{ $minutes } 分钟后即可获取验证码。
 access-back = 返回订单
 access-to-pay = 前往付款
 access-to-confirm = 前往确认

@@ -8,8 +8,10 @@ use deadpool_postgres::Transaction;
 use region_api::UserHash;
 use sha2::{Digest as _, Sha256};
 use std::time::Duration;
+use store::db::shared_query::QueryKey;
 use store::db::statements::statements;
 use store::db::{Db, DbError, execute, query};
+use uuid::Uuid;
 
 use crate::limits::{
     BurstAndRate, LIST_MAILS_PER_MAILBOX, LIST_MAILS_PER_USER, UNCONFIRMED_MAILS_PER_MAILBOX,
@@ -36,6 +38,13 @@ ON CONFLICT (subject) DO UPDATE
 SET used_until = greatest(l.used_until, now()) + make_interval(secs => $2)
 WHERE l.used_until < clock_timestamp() + make_interval(secs => $3)";
 
+    /// The seconds of the future that are used. `$1` is the first half of a subject, because the
+    /// key of a shared query has no room for more.
+    USED_TIME finds ["list_mail_limit_pkey(subject)"] = "
+SELECT date_part('epoch', used_until - now()) AS used_s FROM list_mail_limit
+WHERE subject BETWEEN uuid_send($1::uuid) AND uuid_send($1) || decode(repeat('ff', 16), 'hex')
+LIMIT 1";
+
     UNCOUNT finds ["list_mail_limit_pkey(subject)"] = "
 UPDATE list_mail_limit SET used_until = used_until - make_interval(secs => $2) WHERE subject = $1";
 
@@ -56,6 +65,11 @@ pub(crate) fn mailbox(email: &str) -> String {
 /// The row that all mails to a mailbox share.
 fn shared_subject(email: &str) -> Vec<u8> {
     Sha256::digest(mailbox(email)).to_vec()
+}
+
+/// The key of that row for [`USED_TIME`].
+pub(crate) fn shared_key(email: &str) -> QueryKey {
+    QueryKey { id: Uuid::from_slice(&shared_subject(email)[..16]).ok(), ..QueryKey::default() }
 }
 
 /// The rows that a confirmation resets.

@@ -5,7 +5,8 @@
 
 use super::sql::delivery::{DeliveryResult, UNAVAILABLE_SUFFIX};
 use crate::limits::{
-    MAIL_PROBE_INTERVAL, MAIL_PROBE_QUIET_INTERVAL, MAIL_PROBE_REPEAT, MAIL_REFUSAL_LIFE, MAIL_REFUSALS_KEPT_MAX,
+    MAIL_PROBE_INTERVAL, MAIL_PROBE_QUIET_INTERVAL, MAIL_PROBE_REPEAT, MAIL_REFUSAL_LIFE,
+    MAIL_REFUSALS_KEPT_MAX,
 };
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -43,7 +44,13 @@ pub(super) struct MailServerHealth {
 
 impl MailServerHealth {
     pub(super) fn new(now: Instant) -> Self {
-        Self { fault: None, used_at: now, has_logged_in: false, accepted: 0, refusals: HashMap::new() }
+        Self {
+            fault: None,
+            used_at: now,
+            has_logged_in: false,
+            accepted: 0,
+            refusals: HashMap::new(),
+        }
     }
 
     pub(super) fn fault(&self, now: Instant) -> Option<MailServerFault> {

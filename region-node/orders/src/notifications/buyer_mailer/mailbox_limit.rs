@@ -8,12 +8,33 @@ use super::BuyerMailer;
 use crate::limits::{BurstAndRate, UNCONFIRMED_MAILS_PER_MAILBOX, WIN_MAILS_PER_MAILBOX};
 use crate::list_entries::mail_limit;
 use crate::notifications::sql::delivery::{ClaimedNotification, DeliveryResult};
-use crate::notifications::sql::order::ReservedOrder;
+use crate::notifications::sql::order::{self, ReservedOrder};
 use documents::mail::BuyerMail;
 use sale::reservation_state::ReservationState;
+use std::time::Duration;
 use store::db::DbError;
 
 impl BuyerMailer {
+    /// The time until the limit lets a mail about this reservation go to `email`. `None` if one can
+    /// leave now. A page asks before it announces a mail.
+    pub async fn find_mailbox_wait(
+        &self,
+        concert_id: i32,
+        entry: i64,
+        email: &str,
+    ) -> Result<Option<Duration>, DbError> {
+        let used = self.reads.load_used_time(email).await?;
+        // No limit is stricter, and hardly any mailbox reaches it.
+        if used < UNCONFIRMED_MAILS_PER_MAILBOX.advance() {
+            return Ok(None);
+        }
+        let limit = match order::load(&self.db, concert_id, entry, None).await? {
+            Some(order) => self.find_limit(concert_id, &order).await?,
+            None => Some(UNCONFIRMED_MAILS_PER_MAILBOX),
+        };
+        Ok(limit.and_then(|limit| used.checked_sub(limit.advance())))
+    }
+
     /// Sends a mail that anybody can cause for a stranger's address. Beyond the limit it is given
     /// up: if it waited, its hold would wait too.
     pub(super) async fn send_within(

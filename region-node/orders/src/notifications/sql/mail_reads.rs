@@ -4,12 +4,14 @@ use super::delivery::ClaimedNotification;
 use super::order::{self, ReservedOrder};
 use crate::history::order_state;
 use crate::invoices::issued;
+use crate::list_entries::mail_limit;
 use crate::list_entries::stored::{self, StoredListEntry};
 use anyhow::Context as _;
 use documents::order_state::OrderState;
 use inventory::catalog::ConcertCatalog;
 use region_api::wire::{Concert, InvoiceList, TierAvailability};
 use region_api::{ReservationId, Timestamp, VenueZone};
+use std::time::Duration;
 use store::db::shared_query::{QueryKey, SharedQuery};
 use store::db::{Db, DbError};
 use uuid::Uuid;
@@ -28,6 +30,7 @@ pub(crate) struct MailReads {
     invoices: SharedQuery,
     concerts: SharedQuery,
     list_entries: SharedQuery,
+    mailboxes: SharedQuery,
 }
 
 impl MailReads {
@@ -41,6 +44,7 @@ impl MailReads {
             invoices: SharedQuery::start(db, issued::DOCUMENTS_OF_ORDER.sql, &of_order),
             concerts: SharedQuery::start(db, DATE_AND_PLACE, &["concert"]),
             list_entries: SharedQuery::start(db, stored::OF_MAIL.sql, &["id"]),
+            mailboxes: SharedQuery::start(db, mail_limit::USED_TIME.sql, &["id"]),
         }
     }
 
@@ -58,6 +62,13 @@ impl MailReads {
         mail: &ClaimedNotification,
     ) -> Result<Option<String>, DbError> {
         Ok(self.addresses.query_opt(order_key(mail)).await?.map(|row| row.get("email")))
+    }
+
+    /// How much of the future the counted mails to this mailbox have used.
+    pub(crate) async fn load_used_time(&self, email: &str) -> Result<Duration, DbError> {
+        let row = self.mailboxes.query_opt(mail_limit::shared_key(email)).await?;
+        let used_s = row.map_or(0.0, |row| row.get::<_, f64>("used_s"));
+        Ok(Duration::try_from_secs_f64(used_s).unwrap_or_default())
     }
 
     /// See [`order_state::load`].

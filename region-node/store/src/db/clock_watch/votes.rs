@@ -153,7 +153,8 @@ mod tests {
     fn a_reading_that_contradicts_its_predecessor_counts_only_when_the_next_agrees() {
         let (at, mut readings) = (Instant::now(), ReadingHistory::default());
         let counted_s = [0, 60, 1, 60, 120, 121, 1, 0].map(|ahead_s| {
-            readings.add(ClockReading { at, time_ms: NOW_MS + ahead_s * 1_000, error_ms: 0 }, 2_000);
+            readings
+                .add(ClockReading { at, time_ms: NOW_MS + ahead_s * 1_000, error_ms: 0 }, 2_000);
             (readings.counted().unwrap().time_ms - NOW_MS) / 1_000
         });
         assert_eq!(counted_s, [0, 0, 1, 1, 1, 121, 121, 0]);

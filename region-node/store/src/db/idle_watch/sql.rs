@@ -98,7 +98,8 @@ mod tests {
 
     #[test]
     fn everything_but_a_heartbeat_is_a_change() {
-        let stepped = |sample| CommitSample { hold_clock_at: Some(SystemTime::UNIX_EPOCH), ..sample };
+        let stepped =
+            |sample| CommitSample { hold_clock_at: Some(SystemTime::UNIX_EPOCH), ..sample };
         for (case, later, is_unchanged) in [
             ("a step of the clock of holds", stepped(sample(1, 71, Some(5))), true),
             ("a step and a commit", stepped(sample(1, 72, Some(5))), false),
