@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import ssl
 import sys
 import threading
@@ -101,11 +102,11 @@ def new_holders(concert: str = "play") -> list[Json]:
     return holders
 
 
-def pay(buyers: list[Json]) -> None:
+def pay(buyers: list[Json], email: str = "") -> None:
     for payment in (buyer["payment"] for buyer in buyers):
         url = f"{PROVIDER}v1/payment_intents/{payment['intent']}/confirm"
         form = f"client_secret={payment['client_secret']}&payment_method=pm_card_visa"
-        urllib.request.urlopen(url, form.encode(), timeout=30)
+        urllib.request.urlopen(url, f"{form}&email={email}".encode(), timeout=30)
 
 
 def buy(buyers: list[Json]) -> list[Json]:
@@ -180,19 +181,22 @@ def count() -> None:
 
 
 def crowd() -> None:
-    """Buys until the file `stop` appears. Keeps each buyer who has paid."""
+    """Buys until the file `stop` appears. Keeps each buyer who has paid. One in eight gives no
+    address, and is refunded if the order is lost."""
     state["crowd"], paying = [], threading.Lock()
 
-    def keep_buying() -> None:
+    def keep_buying(email: str) -> None:
         with contextlib.suppress(TimeoutError):
             while holders := open_payments([join(concert="tonight")]):
                 with paying:
-                    pay(holders)
+                    pay(holders, email)
+                    holders[0]["email"] = email
                     state["crowd"] += holders
                 wait(lambda: have_left(holders, "held"))
 
-    for _ in range(CROWD):
-        threading.Thread(target=keep_buying, daemon=True).start()
+    for number in range(CROWD):
+        email = f"buyer{number}@example.org" if number else ""
+        threading.Thread(target=keep_buying, args=[email], daemon=True).start()
     assert wait(Path("stop").exists, 600), "the machine was not destroyed"
     paying.acquire()
 
@@ -229,8 +233,11 @@ def after_crowd() -> None:
 
     wait(is_settled)
     refunds = refunds_of(paid)
-    # As many buyers as were refunded take the seats that are on sale again.
-    new = buy(open_payments([join(concert="tonight") for _ in range(sum(refunds))]))
+    printed = re.search(r"issued again: (\d+)", Path("continue.log").read_text())
+    assert printed, "`region continue` has not counted the orders that it issued again"
+    lost = int(printed[1]) + sum(refunds)
+    # As many buyers as were lost take the seats that are on sale again, or the next ones.
+    new = buy(open_payments([join(concert="tonight") for _ in range(lost)]))
     kept = ["ticket" in buyer and admits(buyer) for buyer in paid]
     owners = [buyer for buyer, is_kept in zip(paid, kept) if is_kept]
     assert owners and new, "the machine has not died in the middle of the crowd"
@@ -238,7 +245,11 @@ def after_crowd() -> None:
     seats = [buyer["ticket"]["seat"]["seat"] for buyer in owners]
     state["counts"] |= {
         "payments of the crowd": len(paid),
-        "orders lost": sum(refunds),
+        "orders lost": lost,
+        "orders issued again": int(printed[1]),
+        "refunds of orders with an address": sum(
+            refunded for buyer, refunded in zip(paid, refunds) if buyer["email"]
+        ),
         "payments without either a ticket or a refund": sum(
             is_kept + refunded != 1 for is_kept, refunded in zip(kept, refunds)
         ),

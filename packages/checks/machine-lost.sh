@@ -124,7 +124,7 @@ inside "$tools"'
     boxoffice backup install /vault/recovery.key --rehearse
     boxoffice concert cancel matinee --yes
     (echo row,seat,category; seq -f 1,%g,A 500) >hall.csv
-    create tonight --tier A@20.00EUR \
+    create tonight --tier A@20.00EUR --starts "$(date -u -d "2 days" +%FT%TZ)" \
         --seat-map "$(boxoffice --json seats import hall.csv | jq -er .seat_map)"'
 
 echo "== the machine dies in a crowd, and the store has newer arbiters than PostgreSQL"
@@ -153,7 +153,8 @@ install_continuous
 saved_s=$(inside 'date +%s -d "$(sed -n "s/.*last commit: \([^+]*+00\).*/\1/p" install.log)"')
 buyers halted
 inside "$tools"'; test "$(sql "SHOW archive_command")" = true; ! is_current'
-inside "$continue_region"
+inside "$continue_region >continue.log; cat continue.log"
+give_world /srv/continue.log
 buyers after-crowd
 
 echo "== the store has a newer PostgreSQL than arbiters"

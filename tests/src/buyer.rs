@@ -158,6 +158,12 @@ pub async fn pay_by_number(
     confirm_with(http, sandbox_url, payment, &card).await;
 }
 
+/// Pays at the provider, which then has this address of the payer.
+pub async fn pay_as(http: &reqwest::Client, sandbox_url: &str, payment: &Value, email: &str) {
+    let card = [("payment_method", "pm_card_visa"), ("email", email)];
+    confirm_with(http, sandbox_url, payment, &card).await;
+}
+
 async fn confirm_with(
     http: &reqwest::Client,
     sandbox_url: &str,

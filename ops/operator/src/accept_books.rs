@@ -1,7 +1,7 @@
 //! `ops region accept-books`: continues the sales of a region on an older copy of its database.
 
 use crate::confirmation::Confirmation;
-use crate::{CommandContext, CommandFailure, output};
+use crate::{CommandContext, CommandFailure, lost_orders, output};
 use anyhow::{Context as _, Result, bail};
 use arbiter_api::advice;
 use cluster::client::AdminClient;
@@ -50,21 +50,30 @@ pub(crate) async fn run(context: &CommandContext, args: AcceptBooksArgs) -> Resu
         )));
     }
     let what = format!(
-        "{name} continues with its present database. Orders that it lacks are refunded, unless \
-         their concert may have been archived since, and their tickets go on sale again. If the \
-         newer database can still commit, tickets are sold twice.\n{LOST_STAFF_WORK}"
+        "{name} continues with its present database. Paid orders that it lacks are issued again \
+         if possible. The others are refunded, unless their concert may have been archived since, \
+         and their tickets go on sale again. If the newer database can still commit, tickets are \
+         sold twice.\n{LOST_STAFF_WORK}"
     );
     confirmation.ask(&what, name.as_str())?;
 
+    let node = AdminClient::of(region)?;
+    let issued = lost_orders::reissue(&node, lost_orders::find_payments(&node).await, None).await;
+    let issued = issued.context("the books are not accepted; repeat this command")?.len();
     let accepted = accept_all(region, &reason).await?;
     if accepted.is_empty() {
         let why = "nothing was done: the database has no concert. Create the lost ones first";
         bail!(CommandFailure::Check(why.to_owned()));
     }
     if context.json {
-        return output::json(&json!({"region": name, "accepted": accepted}));
+        return output::json(
+            &json!({"region": name, "accepted": accepted, "issued_again": issued}),
+        );
     }
-    output::line(format_args!("✓ {name} has accepted its books; concerts: {}", accepted.len()));
+    output::line(format_args!(
+        "✓ {name} has accepted its books; concerts: {}; lost orders issued again: {issued}",
+        accepted.len()
+    ));
     Ok(())
 }
 

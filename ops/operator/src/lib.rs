@@ -35,6 +35,7 @@ pub mod keys;
 pub mod legacy;
 pub mod load_command;
 mod lost_database;
+mod lost_orders;
 #[doc(hidden)]
 pub mod order;
 pub mod people;

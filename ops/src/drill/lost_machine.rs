@@ -6,12 +6,13 @@
 //!
 //! The first machine sells seats before and after its daily backup. On the second, nothing may be
 //! held before `region continue`. After it, each ticket of the backup must admit once, each later
-//! order must be refunded, and new buyers must get exactly the other seats.
+//! order must be refunded, because the concert has no date, and new buyers must get exactly the
+//! other seats.
 //!
 //! The second machine gets a continuous backup, and is destroyed in the middle of a crowd while the
 //! store has newer arbiters than PostgreSQL. The third is lost with the opposite. Each payment must
-//! have a ticket or a refund, and no seat two tickets that admit. The store is a mounted folder, or
-//! a bucket of SeaweedFS if its program `weed` is in `PATH`.
+//! have a ticket or a refund, each with an address its ticket, and no seat two tickets that admit.
+//! The store is a mounted folder, or a bucket of SeaweedFS if its program `weed` is in `PATH`.
 
 use super::catalogue::Drill;
 use super::judge::DrillCheck;
@@ -31,7 +32,7 @@ pub(super) const NAME: &str = "machine-lost";
 
 const SAFEGUARD: &str = "fencing.restore_repair";
 /// The keys of the script's `counts.json`. Each count must be 0.
-const COUNTS: [&str; 12] = [
+const COUNTS: [&str; 13] = [
     "holds before `region continue`",
     "tickets of the backup that do not admit exactly once",
     "paid holds of the backup without a ticket",
@@ -40,6 +41,7 @@ const COUNTS: [&str; 12] = [
     "refunds for valid tickets",
     "seats unsold or sold twice",
     "payments without either a ticket or a refund",
+    "refunds of orders with an address",
     "seats with two tickets that admit",
     "holds for a cancelled concert",
     "later concerts that do not sell",
@@ -54,7 +56,7 @@ pub(super) fn drill() -> Drill {
     let description = "the restored region does not search for later payments";
     Drill::new(NAME, Sabotage::SwitchOff { servers: "node", safeguards: SAFEGUARD, description })
         .breaks("the only machine is destroyed after a daily backup, and later during a crowd")
-        .must_hold("the backup's tickets admit once, later payments go back, the sale continues")
+        .must_hold("tickets admit once, lost orders are issued again or refunded, sales continue")
 }
 
 pub(super) fn run(has_sabotage: bool, folder: &Path) -> Result<DrillOutcome> {
@@ -90,13 +92,18 @@ fn judge(counts: &Value) -> DrillOutcome {
     let mut checks = Vec::from(COUNTS.map(|what| check(what, 0)));
     checks.push(check(SECONDS_LOST, LOSS_MAX_S));
     let (lost, paid) = (&counts["orders lost"], &counts["payments of the crowd"]);
-    let loss = format!("the crowd lost {} s, and {lost} of {paid} orders", counts[SECONDS_LOST]);
+    let (seconds, issued) = (&counts[SECONDS_LOST], &counts["orders issued again"]);
+    let loss = format!(
+        "the crowd lost {seconds} s, and {lost} of {paid} orders; {issued} of these were issued \
+         again"
+    );
     let ok = checks.iter().all(|check| check.ok);
     let verdict = if ok { DrillVerdict::Passed } else { DrillVerdict::Failed };
     DrillOutcome {
         text: format!("{NAME}: {}\n{}\n  {loss}\n", verdict.words(), report::table_of(&checks)),
         json: json!({
             "drill": NAME, "ok": ok, "verdict": verdict, "checks": checks, "orders_lost": lost,
+            "orders_issued_again": issued,
         }),
         verdict,
         checks,

@@ -28,8 +28,10 @@ const BURST_TIME_S: i64 = 60;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LaterOutcome {
-    /// Its order is lost, and its money goes back.
+    /// Its order is lost, and its money goes back unless the order is issued again.
     GoesBack,
+    /// Its order was issued again. Known only at the end of the continuation.
+    IssuedAgain,
     /// Its money has gone back already.
     WentBack,
     /// The database has its hold, or the backup region its tickets.

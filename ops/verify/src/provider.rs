@@ -11,7 +11,8 @@ use cluster::{ClusterFile, client, read_secret};
 use region_api::Timestamp;
 use region_api::payment_provider::reversals::StripeReversal;
 use region_api::payment_provider::{
-    AmountUnit, INSTALLATION_KEY, ProviderPayment, STRIPE_API_VERSION, is_other_installation,
+    AmountUnit, INSTALLATION_KEY, ORDER_KEY, ProviderPayment, STRIPE_API_VERSION,
+    is_other_installation,
 };
 use region_api::wire::reversal::{PaymentReversal, ReversalSums};
 use reqwest::StatusCode;
@@ -255,7 +256,12 @@ impl ProviderApi {
             disputed: sums.disputed + sums.lost > 0,
             reversals,
             currency: intent.currency,
-            metadata: intent.metadata,
+            // Archives keep these, and must not have the buyer's hash in the reservation id.
+            metadata: intent
+                .metadata
+                .into_iter()
+                .filter(|it| !it.0.starts_with(ORDER_KEY))
+                .collect(),
             created_s: intent.created,
         })
     }

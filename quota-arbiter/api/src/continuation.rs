@@ -1,6 +1,6 @@
 //! The messages of `region continue`, which carries them between the arbiters and a halted region.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quota_protocol::{
     ConcertId, DatabaseRegistration, Epoch, Incarnation, TierId,
@@ -74,6 +74,22 @@ pub enum ContinuationStep {
         /// Whole orders by the time of their sale, each by the numbers of its tickets.
         tickets: Vec<SoldTicket>,
     },
+    /// Reads a page of the provider's payments, and answers with [`LostPaymentPage`]. Also for
+    /// `region accept-books`.
+    FindLostPayments {
+        /// `next` of the page before.
+        position: Option<LostPaymentPosition>,
+    },
+    /// Issues lost orders again, and answers with the ids of their payments. Also for
+    /// `region accept-books`.
+    Reissue {
+        /// All of one concert, the latest hold first.
+        payments: Vec<LostPayment>,
+        /// The entries of all lost payments of that concert.
+        paid_entries: BTreeSet<i64>,
+        /// Only in a continuation.
+        rooms: Option<ReissueRooms>,
+    },
     /// Stores copied documents, and answers with [`RestoredInvoices`].
     RestoreInvoices {
         /// The answer to `Begin`.
@@ -107,6 +123,15 @@ impl Checked for ContinuationStep {
                 }
                 TicketImportRequest { tickets: tickets.clone() }.check()
             }
+            Self::FindLostPayments { .. } => Ok(()),
+            Self::Reissue { payments, rooms, .. } => {
+                let of_rooms = rooms.iter().map(|rooms| rooms.concert.as_str());
+                let concerts = payments.iter().map(|it| it.concert.as_str()).chain(of_rooms);
+                if payments.is_empty() || BTreeSet::from_iter(concerts).len() > 1 {
+                    return Err(InvalidField::new("payments", "must be of one concert"));
+                }
+                Ok(())
+            }
             Self::RestoreInvoices { invoices, .. } => invoices.iter().try_for_each(Checked::check),
             Self::Fit { rooms, .. } => {
                 if rooms.values().any(|room| room.forgotten_moves(0, 0) > REPORTED_TICKETS_MAX) {
@@ -125,6 +150,58 @@ pub struct RestoredTickets {
     pub added: u64,
     /// Tickets that it cannot take: it has given their seat, their entry or their money away.
     pub refused: Vec<SoldTicket>,
+}
+
+/// A payment that a restored database lacks. None of its money was refunded or disputed.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct LostPayment {
+    /// The provider's id.
+    pub intent: String,
+    /// Name of the concert, which the database may lack too.
+    pub concert: String,
+    /// Queue entry of its hold.
+    pub entry: i64,
+    /// Start of that hold, seconds since 1970.
+    pub held_at_s: i64,
+    /// Time of the payment, seconds since 1970.
+    pub paid_at_s: i64,
+    /// Minor units.
+    pub amount: i64,
+    /// ISO 4217, upper case.
+    pub currency: String,
+    /// The payer's address, if the provider has one.
+    pub email: Option<String>,
+    /// Describes the order.
+    pub metadata: BTreeMap<String, String>,
+}
+
+/// Result of [`ContinuationStep::FindLostPayments`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct LostPaymentPage {
+    /// May be empty also before the last page.
+    pub payments: Vec<LostPayment>,
+    /// Missing on the last page.
+    pub next: Option<LostPaymentPosition>,
+}
+
+/// A place in the provider's list of payments.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct LostPaymentPosition {
+    /// The list ends with the payments of this time, seconds since 1970.
+    pub from_s: i64,
+    /// The last payment that was read.
+    pub after: String,
+}
+
+/// The tickets that the lost orders of a concert may take in a continuation.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ReissueRooms {
+    /// The answer to `Begin`.
+    pub identity: DatabaseIdentity,
+    /// The concert.
+    pub concert: ConcertId,
+    /// The room in each tier.
+    pub tiers: BTreeMap<TierId, SliceRoom>,
 }
 
 /// Result of [`ContinuationStep::RestoreInvoices`].

@@ -51,6 +51,9 @@ pub fn is_payment_page(payment: &str) -> bool {
 
 /// Key in the metadata of a payment for [`crate::KeyRing::installation_id`].
 pub const INSTALLATION_KEY: &str = "installation";
+/// Key in the metadata of a payment for its reservation id. The other keys that describe its order
+/// begin with it.
+pub const ORDER_KEY: &str = "order";
 
 /// Whether a payment that names an installation belongs to another one than `own`. Payments of the
 /// release 76d8c98 name none, and count as one's own.

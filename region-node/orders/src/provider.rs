@@ -141,6 +141,21 @@ pub(crate) struct ChargedPayer {
     pub(crate) email: Option<String>,
 }
 
+/// The facts of a paid order that only the provider has after a restore.
+pub(crate) struct ChargeDetails {
+    /// Seconds since 1970; 0 without a charge.
+    pub(crate) created_s: i64,
+    pub(crate) email: Option<String>,
+    pub(crate) metadata: BTreeMap<String, String>,
+}
+
+/// A page of a list of payment intents, with their charges.
+pub(crate) struct ChargedPage {
+    pub(crate) payments: Vec<(ProviderPayment, ChargeDetails)>,
+    /// The last of them, if there are older ones.
+    pub(crate) last: Option<String>,
+}
+
 /// The payers on a page of a list of payment intents.
 pub(crate) struct PayerPage {
     pub(crate) paid: Vec<ChargedPayer>,

@@ -18,6 +18,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("continuation::copied_invoices", crate::continuation::copied_invoices::STATEMENTS),
     ("continuation::copied_orders", crate::continuation::copied_orders::STATEMENTS),
     ("continuation::holds", crate::continuation::holds::STATEMENTS),
+    ("continuation::lost_orders", crate::continuation::lost_orders::STATEMENTS),
     ("continuation::rooms", crate::continuation::rooms::STATEMENTS),
     ("days", crate::tickets::sql::days::STATEMENTS),
     ("door_events", crate::tickets::sql::door_events::STATEMENTS),

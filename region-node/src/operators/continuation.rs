@@ -1,6 +1,7 @@
 //! The node's steps of `region continue`, which prepares an older copy of the database.
+//! `region accept-books` takes only those that issue lost orders again.
 
-use arbiter_api::continuation::{ContinuationStep, RestoredTickets};
+use arbiter_api::continuation::{ContinuationStep, LostPayment, ReissueRooms, RestoredTickets};
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
@@ -8,10 +9,14 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use inventory::fencing::generations;
-use orders::continuation::{fit_into_rooms, restore_invoices, restore_tickets};
+use orders::continuation::{
+    LostOrder, OrderReissue, fit_into_rooms, restore_invoices, restore_tickets,
+};
 use region_api::wire::SoldTicket;
-use region_api::{Code, Entry};
+use region_api::{Code, Entry, Timestamp};
+use std::collections::BTreeSet;
 use std::sync::Arc;
+use store::concerts::concert_lock::FencingSource as _;
 use store::concerts::{self, ConcertRow, settlement};
 use store::holder::continuation::{self, ContinuedConcert};
 
@@ -33,7 +38,12 @@ pub(crate) async fn take_step(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let step: ContinuationStep = region_api::body::parse(&body)?;
-    check_has_arbiters(&app)?;
+    if !matches!(
+        step,
+        ContinuationStep::FindLostPayments { .. } | ContinuationStep::Reissue { rooms: None, .. }
+    ) {
+        check_has_arbiters(&app)?;
+    }
     Ok(match step {
         ContinuationStep::Begin { fenced } => {
             let identity = continuation::begin(&app.db, &operator, &fenced).await?;
@@ -43,6 +53,13 @@ pub(crate) async fn take_step(
         ContinuationStep::Restore { identity, concert, tickets } => {
             let restored = restore(&app, ContinuedConcert { identity, concert }, &tickets).await?;
             json_response(StatusCode::OK, &restored)
+        }
+        ContinuationStep::FindLostPayments { position } => {
+            json_response(StatusCode::OK, &app.payments.find_lost_payments(position).await?)
+        }
+        ContinuationStep::Reissue { payments, paid_entries, rooms } => {
+            let issued = reissue(&app, &operator, &payments, &paid_entries, rooms.as_ref()).await?;
+            json_response(StatusCode::OK, &issued)
         }
         ContinuationStep::RestoreInvoices { identity, invoices } => {
             let restored = restore_invoices(&app.db, &app.config.region, identity, &invoices);
@@ -93,4 +110,29 @@ async fn restore(
     let is_signed = |it: &SoldTicket| it.region == app.config.region && app.tickets.is_signed(it);
     let provider = app.payments.provider_name();
     Ok(restore_tickets(&app.db, concert, tickets, provider, &is_signed).await?)
+}
+
+/// `payments` are of one concert, and at least one.
+async fn reissue(
+    app: &AppState,
+    operator: &str,
+    payments: &[LostPayment],
+    paid_entries: &BTreeSet<i64>,
+    rooms: Option<&ReissueRooms>,
+) -> Result<Vec<String>, Refusal> {
+    let name = parse_concert_name(&payments[0].concert)?;
+    let Some(concert) = &concerts::load(&app.db, &name).await? else { return Ok(Vec::new()) };
+    let now = Timestamp::from_ms(store::clock::now_ms());
+    let read = |payment| LostOrder::read(payment, concert, &app.keys.load(), now);
+    let orders = Vec::from_iter(payments.iter().filter_map(read));
+    if orders.is_empty() {
+        return Ok(Vec::new());
+    }
+    let entries = Vec::from_iter(orders.iter().map(|order| order.entry));
+    generations::end_generations_of(&app.services, concert, &entries).await?;
+
+    let (db, provider) = (&app.db, app.payments.provider_name());
+    let fencing = app.services.fencing_token(concert.concert_id);
+    let reissue = OrderReissue { db, concert, rooms, fencing, paid_entries, provider, operator };
+    Ok(reissue.issue(&orders).await?)
 }

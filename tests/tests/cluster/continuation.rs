@@ -7,7 +7,7 @@ use crate::write_off::{ask_door, check_ticket};
 use harness::TestCluster;
 use harness::cluster::client::AdminClient;
 use serde_json::{Value, json};
-use tests::buyer::{Buyer, pay, pay_without_hold};
+use tests::buyer::{Buyer, pay_as, pay_without_hold};
 use tests::wait_until;
 
 const ADMITTED: (bool, bool) = (true, true);
@@ -24,8 +24,8 @@ struct BoughtPair {
     codes: Vec<String>,
 }
 
-/// A region that sells the concert `again`, whose tickets are refundable and transferable. With a
-/// backup region, it has a tax rate.
+/// A region that sells the concert `again`, whose tickets are refundable and transferable. It has
+/// a date, and with a backup region a tax rate.
 pub(crate) struct RestoredRegion<'a> {
     pub(crate) cluster: &'a mut TestCluster,
     pub(crate) at: usize,
@@ -54,16 +54,17 @@ impl RestoredRegion<'_> {
         self.wait_for_refund(&returned).await;
         assert_eq!(self.scan(&changed.codes[1]).await, ADMITTED);
         let lost = self.buy().await;
+        let reissued = self.pay_as(self.hold("again").await, "kim@example.org").await;
         if let Some(order) = &only_order {
             self.lose_a_refund_and_a_concert(order).await;
         }
         let documents = self.list_documents().await;
         if let Some(backup) = self.backup_region {
             let sql = self.cluster.sql(backup).await.unwrap();
-            let are_copied = async || count(&sql, "invoice_copy").await == 6;
-            wait_until("five invoices and a credit note are copied", are_copied).await;
+            let are_copied = async || count(&sql, "invoice_copy").await == 7;
+            wait_until("six invoices and a credit note are copied", are_copied).await;
         }
-        self.restore_without_copies_of(&lost).await;
+        self.restore_without_copies_of([&lost, &reissued]).await;
 
         self.run_the_command(&lost).await;
         self.wait_for_refund(&lost).await;
@@ -81,14 +82,18 @@ impl RestoredRegion<'_> {
             (&returned.codes[1], ADMITTED),
             (&returned.codes[1], USED),
             (&lost.codes[0], REFUSED),
+            (&reissued.codes[0], ADMITTED),
+            (&reissued.codes[0], USED),
+            (&paid_later.codes[0], ADMITTED),
         ];
-        if self.backup_region.is_some() {
+        if let Some(backup) = self.backup_region {
+            let sql = self.cluster.sql(backup).await.unwrap();
+            let copies = format!("ticket_copy WHERE intent = '{}'", reissued.intent);
+            wait_until("it is copied again", async || count(&sql, &copies).await == 2).await;
             copied.buyer.until(&copied.id, &["sold"]).await;
             assert_eq!(count_codes(self.cluster, self.at, &link).await, 2);
             expected.extend([(&changed.codes[0], REFUSED), (&changed.codes[1], USED)]);
-            expected.extend(
-                [&new_code, &paid_later.codes[0], &copied.codes[1]].map(|it| (it, ADMITTED)),
-            );
+            expected.extend([&new_code, &copied.codes[1]].map(|it| (it, ADMITTED)));
         } else {
             self.wait_for_refund(&copied).await;
             expected.extend([(&changed.codes[0], ADMITTED), (&copied.codes[1], REFUSED)]);
@@ -130,19 +135,20 @@ impl RestoredRegion<'_> {
         sql.query_one(select, &[]).await.unwrap().get(0)
     }
 
-    async fn restore_without_copies_of(&mut self, lost: &BoughtPair) {
+    async fn restore_without_copies_of(&mut self, lost: [&BoughtPair; 2]) {
         let region = self.cluster.regions[self.at].region.clone();
         let arbiters = self.cluster.operator().unwrap();
         let path = format!("/v1/regions/{region}/continuation");
         wait_until("the arbiters know of all sales", async || {
             let rooms: Value = arbiters.get(&path).await.unwrap();
-            rooms["concerts"]["again"]["A"]["former"]["floor"]["sold"] == 10
+            rooms["concerts"]["again"]["A"]["former"]["floor"]["sold"] == 12
         })
         .await;
-        let copies = format!("ticket_copy WHERE intent = '{}'", lost.intent);
+        let copies =
+            format!("ticket_copy WHERE intent IN ('{}', '{}')", lost[0].intent, lost[1].intent);
         if let Some(backup) = self.backup_region {
             let sql = self.cluster.sql(backup).await.unwrap();
-            wait_until("all is copied", async || count(&sql, &copies).await == 2).await;
+            wait_until("all is copied", async || count(&sql, &copies).await == 4).await;
         }
 
         let replace = ["DROP DATABASE boxoffice", "ALTER DATABASE older RENAME TO boxoffice"];
@@ -168,14 +174,18 @@ impl RestoredRegion<'_> {
         let copied = if self.backup_region.is_some() { 4 } else { 0 };
         let question = ops.run(&command).await;
         let said = String::from_utf8_lossy(&question.stderr);
-        let sales = format!("{copied} copied and kept, {} LOST", 6 - copied);
+        let sales = format!("{copied} copied and kept, {} LOST", 8 - copied);
         let (option, paused, money): (_, _, &[&str]) = match self.backup_region {
-            Some(_) => (" --keep-paused", "again", &["again: 1 with", "again: 2 with"]),
+            Some(_) => (
+                " --keep-paused",
+                "again",
+                &["2 with €200.00 in total, LOST", "2 with €200.00 in total, kept"],
+            ),
             None => (
                 "",
                 "",
                 &[
-                    "again: 2 with €40.00 in total, LOST",
+                    "again: 3 with €60.00 in total, LOST",
                     "again: 1 with €20.00 in total, kept",
                     "tonight (this concert is lost too): 1 with €50.00 in total, LOST",
                     "small was not cancelled, the arbiters say, although 1 of its 1 orders",
@@ -201,6 +211,7 @@ impl RestoredRegion<'_> {
         for (done, restored) in [(&first, copied), (&second, 0)] {
             assert_eq!([&done["restored"], &done["voided"]], [restored, 0], "{done}");
         }
+        assert_eq!([&first["issued_again"], &second["issued_again"]], [1, 0]);
         let payments = first["later_payments"].as_array().unwrap();
         let going_back = payments.iter().filter(|payment| payment["outcome"] == "goes_back");
         assert_eq!(going_back.count(), if copied > 0 { 1 } else { 3 }, "{first}");
@@ -246,9 +257,14 @@ impl RestoredRegion<'_> {
         (buyer, id)
     }
 
-    async fn pay(&self, (buyer, id): (Buyer, String)) -> BoughtPair {
+    /// Gives no address, so that the order is not issued again if it is lost.
+    async fn pay(&self, hold: (Buyer, String)) -> BoughtPair {
+        self.pay_as(hold, "").await
+    }
+
+    async fn pay_as(&self, (buyer, id): (Buyer, String), email: &str) -> BoughtPair {
         let payment = buyer.payment(&id).await;
-        pay(self.cluster.http(), &self.cluster.sandbox_url, &payment).await;
+        pay_as(self.cluster.http(), &self.cluster.sandbox_url, &payment, email).await;
         let sold = buyer.until(&id, &["sold"]).await;
         let tickets: Vec<String> = serde_json::from_value(sold["tickets"].clone()).unwrap();
         let mut codes = Vec::new();

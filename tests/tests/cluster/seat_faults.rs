@@ -56,6 +56,7 @@ impl SeatedSale {
         definition["transferable"] = json!(true);
         definition["seat_choice"] = json!((concert == "play").then_some("always"));
         definition["vat_rate"] = json!((concert == "again").then_some(19));
+        definition["starts_at"] = json!((concert == "again").then_some("2099-06-12T18:00:00Z"));
         create_in_cluster(&self.cluster, concert, &self.map, definition).await;
         wait_until_stocked(&self.cluster, concert).await;
     }

@@ -492,8 +492,8 @@ async fn a_write_off_after_a_restore_counts_a_sale_that_the_backup_knows_as_anno
     ops.refused("region accept-loss east --yes", "never written off").await;
 
     // East is alone now, so no region copies its tickets.
-    ops.text("concert create again --tier A=20@10.00EUR --opens now --refundable --transferable")
-        .await;
+    let rules = "--opens now --starts 2099-06-12T18:00:00Z --refundable --transferable";
+    ops.text(&format!("concert create again --tier A=20@10.00EUR {rules}")).await;
     let east = RestoredRegion { cluster: test_cluster, at: EAST, backup_region: None };
     east.lose_sales_and_continue().await;
 }

@@ -1,11 +1,11 @@
-//! The buyers of a time that a restore has lost: their money, their links and the audit.
+//! The buyers of a time that a restore has lost: their tickets, money and links, and the audit.
 
 use harness::TestRegion;
 use harness::cluster::client::AdminClient;
 use harness::mail_server::MailServer;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
-use tests::buyer::{Buyer, pay_other_installation, reservation};
+use tests::buyer::{Buyer, change_payment, pay_as, pay_other_installation, reservation};
 use tests::crowd::verify_books;
 use tests::wait_until;
 use uuid::Uuid;
@@ -112,4 +112,105 @@ async fn lost_orders_are_refunded_also_without_their_concert_and_their_links_say
         sql.execute(second, &[&status]).await.unwrap();
         assert!(open(&region, &paid).await.text().contains(text), "{status}");
     }
+}
+
+/// A paid order of two tickets.
+struct PaidPair {
+    buyer: Buyer,
+    id: String,
+    intent: String,
+    email: String,
+}
+
+impl PaidPair {
+    /// Only the provider gets the address. In the tier B, one ticket is for a child.
+    async fn buy(region: &TestRegion, concert: &str, product: &str, email: &str) -> Self {
+        let buyer = Buyer::new(region).await;
+        let id = reservation(&buyer.ask_for(concert, product, Uuid::new_v4(), 2).await);
+        buyer.until(&id, &["held"]).await;
+        if product == "B" {
+            let (path, prices) = (format!("/v1/reservations/{id}/prices"), ["full", "child"]);
+            let chosen = buyer.call("PUT", &path, &json!({ "prices": prices })).await;
+            assert!(chosen.status < 300, "{}", chosen.text());
+        }
+        let payment = buyer.payment(&id).await;
+        pay_as(region.http(), &region.sandbox_url, &payment, email).await;
+        buyer.until(&id, &["sold"]).await;
+        let intent = payment["intent"].as_str().unwrap().to_owned();
+        Self { buyer, id, intent, email: email.to_owned() }
+    }
+
+    /// The tickets as the buyer sees them, with codes and prices.
+    async fn tickets(&self) -> Vec<Value> {
+        let mut tickets = Vec::new();
+        for id in self.buyer.until(&self.id, &["sold"]).await["tickets"].as_array().unwrap() {
+            let path = format!("/v1/tickets/{}", id.as_str().unwrap());
+            let mut ticket = self.buyer.call("GET", &path, &Value::Null).await.json();
+            assert!(ticket["code"].is_string(), "{ticket}");
+            // The provider has this time only in seconds.
+            ticket["issued_at"].take();
+            tickets.push(ticket);
+        }
+        tickets
+    }
+}
+
+async fn create_dated_concerts(region: &TestRegion) {
+    let hour = |hours: u64| region_api::Timestamp::from_ms(now_ms() + hours * 3_600_000);
+    let price = json!({ "amount": 900, "currency": "EUR" });
+    let pass = json!({ "tier": "AB", "price": price, "takes": ["A", "B"] });
+    let mut fair = definition(9, json!({ "starts_at": hour(48), "passes": [pass] }));
+    fair["tiers"][1]["prices"] = json!([{ "name": "child", "amount": 1_700, "proof": "ID" }]);
+    let times = [2, 3, 4].map(hour);
+    let train = json!({
+        "tiers": [], "stops": ["A", "B", "C"], "stop_times": times, "starts_at": times[0],
+        "classes": [{ "class": "x", "total": 2, "price": price }], "time_zone": "UTC",
+    });
+    let tonight = definition(9, json!({ "starts_at": hour(1) }));
+    for (name, definition) in [("fair", fair), ("train", train), ("tonight", tonight)] {
+        region.create_concert(name, definition).await.unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lost_orders_with_an_address_get_their_codes_again_until_the_doors_open() {
+    let mail = MailServer::start().await.unwrap();
+    let mut region = region_with_mail(&mail.url(), 9).await;
+    create_dated_concerts(&region).await;
+    restart_after(&mut region, &["CREATE DATABASE older TEMPLATE boxoffice OWNER boxoffice"]).await;
+
+    let mut kept = Vec::new();
+    for (concert, product) in [("fair", "B"), ("fair", "AB"), ("train", "x-0-2")] {
+        let email = format!("{}@example.org", kept.len());
+        let order = PaidPair::buy(&region, concert, product, &email).await;
+        kept.push((order.tickets().await, order));
+    }
+    for (concert, email) in [("fair", ""), ("tonight", ADDRESS), ("demo", ADDRESS)] {
+        PaidPair::buy(&region, concert, "A", email).await;
+    }
+    for reversal in ["refund", "dispute"] {
+        let order = PaidPair::buy(&region, "fair", "A", ADDRESS).await;
+        change_payment(region.http(), &region.cluster_file(), &order.intent, reversal).await;
+    }
+    let replace = ["DROP DATABASE boxoffice", "ALTER DATABASE older RENAME TO boxoffice"];
+    restart_after(&mut region, &replace).await;
+
+    let accept = ["region", "accept-books", "east", "--reason", "lost", "--yes"];
+    for issued in [3, 0] {
+        assert_eq!(run_ops(&region, &accept).await["issued_again"], issued);
+    }
+    for (tickets, order) in &kept {
+        assert_eq!(&order.tickets().await, tickets);
+        wait_until("the buyer has the tickets by mail", async || {
+            let mails = mail.mails_to(&order.email);
+            mails.iter().any(|it| it.text.contains("we have issued this order again"))
+        })
+        .await;
+    }
+    let sent = async || query_number(&region, "SELECT count(done_at) FROM refund").await >= 3;
+    wait_until("the other payments have gone back", sent).await;
+    verify_books(&region).await;
+    assert_eq!(query_number(&region, "SELECT count(*) FROM ticket").await, 6);
+    let of_kept = "SELECT count(*) FROM refund JOIN reservation USING (intent)";
+    assert_eq!(query_number(&region, of_kept).await, 0);
 }

@@ -1,5 +1,5 @@
-//! The steps of the command: halt, restore copied tickets, accept the books, fit the database into
-//! its rooms, and register it.
+//! The steps of the command: halt, restore copied tickets, fit the database into its rooms, issue
+//! lost orders again, accept the books, and register the database.
 //!
 //! Invariant: the region sells nothing until the arbiters have accepted the last step, so the
 //! command can begin again after any interruption.
@@ -8,7 +8,7 @@ use super::{later_payments, losses, paused_sales, seat_history};
 use crate::concert::list::fetch_orders;
 use crate::confirmation::Confirmation;
 use crate::ticket_copies::{admin_of, fetch_copies, import};
-use crate::{CommandContext, CommandFailure, accept_books, output};
+use crate::{CommandContext, CommandFailure, accept_books, lost_orders, output};
 use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::continuation::{
     ContinuationStep, ContinueRequest, RegionRooms, RestoredDatabase, RestoredInvoices,
@@ -72,6 +72,10 @@ struct ContinuationRun<'a> {
     ends_holds: bool,
     restored: u64,
     voided: u64,
+    /// The payments of the copies. Their orders are restored from these, or not at all.
+    copied: BTreeSet<String>,
+    /// The payments whose orders were issued again.
+    issued: BTreeSet<String>,
 }
 
 pub(crate) async fn run(
@@ -114,27 +118,34 @@ pub(crate) async fn run(
     confirmation.ask(&what, region.as_str())?;
 
     let resumes = !keep_paused && confirmation.ask_yes_or_no(RESUME_QUESTION)?;
-    let lost = lost.ok();
-    let suspects = lost.iter().filter(|_| !have_survived).flat_map(|lost| lost.mass_refunds.keys());
+    let (mut payments, refunds) = lost.ok().map(|lost| (lost.payments, lost.mass_refunds)).unzip();
+    let suspects = refunds.iter().filter(|_| !have_survived).flat_map(BTreeMap::keys);
     let suspects = BTreeSet::from_iter(suspects.map(|concert| concert.as_str()));
     let stays_paused = |concert: &str| !resumes || suspects.contains(concert);
     let paused = paused_sales::pause(arbiters, &concerts, stays_paused).await?;
     describe_paused(&paused).into_iter().for_each(output::note);
-    let payments = lost.as_ref().map(|lost| &lost.payments);
-    if let Some(payments) = payments.filter(|payments| !payments.is_empty()) {
-        let file = later_payments::write_list(&context.home, region, payments)?;
-        output::note(format_args!("The later payments are listed in {}", file.display()));
-    }
+    let list = later_payments::write_list(&context.home, region, payments.as_deref())?;
 
     let identity = node.put(NODE_PATH, &begin).await?;
-    let mut run =
-        ContinuationRun { arbiters, path, node, identity, ends_holds, restored: 0, voided: 0 };
+    let (restored, voided, copied, issued) = Default::default();
+    let mut run = ContinuationRun {
+        arbiters,
+        path,
+        node,
+        identity,
+        ends_holds,
+        restored,
+        voided,
+        copied,
+        issued,
+    };
     let steps = async {
         if let Some(backup) = backup {
             run.restore_copies(&admin_of(&cluster, backup)?, overview).await?;
         }
         // This also waits for the concerts of the lost time, whose books must be accepted too.
-        let epoch = run.fit().await?.epoch;
+        run.fit().await?;
+        let epoch = run.reissue(&suspects).await?;
         if let Some(backup) = backup {
             run.restore_invoices(&admin_of(&cluster, backup)?, overview).await?;
         }
@@ -150,13 +161,17 @@ pub(crate) async fn run(
             "repeat this command when {unread} answers: its copies of lost tickets still admit"
         ));
     }
-    let ContinuationRun { restored, voided, .. } = run;
+    let ContinuationRun { restored, voided, issued, .. } = run;
+    if let Some((file, payments)) = list.zip(payments.as_mut()) {
+        later_payments::note_issued(&file, payments, &issued)?;
+    }
     if context.json {
         return output::json(&json!({
             "region": region, "later_sales": later, "restored": restored, "voided": voided,
-            "later_payments": payments, "paused": paused,
+            "later_payments": payments, "paused": paused, "issued_again": issued.len(),
         }));
     }
+    output::line(format_args!("Paid orders of the lost time issued again: {}", issued.len()));
     print_result(region, restored, voided, paused);
     Ok(())
 }
@@ -306,6 +321,7 @@ impl ContinuationRun<'_> {
     async fn restore_copies(&mut self, backup: &AdminClient, of: &RegionOverview) -> Result<()> {
         let mut batches: Vec<Vec<SoldTicket>> = Vec::new();
         for copy in seat_history::in_order_of_events(&read_copies(backup, of).await?) {
+            self.copied.extend(copy.intent.clone());
             let has_room = |batch: &[SoldTicket]| {
                 batch[0].concert == copy.concert
                     && (batch.len() < TICKETS_PER_IMPORT_MAX || copy.number > 1)
@@ -337,6 +353,18 @@ impl ContinuationRun<'_> {
             self.restored += added;
         }
         Ok(())
+    }
+
+    /// Issues lost orders again, except those of concerts that may have been cancelled. Returns the
+    /// region's epoch.
+    async fn reissue(&mut self, suspects: &BTreeSet<&str>) -> Result<Epoch> {
+        let mut payments = lost_orders::find_payments(&self.node).await;
+        payments.retain(|it| !self.copied.contains(&it.intent) && !suspects.contains(&*it.concert));
+        // Read after the search, which may take long.
+        let rooms: RegionRooms = self.arbiters.get(&self.path).await?;
+        let continuation = Some((self.identity, &rooms));
+        self.issued = lost_orders::reissue(&self.node, payments, continuation).await?;
+        Ok(rooms.epoch)
     }
 
     async fn restore_invoices(&self, backup: &AdminClient, of: &RegionOverview) -> Result<()> {

@@ -5,8 +5,8 @@ use arbiter_api::ConcertOrder;
 use cluster::home::ClusterHome;
 use quota_protocol::RegionId;
 use region_api::money::amount_text;
-use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use verify::lost_time::{LaterOutcome, LaterPayment, LostTime, MassRefund};
 
 /// The lines about money, before the question.
@@ -30,7 +30,8 @@ pub(super) fn describe(
     for ((concert, outcome, currency), (count, sum)) in sums {
         let missing = if find(concert).is_none() { " (this concert is lost too)" } else { "" };
         let outcome = match outcome {
-            LaterOutcome::GoesBack => "LOST and to be refunded",
+            LaterOutcome::GoesBack => "LOST, and to be issued again or refunded",
+            LaterOutcome::IssuedAgain => "issued again",
             LaterOutcome::WentBack => "refunded already",
             LaterOutcome::Kept => "kept, for a hold of the backup or copied tickets",
             LaterOutcome::Withheld => "LOST and NOT refunded: it may have been played and archived",
@@ -63,15 +64,33 @@ pub(super) fn describe(
 pub(super) fn write_list(
     home: &ClusterHome,
     region: RegionId,
-    payments: &[LaterPayment],
-) -> Result<PathBuf> {
+    payments: Option<&[LaterPayment]>,
+) -> Result<Option<PathBuf>> {
+    let Some(payments) = payments.filter(|payments| !payments.is_empty()) else { return Ok(None) };
+    let now_ms = crate::clock::now().ms();
+    let file = home.path().join(format!("later-payments-{region}-{now_ms}.csv"));
+    write_to(&file, payments)?;
+    crate::output::note(format_args!("The later payments are listed in {}", file.display()));
+    Ok(Some(file))
+}
+
+/// Corrects the outcomes of the `issued` payments, also in the file of [`write_list`].
+pub(super) fn note_issued(
+    file: &Path,
+    payments: &mut [LaterPayment],
+    issued: &BTreeSet<String>,
+) -> Result<()> {
+    for payment in payments.iter_mut().filter(|payment| issued.contains(&payment.intent)) {
+        payment.outcome = LaterOutcome::IssuedAgain;
+    }
+    write_to(file, payments)
+}
+
+fn write_to(file: &Path, payments: &[LaterPayment]) -> Result<()> {
     let mut text = "payment,concert,minor_units,currency,outcome\n".to_owned();
     for LaterPayment { intent, concert, amount, currency, outcome } in payments {
         let outcome = crate::output::state_text(outcome);
         text += &format!("{intent},{concert},{amount},{currency},{outcome}\n");
     }
-    let now_ms = crate::clock::now().ms();
-    let file = home.path().join(format!("later-payments-{region}-{now_ms}.csv"));
-    std::fs::write(&file, text).with_context(|| format!("writing {}", file.display()))?;
-    Ok(file)
+    std::fs::write(file, text).with_context(|| format!("writing {}", file.display()))
 }

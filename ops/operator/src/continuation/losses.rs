@@ -89,8 +89,9 @@ pub(super) fn describe(
     lines.push(format!(
         "Later holds, addresses and uncopied invoices are lost too. A later draw runs again, and \
          may have other winners.\nThis command cannot know: {unknown}.\n\
-         Lost tickets no longer admit, and go on sale again. Their payments go back, and refunds \
-         at the provider are booked. Money of the box office does not go back by itself.\n\
+         Paid orders are issued again if they have an address and their doors have not opened. \
+         Other lost tickets no longer admit, and go on sale again. Their payments go back, and \
+         refunds at the provider are booked. Money of the box office does not go back by itself.\n\
          {LOST_STAFF_WORK}\nYou confirm that the former database can never commit again, because: \
          {fenced}\nIf that is wrong, tickets will be sold twice."
     ));

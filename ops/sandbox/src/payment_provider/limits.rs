@@ -11,7 +11,9 @@ pub(crate) const EVENTS_MAX: u64 = 200_000;
 pub(crate) const BODY_SIZE_MAX_BYTES: usize = 64 * 1024;
 /// Metadata entries per payment; Stripe's limit.
 pub(crate) const METADATA_MAX: usize = 50;
-/// Length of a metadata value; Stripe's limit.
+/// Characters of a metadata key; Stripe's limit.
+pub(crate) const METADATA_KEY_MAX: usize = 40;
+/// Characters of a metadata value; Stripe's limit.
 pub(crate) const METADATA_VALUE_MAX: usize = 500;
 /// Length of an idempotency key; Stripe's limit.
 pub(crate) const IDEMPOTENCY_KEY_MAX: usize = 255;

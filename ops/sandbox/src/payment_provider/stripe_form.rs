@@ -111,11 +111,13 @@ impl StripeForm {
     /// Takes the metadata in `field`, usually `metadata`.
     pub(crate) fn metadata(&mut self, field: &str) -> Result<BTreeMap<String, String>, ApiError> {
         let metadata = self.take_within(field);
-        let fits = metadata
-            .iter()
-            .all(|(key, value)| key.len() <= 40 && value.len() <= limits::METADATA_VALUE_MAX);
+        let fits = metadata.iter().all(|(key, value)| {
+            key.chars().count() <= limits::METADATA_KEY_MAX
+                && !key.contains(['[', ']'])
+                && value.chars().count() <= limits::METADATA_VALUE_MAX
+        });
         if metadata.len() > limits::METADATA_MAX || !fits {
-            return Err(ApiError::invalid("metadata", "Too many keys, or a value is too long."));
+            return Err(ApiError::invalid("metadata", "Too many keys, or a bad key or value."));
         }
         Ok(metadata)
     }
@@ -198,6 +200,22 @@ mod tests {
         assert!(expansion.names("customer") && !expansion.names("latest_charge"));
         assert!(expansion.within("payment_intent").unwrap().names("latest_charge"));
         assert!(expansion.within("pay").is_none());
+    }
+
+    #[test]
+    fn metadata_has_stripe_s_limits() {
+        let keys = |count| Vec::from_iter((0..count).map(|n| format!("m[k{n}]=v"))).join("&");
+        for (body, fits) in [
+            (keys(50), true),
+            (keys(51), false),
+            (format!("m[{}]={}", "k".repeat(40), "é".repeat(500)), true),
+            (format!("m[{}]=v", "k".repeat(41)), false),
+            (format!("m[k]={}", "v".repeat(501)), false),
+            ("m[a][b]=v".to_owned(), false),
+        ] {
+            let mut form = StripeForm::parse(body.as_bytes()).unwrap();
+            assert_eq!(form.metadata("m").is_ok(), fits, "{body}");
+        }
     }
 
     #[test]

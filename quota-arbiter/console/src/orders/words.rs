@@ -95,6 +95,7 @@ pub(super) fn mail_text(mail: &OrderMail) -> String {
 pub(super) fn action_text(action: &StaffAction) -> String {
     let done = match action.action.as_str() {
         "issue tickets" => "Tickets issued",
+        "issue order again" => "Order issued again after a restore",
         "resend tickets" => "Tickets sent again",
         "print tickets" => "PDF downloaded",
         "change contact" => "Name or address changed",

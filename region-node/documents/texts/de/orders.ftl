@@ -41,6 +41,7 @@ refund-in-total = { refund-when } Frühere Erstattungen für diese Tickets werde
 
 ## Mails
 mail-tell-owners = Bitte informieren Sie die Personen, an die Sie Tickets weitergegeben haben. Wir haben deren Adressen möglicherweise nicht.
+mail-order-reissued = Nach einer Störung unserer Systeme haben wir diese Bestellung erneut ausgestellt. Sie zahlen nichts weiter, und diese Tickets ersetzen alle früheren. Falls Sie Tickets weitergegeben oder Namen eingetragen hatten, wiederholen Sie das bitte.
 mail-order-lost = Ihre Bestellung ging verloren. Sie erhalten { $price } zurück
 mail-order-lost-why = Es tut uns leid: Eine schwere Störung hat die Daten Ihrer Bestellung zerstört. Falls Sie für diese Zahlung Tickets erhalten haben, sind sie nicht mehr gültig. Andere Bestellungen sind von dieser Erstattung nicht betroffen.
 mail-order-lost-payment = Zahlung: { $payment }

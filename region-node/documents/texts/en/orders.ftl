@@ -41,6 +41,7 @@ refund-in-total = { refund-when } Money that you already got back for these tick
 
 ## Mails
 mail-tell-owners = Please tell the people to whom you gave tickets. We may have no address of theirs.
+mail-order-reissued = After a fault in our systems, we have issued this order again. You pay nothing more, and these tickets replace any earlier ones. If you had given tickets away or entered names, please do that again.
 mail-order-lost = Your order was lost. You get { $price } back
 mail-order-lost-why = We are sorry: a serious fault destroyed our records of your order. If you got tickets for this payment, they are no longer valid. Other orders of yours are not affected by this refund.
 mail-order-lost-payment = Payment: { $payment }

@@ -41,6 +41,7 @@ refund-in-total = { refund-when } El importe incluye lo que ya le hayamos reembo
 
 ## Mails
 mail-tell-owners = Avise a las personas a las que transfirió entradas. Puede que no tengamos su dirección.
+mail-order-reissued = Tras una avería en nuestros sistemas, hemos vuelto a emitir este pedido. No tiene que pagar nada más, y estas entradas sustituyen a las anteriores. Si había cedido entradas o indicado nombres, vuelva a hacerlo.
 mail-order-lost = Su pedido se ha perdido. Le reembolsamos { $price }
 mail-order-lost-why = Lo sentimos: una avería grave ha destruido los datos de su pedido. Si recibió entradas por este pago, ya no son válidas. Este reembolso no afecta a sus otros pedidos.
 mail-order-lost-payment = Pago: { $payment }

@@ -47,6 +47,7 @@ refund-in-total = { refund-when } Les sommes déjà remboursées pour ces billet
 
 ## Mails
 mail-tell-owners = Veuillez prévenir les personnes à qui vous avez transféré des billets. Nous n’avons peut-être pas leur adresse.
+mail-order-reissued = Après une panne de nos systèmes, nous avons réémis cette commande. Vous n’avez rien de plus à payer, et ces billets remplacent les précédents. Si vous aviez cédé des billets ou saisi des noms, veuillez le refaire.
 mail-order-lost = Votre commande a été perdue. Nous vous remboursons { $price }
 mail-order-lost-why = Nous sommes désolés : une panne grave a détruit les données de votre commande. Si vous avez reçu des billets pour ce paiement, ils ne sont plus valables. Ce remboursement ne concerne pas vos autres commandes.
 mail-order-lost-payment = Paiement : { $payment }

@@ -41,6 +41,7 @@ refund-in-total = { refund-when } O que você já recebeu de volta por estes ing
 
 ## Mails
 mail-tell-owners = Avise as pessoas a quem você transferiu ingressos. Talvez não tenhamos o e-mail delas.
+mail-order-reissued = Após uma falha em nossos sistemas, emitimos este pedido novamente. Você não paga mais nada, e estes ingressos substituem os anteriores. Se você tinha transferido ingressos ou informado nomes, faça isso de novo.
 mail-order-lost = Seu pedido foi perdido. Você recebe { $price } de volta
 mail-order-lost-why = Pedimos desculpas: uma falha grave destruiu os registros do seu pedido. Se você recebeu ingressos por este pagamento, eles não valem mais. Este reembolso não afeta seus outros pedidos.
 mail-order-lost-payment = Pagamento: { $payment }

@@ -32,6 +32,7 @@ refund-in-total = { refund-when }此前已就这些票退给您的款项计入�
 
 ## Mails
 mail-tell-owners = 请转告获赠票的人，我们可能没有他们的联系方式。
+mail-order-reissued = 由于系统故障，我们已为此订单重新出票。您无需再次付款，这些票取代之前的票。如果您曾转让票或填写姓名，请重新操作。
 mail-order-lost = 您的订单已丢失，退款金额 { $price }
 mail-order-lost-why = 非常抱歉，一次严重故障损毁了您的订单记录。如果您已凭这笔付款获得票，这些票已失效。此次退款不影响您的其他订单。
 mail-order-lost-payment = 付款编号：{ $payment }

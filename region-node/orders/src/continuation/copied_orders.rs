@@ -190,27 +190,11 @@ async fn add_order(
 ) -> Result<bool, DbError> {
     let ContinuedQuota { tx, concert_id, commit_seq } = *quota;
     let first = &order[0];
-    let Ok(id) = ReservationId::parse_unverified(&first.reservation) else { return Ok(false) };
-    let seats = first.seat.map(|seat| SeatSet::from(SeatRun::new(seat, first.quantity.into())));
-
-    // These holds had ended before this sale, or with it.
-    let has_ended = |hold: &&RestoredHold| {
-        hold.user_hash == first.user_hash
-            || hold.identity_hash.is_some() && hold.identity_hash == first.identity_hash
-            || seats.as_ref().is_some_and(|seats| !seats.is_disjoint(&hold.seats()))
-    };
-    let ended: Vec<i64> = held.iter().filter(has_ended).map(|hold| hold.entry).collect();
-    holds::give_up(quota, &ended).await?;
-
-    let tier = quota.find_tier(first.tier.as_str()).await?;
-    let pools = find_pools(definition, &id, tier.unsigned_abs()).ok_or(DbError::NoConcert)?;
-    let (arrival_ms, copy) = (to_i64(id.arrival_ms), json!(first));
-    let sql = STORE_ENDED_HOLD.sql;
-    if execute(tx, sql, &[&concert_id, &commit_seq, &tier, &arrival_ms, &copy, &pools]).await? == 0
-        || !add_payment(quota, first, provider).await?
-    {
+    holds::give_up(quota, &ended_holds(first, held)).await?;
+    let Some(pools) = store_ended_hold(quota, definition, first, provider).await? else {
         return Ok(false);
-    }
+    };
+    let seats = seats_of_order(first);
     for pool in pools {
         if !quota.grant(pool, first.quantity.into(), seats.clone()).await? {
             return Ok(false);
@@ -224,6 +208,40 @@ async fn add_order(
     let ids: Vec<Uuid> = order.iter().map(|copy| copy.ticket_id).collect();
     execute(tx, BACKDATE_SALE.sql, &[&concert_id, &entry, &sold_at, &lines, &ids]).await?;
     Ok(true)
+}
+
+pub(super) fn seats_of_order(first: &SoldTicket) -> Option<SeatSet> {
+    first.seat.map(|seat| SeatSet::from(SeatRun::new(seat, first.quantity.into())))
+}
+
+/// The entries of the holds that had ended before the sale of an order, or with it.
+pub(super) fn ended_holds(first: &SoldTicket, held: &[RestoredHold]) -> Vec<i64> {
+    let seats = seats_of_order(first);
+    let has_ended = |hold: &&RestoredHold| {
+        hold.user_hash == first.user_hash
+            || hold.identity_hash.is_some() && hold.identity_hash == first.identity_hash
+            || seats.as_ref().is_some_and(|seats| !seats.is_disjoint(&hold.seats()))
+    };
+    held.iter().filter(has_ended).map(|hold| hold.entry).collect()
+}
+
+/// Stores an order as an ended hold with its payment, and returns its pools. `None` if it
+/// contradicts the books. Roll back then.
+pub(super) async fn store_ended_hold(
+    quota: &ContinuedQuota<'_>,
+    definition: &ConcertDefinition,
+    first: &SoldTicket,
+    provider: &str,
+) -> Result<Option<Vec<i16>>, DbError> {
+    let ContinuedQuota { tx, concert_id, commit_seq } = *quota;
+    let Ok(id) = ReservationId::parse_unverified(&first.reservation) else { return Ok(None) };
+    let tier = quota.find_tier(first.tier.as_str()).await?;
+    let pools = find_pools(definition, &id, tier.unsigned_abs()).ok_or(DbError::NoConcert)?;
+    let (arrival_ms, copy) = (to_i64(id.arrival_ms), json!(first));
+    let sql = STORE_ENDED_HOLD.sql;
+    let stored =
+        execute(tx, sql, &[&concert_id, &commit_seq, &tier, &arrival_ms, &copy, &pools]).await?;
+    Ok((stored > 0 && add_payment(quota, first, provider).await?).then_some(pools))
 }
 
 /// The pools of an order. Only its id shows whether it has counted for the limit of a code.

@@ -34,10 +34,16 @@ pub(super) async fn load(quota: &ContinuedQuota<'_>) -> Result<Vec<RestoredHold>
 
 /// Ends those of these holds that still last, and returns all free tickets.
 pub(super) async fn give_up(quota: &ContinuedQuota<'_>, entries: &[i64]) -> Result<(), DbError> {
+    release(quota, entries).await?;
+    quota.return_free().await
+}
+
+/// Ends those of these holds that still last.
+pub(super) async fn release(quota: &ContinuedQuota<'_>, entries: &[i64]) -> Result<(), DbError> {
     let ContinuedQuota { tx, concert_id, commit_seq } = quota;
     if !entries.is_empty() {
         query(*tx, LOCK_RESERVATIONS.sql, &[concert_id, &entries]).await?;
         query(*tx, RELEASE_HOLDS.sql, &[concert_id, commit_seq, &entries]).await?;
     }
-    quota.return_free().await
+    Ok(())
 }

@@ -127,7 +127,8 @@ fn explain(
         (NotificationEvent::OrderPaid, ReservationState::Sold) if !order.is_cancelled => {
             let (heading, how) = count_tickets(language, state.kept.len(), state.given.len());
             let attached = (!state.kept.is_empty()).then(|| language.say("mail-attached"));
-            (heading, join_lines(how, attached))
+            let reissued = order.is_reissued.then(|| language.say("mail-order-reissued"));
+            (heading, join_lines(how, attached.into_iter().chain(reissued)))
         }
         (NotificationEvent::OrderRefunded, ReservationState::Refunded)
         | (NotificationEvent::TicketsRefunded, _) => explain_refund(order, state, language)?,
@@ -316,6 +317,7 @@ mod tests {
             is_cancelled: false,
             has_invoice: false,
             is_draw_win: false,
+            is_reissued: false,
             is_of_box_office: false,
             card_charge: None,
             signed_id: "abc".into(),

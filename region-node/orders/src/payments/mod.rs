@@ -19,6 +19,8 @@ mod context;
 mod event_store;
 mod expiry;
 mod follow_ups;
+mod lost_payments;
+pub mod order_metadata;
 mod payer_search;
 mod provider_outage;
 pub mod refunds;

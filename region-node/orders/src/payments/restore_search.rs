@@ -50,7 +50,8 @@ async fn search_page(
         }
     }
 
-    let booked = restore_search::load_booked(&inner.db, &search, &intents, &concerts).await?;
+    let booked =
+        restore_search::load_booked(&inner.db, search.accepted_at, &intents, &concerts).await?;
     let event = |(payment, booked)| missed_event(&search, payment, booked);
     let events: Vec<ProviderEvent> = paid.into_iter().zip(booked).filter_map(event).collect();
     if !events.is_empty() {
@@ -70,7 +71,7 @@ async fn search_page(
 }
 
 /// Another region answers for the holds from before a write-off.
-fn is_of_this_database(payments: &PaymentService, metadata: &PaymentMetadata) -> bool {
+pub(super) fn is_of_this_database(payments: &PaymentService, metadata: &PaymentMetadata) -> bool {
     let region = &payments.0.config.region;
     metadata.region == region.as_str()
         && !payments.is_of_other_installation(Some(metadata))

@@ -9,6 +9,7 @@
 //! the provider.
 
 use super::context::PaymentContext;
+use super::order_metadata::OrderMetadata;
 use super::service::{OPENING_MAX, PaymentService, PaymentsConfig};
 use super::sql::{
     self, AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, settle,
@@ -191,7 +192,8 @@ impl PaymentService {
                     permit = self.wait_for_permit(hold).await?;
                 }
                 fail::fail_point!("payments.start.before_intent");
-                let opened = self.open_at_provider(hold, &payable, return_urls, language).await?;
+                let new = self.describe_payment(&payable, Some(signed_id), return_urls, language);
+                let opened = self.open_at_provider(hold, &new).await?;
                 fail::fail_point!("payments.start.after_intent");
                 let (signed_id, prices_id) = (signed_id.to_owned(), payable.prices_id);
                 let payment =
@@ -308,30 +310,35 @@ impl PaymentService {
         payable.filter(can_be_paid).ok_or(PaymentStartError::NotHeld)
     }
 
-    /// The request that opens a hold's payment, with the name of this installation.
+    /// The request that opens a hold's payment, with the name of this installation. With the
+    /// reservation's `signed_id`, it also describes the order.
     pub(super) fn describe_payment(
         &self,
         payable: &PayableReservation,
+        signed_id: Option<&str>,
         return_urls: Option<&ReturnUrls>,
         language: Option<&str>,
     ) -> NewPayment {
         let config = &self.0.config;
         let mut new = new_payment(config, payable, return_urls, language);
         new.metadata.extend(config.installation.clone().map(|id| (INSTALLATION_KEY, id)));
+        let order = signed_id.map(|signed_id| OrderMetadata {
+            signed_id: signed_id.to_owned(),
+            tickets: payable.tickets.clone(),
+            language: language.or(payable.language.as_deref()).map(str::to_owned),
+        });
+        new.metadata.extend(order.into_iter().flat_map(OrderMetadata::write));
         new
     }
 
-    /// Opens the payment at the provider: on a page if there are `return_urls`.
+    /// Opens the payment at the provider.
     async fn open_at_provider(
         &self,
         hold: (i32, i64),
-        payable: &PayableReservation,
-        return_urls: Option<&ReturnUrls>,
-        language: Option<&str>,
+        new: &NewPayment,
     ) -> Result<OpenedPayment, PaymentStartError> {
         let inner = &*self.0;
-        let new = self.describe_payment(payable, return_urls, language);
-        let payment = self.open_watched(hold, &new).await.map_err(|error| match error {
+        let payment = self.open_watched(hold, new).await.map_err(|error| match error {
             ProviderError::Refused { .. } => PaymentStartError::Refused(error.to_string()),
             ProviderError::Unreachable(_) | ProviderError::Unknown(_) => {
                 PaymentStartError::Unavailable(error.to_string())

@@ -18,7 +18,7 @@ use tests::region::east;
 use uuid::Uuid;
 
 /// The halted database of `sale.sql`: 100 tickets, of which two are held and four sold.
-async fn halted_sale(change: &str) -> (TestDatabase, Db, ContinuedConcert) {
+pub(super) async fn halted_sale(change: &str) -> (TestDatabase, Db, ContinuedConcert) {
     let database = testing::database().await.unwrap();
     let db = connect(&database).await;
     store_sale_in_first_schema(&db).await;
@@ -29,7 +29,7 @@ async fn halted_sale(change: &str) -> (TestDatabase, Db, ContinuedConcert) {
 }
 
 /// The room of a region that was granted 120 tickets.
-fn room(tickets: u64, seats: Option<&str>) -> SliceRoom {
+pub(super) fn room(tickets: u64, seats: Option<&str>) -> SliceRoom {
     let floor = json!({"granted": 0, "returned": 0, "held_in": 0, "released": 0, "sold": 0,
         "refunded": 0});
     let former = json!({"granted": 120, "accepted": 0, "floor": floor});
@@ -37,7 +37,7 @@ fn room(tickets: u64, seats: Option<&str>) -> SliceRoom {
 }
 
 /// The counters and seats that the arbiters would get.
-async fn slice(db: &Db) -> String {
+pub(super) async fn slice(db: &Db) -> String {
     let own = continuation::describe(db).await.unwrap().registration.database.unwrap();
     let seats: String = own.owned.values().map(ToString::to_string).collect();
     format!("{:?} [{seats}]", own.rows.values().next().unwrap())

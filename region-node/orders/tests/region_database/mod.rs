@@ -4,6 +4,7 @@
 mod continuation;
 mod export;
 mod inherited_tickets;
+mod lost_orders;
 mod mail_queue;
 mod moved_concerts;
 mod people;

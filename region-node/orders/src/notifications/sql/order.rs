@@ -57,7 +57,12 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
            FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry)
        END AS names,
        (c.settings ? 'named' AND coalesce(cardinality(k.names), 0) < r.quantity) IS TRUE
-           AS lacks_names
+           AS lacks_names,
+       r.revived AND (
+           SELECT true FROM operator_action
+           WHERE details ? 'entry' AND details -> 'concert_id' = to_jsonb(r.concert_id)
+               AND details -> 'entry' = to_jsonb(r.entry) AND action = 'issue order again' LIMIT 1
+       ) IS TRUE AS is_reissued
 FROM (SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2 LIMIT 1) r
 JOIN concert c ON c.concert_id = r.concert_id
 JOIN tier t ON t.concert_id = r.concert_id AND t.tier = r.tier
@@ -138,6 +143,8 @@ pub struct ReservedOrder {
     pub has_invoice: bool,
     /// Whether the tickets were won in a draw.
     pub is_draw_win: bool,
+    /// Whether it was lost in a restore, and issued again.
+    pub is_reissued: bool,
     /// Whether the box office has sold it, so that no refund sends money.
     pub is_of_box_office: bool,
     /// The charge of the winner's saved card, until the hold ends.
@@ -245,6 +252,7 @@ impl ReservedOrder {
             is_train: row.get("is_train"),
             has_invoice: row.get("has_invoice"),
             is_of_box_office: row.get("is_of_box_office"),
+            is_reissued: row.get("is_reissued"),
             is_draw_win: row.get("is_draw_win"),
             card_charge: CardChargeState::read(row),
             signed_id: row.get("signed_id"),

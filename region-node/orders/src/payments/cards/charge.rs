@@ -68,7 +68,8 @@ impl PaymentService {
         let Some(card) = &due.card else {
             return self.refuse_charge(due, ChargeFailure::Refused(None)).await;
         };
-        let new = self.describe_payment(hold, None, None);
+        let signed_id = inner.config.keys.as_ref().map(|keys| due.id.sign(&keys.load()));
+        let new = self.describe_payment(hold, signed_id.as_deref(), None, None);
         let intent = match inner.provider.open_card_payment(&new, card).await {
             Err(error @ ProviderError::Refused { .. }) => {
                 tracing::warn!(%error, concert.id = due.concert_id, "cards.payment_refused");
@@ -78,7 +79,6 @@ impl PaymentService {
         };
         fail::fail_point!("cards.charge.after_intent");
 
-        let signed_id = inner.config.keys.as_ref().map(|keys| due.id.sign(&keys.load()));
         let payment = ChargePayment {
             intent: &intent,
             provider: inner.provider.stored_name(),

@@ -1,6 +1,7 @@
 //! Opens the payment of a hold: reads what it costs, and stores the payment intent or checkout
 //! session that the provider created.
 
+use crate::payments::order_metadata::HeldTickets;
 use inventory::catalog::status::CardChargeState;
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
@@ -28,6 +29,8 @@ SELECT request.n, r.entry,
        r.state = 'held' AND r.hold_expires_at > now() AS held, r.state = 'sold' AS sold,
        extract(epoch FROM r.pay_opens_at - now())::double precision AS opens_after_s,
        r.hold_expires_at, coalesce(r.amount, 0) AS amount, r.prices_id,
+       r.quantity, r.first_seat, r.lines,
+       (SELECT name FROM tier t WHERE t.concert_id = r.concert_id AND t.tier = r.tier) AS product,
        (SELECT price_currency FROM tier t
         WHERE t.concert_id = r.concert_id AND t.tier = r.tier) AS currency,
        (SELECT concert FROM concert c WHERE c.concert_id = r.concert_id), r.user_hash, r.held_at,
@@ -111,6 +114,8 @@ pub struct PayableReservation {
     pub concert: String,
     /// Number of tickets, tier and concert, as shown on the provider's page.
     pub description: String,
+    /// The same for the payment's metadata.
+    pub tickets: HeldTickets,
     /// Hash of the buyer.
     pub user_hash: Uuid,
     /// Start of the hold. With `user_hash` it identifies the hold uniquely, even across databases.
@@ -143,7 +148,7 @@ pub struct OpenedPayment {
 }
 
 impl PayableReservation {
-    fn read(row: &Row) -> Self {
+    fn read(row: &Row) -> Result<Self, DbError> {
         let opened = row.get::<_, Option<String>>("intent").map(|intent| OpenedPayment {
             intent,
             provider: row.get("provider"),
@@ -153,7 +158,14 @@ impl PayableReservation {
         });
         let opens_after_s: Option<f64> = row.get("opens_after_s");
         let opens_after_s = opens_after_s.filter(|seconds| *seconds > 0.0);
-        Self {
+        let tickets = HeldTickets {
+            product: row.get::<_, Option<String>>("product").unwrap_or_default(),
+            quantity: row.small("quantity"),
+            first_seat: row.get::<_, Option<i32>>("first_seat").map(i32::unsigned_abs),
+            lines: row.json_or_null("lines")?,
+        };
+        Ok(Self {
+            tickets,
             entry: row.get("entry"),
             opens_after: opens_after_s.map(Duration::from_secs_f64),
             held: row.get("held"),
@@ -171,7 +183,7 @@ impl PayableReservation {
             language: row.get("language"),
             opened,
             card_charge: CardChargeState::read(row),
-        }
+        })
     }
 }
 
@@ -195,7 +207,7 @@ pub async fn load_payables(
             check_permission(concerts[index], &row, row.number("commit_seq"), tokens[index]);
         lookups[index] = permitted
             .and_then(|()| fencing.check_may_sell())
-            .map(|()| Some(PayableReservation::read(&row)));
+            .and_then(|()| PayableReservation::read(&row).map(Some));
     }
     Ok(lookups)
 }

@@ -21,6 +21,25 @@ FROM unnest($1::text[], $2::text[]) WITH ORDINALITY found (intent, concert, n)
 LEFT JOIN LATERAL (SELECT * FROM payment p WHERE p.intent = found.intent LIMIT 1) p ON true
 LEFT JOIN LATERAL (SELECT * FROM refund r WHERE r.intent = found.intent LIMIT 1) r ON true
 ORDER BY found.n";
+
+    /// A payment of the lost time is for a hold of the database, or younger than its last one.
+    /// Restored orders count as revived, so a repeated command finds the same time. Ten minutes are
+    /// for the provider's clock.
+    LOST_TIME_START finds [
+        "ledger_pkey()", "reservation_pkey(concert_id, entry)",
+        "reservation_hold_end(hold_expires_at)",
+    ] = "
+SELECT least(coalesce((
+    SELECT at FROM ledger l WHERE kind = 'hold' AND NOT (
+        SELECT revived FROM reservation r
+        WHERE r.concert_id = l.concert_id AND r.entry = l.entry LIMIT 1)
+    ORDER BY ledger_id DESC LIMIT 1
+), (SELECT min(applied_on::timestamptz) FROM refinery_schema_history)), (
+    SELECT min(held_at) FROM (
+        SELECT held_at FROM reservation
+        WHERE state IN ('held', 'expiring') AND hold_expires_at > '-infinity'
+        ORDER BY hold_expires_at OFFSET 0) r
+)) - interval '10 min'";
 }
 
 /// A claimed page of the search.
@@ -90,14 +109,19 @@ pub(crate) async fn end_pass(
     Ok(())
 }
 
+/// A time before the opening of every payment that succeeded after the backup.
+pub(crate) async fn load_lost_time_start(db: &Db) -> Result<OffsetDateTime, DbError> {
+    Ok(db.query_one(LOST_TIME_START.sql, &[]).await?.get(0))
+}
+
 /// Looks up payments, each with the name of its concert. The results have the same order.
 pub(crate) async fn load_booked(
     db: &Db,
-    search: &RestoreSearch,
+    accepted_at: OffsetDateTime,
     intents: &[String],
     concerts: &[String],
 ) -> Result<Vec<BookedMoney>, DbError> {
-    let archivable = search.accepted_at - Duration::from_millis(ADMISSION_AFTER_START_MS);
+    let archivable = accepted_at - Duration::from_millis(ADMISSION_AFTER_START_MS);
     let rows = db.query(BOOKED.sql, &[&intents, &concerts, &archivable]).await?;
     let booked = rows.iter().map(|row| match (row.get("archived"), row.get("reversed")) {
         (true, _) => BookedMoney::Archived,

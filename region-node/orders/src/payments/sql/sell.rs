@@ -45,13 +45,20 @@ SELECT concert_id, ", permission_columns!(), " FROM concert_lock l WHERE concert
     /// The reservation rows are locked. With a commit sequence (`$6`), expired holds are made
     /// again. Orders with a tax or a fee get their lines here, if the buyer has chosen none, and
     /// all lines get the tax rate of the time of the sale.
+    ///
+    /// The id of a paid ticket is a UUID of version 7, made of the hold's start, a hash of the
+    /// payment, and the ticket's number. A sale that is repeated after a restore so has the codes
+    /// of the lost one. Other tickets take their ids from `$5`.
     SELL finds ["reservation_pkey(concert_id, entry)"] = "
 WITH paid AS MATERIALIZED (
-    SELECT r.ctid, paid.concert_id, r.tier, paid.intent, paid.tickets_before
+    SELECT r.ctid, paid.concert_id, r.tier, paid.intent, paid.tickets_before,
+           lpad(to_hex(floor(extract(epoch FROM r.held_at))::bigint * 1000), 12, '0') || '7'
+               || overlay(left(encode(sha256(convert_to(paid.intent, 'UTF8')), 'hex'), 17)
+                          PLACING '8' FROM 4) AS id_prefix
     FROM unnest($1::integer[], $2::bigint[], $3::text[], $4::integer[])
         paid (concert_id, entry, intent, tickets_before)
     CROSS JOIN LATERAL (
-        SELECT ctid, tier FROM reservation r
+        SELECT ctid, tier, held_at FROM reservation r
         WHERE r.concert_id = paid.concert_id AND r.entry = paid.entry LIMIT 1
     ) r
 ), itemized AS MATERIALIZED (
@@ -79,7 +86,8 @@ WITH paid AS MATERIALIZED (
         hold_expires_at = CASE WHEN $6 IS NULL THEN r.hold_expires_at ELSE now() END
     FROM paid WHERE r.ctid = paid.ctid
     RETURNING r.concert_id, r.entry, r.tier, r.pools, r.quantity, r.user_hash, r.identity_hash,
-        paid.tickets_before, r.first_seat, seat_run(r.first_seat, r.quantity) AS seats
+        paid.tickets_before, paid.id_prefix, r.first_seat,
+        seat_run(r.first_seat, r.quantity) AS seats
 ), by_pool AS (
     SELECT concert_id, unnest(coalesce(pools, ARRAY[tier])) AS tier, entry, quantity, seats
     FROM sold
@@ -104,7 +112,9 @@ WITH paid AS MATERIALIZED (
     SELECT concert_id, entry, user_hash, 'sold' FROM sold
 )
 INSERT INTO ticket (ticket_id, concert_id, entry, number, tier, holder_hash, status, seat)
-SELECT ($5::uuid[])[sold.tickets_before + number], sold.concert_id, sold.entry, number, sold.tier,
+SELECT coalesce((sold.id_prefix || lpad(to_hex(number), 2, '0'))::uuid,
+                ($5::uuid[])[sold.tickets_before + number]),
+       sold.concert_id, sold.entry, number, sold.tier,
        coalesce(sold.identity_hash, sold.user_hash), 'valid', sold.first_seat + number - 1
 FROM sold CROSS JOIN LATERAL generate_series(1, sold.quantity) number";
 

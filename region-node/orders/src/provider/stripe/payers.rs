@@ -2,8 +2,11 @@
 //! <https://docs.stripe.com/api/charges/object#charge_object-payment_method_details>.
 
 use super::client::StripeClient;
+use super::objects::IntentResponse;
 use crate::limits::RESTORE_PAGE_PAYMENTS;
-use crate::provider::{ChargedPayer, PayerPage, ProviderError};
+use crate::provider::{
+    ChargeDetails, ChargedPage, ChargedPayer, PayerPage, ProviderError, ProviderPayment,
+};
 use serde::Deserialize;
 use serde_json::Value;
 use std::ops::RangeInclusive;
@@ -34,6 +37,29 @@ impl StripeClient {
             listed: list.data.len(),
             last: list.data.last().filter(|_| list.has_more).map(|intent| intent.id.clone()),
         })
+    }
+
+    /// Like [`Self::list_payments`], with the payers' addresses and all metadata.
+    pub(crate) async fn list_charged(
+        &self,
+        opened_s: RangeInclusive<i64>,
+        after: Option<&str>,
+    ) -> Result<ChargedPage, ProviderError> {
+        let list = self.list_intents::<Value>(RESTORE_PAGE_PAYMENTS, opened_s, after).await?;
+        let mut payments = Vec::new();
+        for intent in &list.data {
+            let read = IntentResponse::deserialize(intent);
+            let read = read.map_err(|error| ProviderError::Unknown(error.to_string()))?;
+            let (payment, charge) = (ProviderPayment::try_from(read)?, &intent["latest_charge"]);
+            let details = ChargeDetails {
+                created_s: charge["created"].as_i64().unwrap_or(0),
+                email: read_payer(&payment.id, charge).email,
+                metadata: Deserialize::deserialize(&intent["metadata"]).unwrap_or_default(),
+            };
+            payments.push((payment, details));
+        }
+        let last = payments.last().filter(|_| list.has_more).map(|it| it.0.id.clone());
+        Ok(ChargedPage { payments, last })
     }
 }
 
