@@ -339,6 +339,20 @@ tests:
           - exp_labels: { instance: a, file: east.pem, severity: warning }
             exp_annotations: { summary: A certificate of a expires within 30 days }
 
+  - name: A draw waits for the winners of another region
+    interval: 1m
+    input_series:
+      - series: boxoffice_draw_step{region="east", draw="tour"}
+        values: 4+0x9
+      - series: boxoffice_draw_step{region="east", draw="fair"}
+        values: 4 4 5+0x7
+    alert_rule_test:
+      - alertname: BoxofficeDrawUnfinished
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { region: east, draw: tour, severity: critical }
+            exp_annotations: { summary: The draw tour does not end in east }
+
   - name: A draw waits for a seal, the beacon or a list
     interval: 15s
     input_series:

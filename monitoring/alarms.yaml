@@ -246,6 +246,13 @@ groups:
         annotations:
           summary: Winners of the draw {{ $labels.draw }} wait for tickets in {{ $labels.region }}
 
+      - alert: BoxofficeDrawUnfinished
+        expr: max by (region, draw) (boxoffice_draw_step) == 4
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The draw {{ $labels.draw }} does not end in {{ $labels.region }}
+
       - alert: BoxofficeDrawUnproven
         expr: |
           max by (region, draw) (boxoffice_draw_missing_lists + boxoffice_draw_sealed_late) > 0

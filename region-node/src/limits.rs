@@ -396,6 +396,8 @@ pub(crate) const PROGRESS_POINTS_MAX: usize = 32;
 /// Longest pause of an entrant while a draw is far: a million open pages then make about a thousand
 /// requests a second, and still show a notice soon.
 pub const DRAW_POLL_MAX_MS: u64 = 15 * 60_000;
+/// After the time of a draw, entrants read why it waits. A draw without faults has ended by then.
+pub(crate) const DRAW_LATE_MS: u64 = 60_000;
 /// Concurrent reads of draws' statuses for buyers, and as many of their entries. Most database
 /// connections are reserved for other work.
 pub const DRAW_READS_MAX: usize = 3;

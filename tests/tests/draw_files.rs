@@ -40,7 +40,7 @@ fn file_of(terms: &str, entries: &[Vec<String>]) -> DrawFile {
     let beacon = beacon().sign(terms.round);
     let outcome = DrawOrder::new(&terms, &lists, DrawSeed::new(&terms.draw, &beacon)).outcome();
     let (winner_count, winners_root) = (outcome.winners.len() as u64, outcome.root);
-    DrawFile { terms, lists, missing, beacon, winner_count, winners_root }
+    DrawFile { terms, lists, missing, skipped: [].into(), beacon, winner_count, winners_root }
 }
 
 /// A folder with the honest draw as `file`, and its `seals`.

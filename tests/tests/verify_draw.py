@@ -21,6 +21,7 @@ TIER = "[A-Za-z0-9][A-Za-z0-9_-]{0,15}"
 NUMBER = "0|[1-9][0-9]{0,19}"
 QUANTITY = "100|[1-9][0-9]?"
 ROOT = "[0-9a-f]{64}"
+TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
 
 
 class Refused(Exception):
@@ -117,7 +118,7 @@ def add_entry(line: str, region: str, totals: Totals, wishes: Wishes) -> None:
 
 
 def read_regions(terms: str, lines: Iterator[str], totals: Totals) -> tuple[list[str], Wishes]:
-    """Returns the `seal` and `missing` lines, and each person's wishes in the file's order."""
+    """Returns the line of each region, and each person's wishes in the file's order."""
     headings: list[str] = []
     wishes: Wishes = defaultdict(list)
     previous = ""
@@ -125,6 +126,8 @@ def read_regions(terms: str, lines: Iterator[str], totals: Totals) -> tuple[list
         headings.append(heading)
         if heading.startswith("missing "):
             (region,) = fields(f"missing ({REGION})", heading)
+        elif heading.startswith("skipped "):
+            (region,) = fields(f"skipped ({REGION}) {TIME}", heading)
         else:
             region, count, sealed = fields(f"seal ({REGION}) ({NUMBER}) ({ROOT})", heading)
             entries = [line for _, line in zip(range(int(count)), lines)]
@@ -155,12 +158,15 @@ def draw(seed: bytes, wishes: Wishes, totals: Totals) -> list[str]:
 
 
 def verify(lines: list[str], saved: list[str] | None) -> list[str]:
+    names_skipped = lines[:1] == ["boxoffice-draw-3"]
+    lines = lines[1:] if names_skipped else lines
     require(len(lines) >= 4, "the file is cut off")
     terms = lines[0]
     version, name, _, pools = fields(f"boxoffice-draw-([12]) ({NAME}) ({NUMBER}) ([^ ]+)", terms)
     require((version == "2") == (":" in pools), "wrong version")
     totals = read_totals(pools)
     headings, wishes = read_regions(terms, iter(lines[1:-2]), totals)
+    require(names_skipped == any(it.startswith("skipped ") for it in headings), "wrong version")
 
     (signature,) = fields("beacon ([0-9a-f]{96})", lines[-2])
     seed = sha256(f"boxoffice-draw-1 {name}\n".encode() + bytes.fromhex(signature))

@@ -251,6 +251,13 @@ pub enum LoggedOrder {
         /// The message.
         mail: region_api::wire::messages::MailText,
     },
+    /// Ends the wait of a draw for a region.
+    SkipRegion {
+        /// Name of the draw.
+        draw: ConcertId,
+        /// Region name.
+        region: quota_protocol::RegionId,
+    },
     /// Pauses or resumes the sale; changes no quota.
     PauseConcert {
         /// Concert name.

@@ -2,7 +2,7 @@
 //! were won.
 //!
 //! Lists that were missing or late, and regions that computed different winners, are no defect of
-//! the books: a draw goes on while a region is cut off. They are reported as not proven.
+//! the books: an operator may skip a region. They are reported as not proven.
 
 use crate::box_office::is_of_staff;
 use crate::concert_books::ConcertBooks;

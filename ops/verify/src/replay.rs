@@ -255,6 +255,7 @@ impl LogReplay {
             | LoggedOrder::CloseConcert { .. }
             | LoggedOrder::SetNotice { .. }
             | LoggedOrder::SendMessage { .. }
+            | LoggedOrder::SkipRegion { .. }
             | LoggedOrder::PauseConcert { .. }
             | LoggedOrder::Rebalance { .. }
             | LoggedOrder::Transfer { .. }

@@ -36,6 +36,7 @@ commands! {
     SEATS_MOVE = "cargo ops seats move --help";
     DRAW_SHOW = "cargo ops draw show NAME";
     DRAW_BEACON = "cargo ops draw beacon --help";
+    DRAW_SKIP = "cargo ops draw skip --help";
     CONCERT_CANCEL = "cargo ops concert cancel NAME";
     REFUND_LIST = "cargo ops refund list --failed";
     MAIL_LIST = "cargo ops mail list";

@@ -2,7 +2,9 @@
 
 pub mod legacy;
 
-use quota_protocol::{ConcertId, PoolId, Tickets};
+use std::collections::BTreeMap;
+
+use quota_protocol::{ConcertId, PoolId, RegionId, Tickets};
 use region_api::keys::{FIRST_KEY, KeyId};
 use region_api::{
     InvalidField, Timestamp,
@@ -67,6 +69,9 @@ pub struct ConcertOrder {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub messages: Vec<BuyerMessage>,
+    /// The regions for which its draw does not wait, with the time of each decision.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub skipped_regions: BTreeMap<RegionId, Timestamp>,
 }
 
 fn first_key() -> KeyId {
@@ -106,6 +111,7 @@ impl ConcertOrder {
             cancelled_at: None,
             notice: None,
             messages: Vec::new(),
+            skipped_regions: BTreeMap::new(),
             settling_since: None,
             settled_at: None,
             archived_at: None,

@@ -33,7 +33,7 @@ pub const BEACON_LATE_MS: u64 = 10_000;
 /// How long winners may wait for tickets without an alarm. Moving them takes seconds.
 pub const WINNERS_WAITING_MS: u64 = 60_000;
 
-/// Shortest entry, time for the seals and wait for lists that the readiness list accepts. Sealing
+/// Shortest entry, time for the seals and wait for winners that the readiness list accepts. Sealing
 /// a million entries or a failover may take as long.
 pub const DRAW_STEP_MS_MIN: u64 = 60_000;
 

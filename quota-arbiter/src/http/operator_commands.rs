@@ -89,6 +89,12 @@ pub(super) async fn cancel_tier(request: CommandRequest) -> CommandResponse {
     request.execute(OperatorCommand::CancelTier { concert, tier }).await
 }
 
+/// `POST /v1/draws/{draw}/regions/{region}/skip`
+pub(super) async fn skip_region(request: CommandRequest) -> CommandResponse {
+    let (draw, region) = (request.path.get(0, "draw")?, request.path.get(1, "region")?);
+    request.execute(OperatorCommand::SkipRegion { draw, region }).await
+}
+
 /// `POST /v1/concerts/{concert}/messages`
 pub(super) async fn send_message(mut request: CommandRequest) -> CommandResponse {
     let concert = request.path.get(0, "concert")?;

@@ -130,6 +130,7 @@ fn command_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
         .route("/v1/concerts/{concert}/reopen", post(operator_commands::reopen_concert))
         .route("/v1/concerts/{concert}/cancel", post(operator_commands::cancel_concert))
         .route("/v1/concerts/{concert}/tiers/{tier}/cancel", post(operator_commands::cancel_tier))
+        .route("/v1/draws/{draw}/regions/{region}/skip", post(operator_commands::skip_region))
         .route("/v1/concerts/{concert}/messages", post(operator_commands::send_message))
         .route("/v1/concerts/{concert}/notice", put(operator_commands::set_notice))
         .route("/v1/concerts/{concert}/pause", post(operator_commands::pause_concert))

@@ -87,6 +87,8 @@ fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
         // Buyers may need a message most while a region is away. An older server that returns
         // follows again once it is upgraded.
         LogFeature::Message | LogFeature::NarrowMessage => true,
+        // The skipped region is away, and cannot show its support.
+        LogFeature::SkippedRegion => true,
         LogFeature::Office | LogFeature::TeamAccess => state.has_office_data(),
         LogFeature::NewerSetting(format) => {
             state.concerts(..).any(|order| order.definition.format_version() >= format)

@@ -93,6 +93,7 @@ impl OperatorRequest {
                 TeamCommand::Invite { .. } | TeamCommand::InviteLocalAdmin { .. },
             ) => Some(LogFeature::Office),
             OperatorCommand::Team(_) => Some(LogFeature::TeamAccess),
+            OperatorCommand::SkipRegion { .. } => Some(LogFeature::SkippedRegion),
             OperatorCommand::NameSeatMap { .. } => Some(LogFeature::HallName),
             OperatorCommand::Quota(
                 QuotaCommand::Continue { .. } | QuotaCommand::AcceptLoss { .. },
@@ -241,6 +242,13 @@ pub enum OperatorCommand {
         concert: ConcertId,
         /// The message, which the leader has checked.
         mail: MailText,
+    },
+    /// Ends the wait of a draw for a region. Since version 15.
+    SkipRegion {
+        /// The draw.
+        draw: region_api::ConcertName,
+        /// The region.
+        region: RegionId,
     },
     /// Pauses or resumes the sale of a concert in all regions.
     PauseConcert {

@@ -43,6 +43,8 @@ pub enum LogFeature {
     /// A message to one tier or to the waiting list.
     #[doc(hidden)]
     NarrowMessage,
+    /// A draw that goes on without a region.
+    SkippedRegion,
     /// The name of a seat map. No node has to read it.
     #[doc(hidden)]
     HallName,
@@ -78,6 +80,7 @@ impl LogFeature {
             Self::Continuation => 7,
             Self::Message => 8,
             Self::NarrowMessage => 13,
+            Self::SkippedRegion => 15,
             Self::HallName => 13,
             Self::Office | Self::TeamAccess => 13,
             Self::NewerSetting(format) => format,
@@ -102,6 +105,7 @@ impl LogFeature {
             Self::Continuation => "recovery command",
             Self::Message => "message",
             Self::NarrowMessage => "narrowed message",
+            Self::SkippedRegion => "skipped region",
             Self::HallName => "hall name",
             Self::Office => "team or shop setting",
             Self::TeamAccess => "team",
@@ -116,6 +120,7 @@ impl LogFeature {
             Self::Continuation => ". These are `region continue` and `region accept-loss`",
             Self::Message => ". These are mails to all buyers of a concert",
             Self::NarrowMessage => ". These are mails to one tier or to the waiting list",
+            Self::SkippedRegion => ". These are draws that go on without a region",
             Self::HallName => ". A hall can also be used without a name",
             Self::Office | Self::TeamAccess => "",
             Self::NewerSetting(_) => NEWER_SETTINGS.as_str(),

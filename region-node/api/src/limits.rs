@@ -235,7 +235,7 @@ pub const DRAW_BLOCK_LINES: usize = 1_024;
 pub const DRAW_CLOSE_MS_DEFAULT: u64 = 15_000;
 /// From the close to the draw, by default: twice the time allowed for sealing a million entries.
 pub const DRAW_SEAL_MS_DEFAULT: u64 = 120_000;
-/// Shortest wait for lists and winners: regions ask each other about once a second.
+/// Shortest wait for winners: regions ask each other about once a second.
 pub const DRAW_WAIT_MS_MIN: u64 = 1_000;
 /// Longest such wait: a day, like the longest hold.
 pub const DRAW_WAIT_MS_MAX: u64 = 86_400_000;

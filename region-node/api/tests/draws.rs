@@ -45,8 +45,8 @@ fn the_example_is_written_byte_for_byte_and_is_in_the_manual() {
     let DrawOutcome { winners, root } = DrawOrder::new(&terms, &lists, seed).outcome();
     let listed: Vec<String> = winners.iter().map(DrawWinner::to_string).collect();
     assert_eq!(listed, ["east demo 7 A 2", "east demo 5 B 1"]);
-    let missing = Vec::new();
-    let file = DrawFile { terms, lists, missing, beacon, winner_count: 2, winners_root: root };
+    let (missing, skipped) = Default::default();
+    let file = DrawFile { terms, lists, missing, skipped, beacon, winner_count: 2, winners_root: root };
     assert_eq!(file.to_string(), EXAMPLE);
 
     let verified = verify_file(EXAMPLE, &BeaconKey::default()).unwrap();
@@ -147,7 +147,28 @@ fn concerts_and_regions_are_ordered_by_their_bytes() {
     let missing = ["b", "aa", "a-b", "a"].map(|name| name.parse().unwrap()).to_vec();
     let beacon = ROUND_123.parse().unwrap();
     let file =
-        DrawFile { terms, lists: vec![], missing, beacon, winner_count: 0, winners_root: root };
+        DrawFile { terms, lists: vec![], missing, skipped: [].into(), beacon, winner_count: 0, winners_root: root };
     assert!(file.to_string().contains("\nmissing a\nmissing a-b\nmissing aa\nmissing b\nbeacon"));
     assert_eq!(verify_file(&file.to_string(), &BeaconKey::default()).unwrap().persons, 0);
+}
+
+#[test]
+fn only_a_file_of_version_three_names_a_skipped_region_with_one_spelling_of_its_time() {
+    let line = "skipped south 2023-08-23T15:20:00.000Z";
+    let skipped = EXAMPLE.replace("seal west", &format!("{line}\nseal west"));
+    let text = format!("boxoffice-draw-3\n{skipped}");
+    let file = verify_file(&text, &BeaconKey::default()).unwrap().file;
+    assert_eq!((file.missing[0].as_str(), file.skipped.len()), ("south", 1));
+    assert_eq!(file.to_string(), text);
+    assert_eq!(DrawFile::terms_in(&text), EXAMPLE.lines().next());
+    assert!(include_str!("../../../docs/api/draw-file.md").contains(line));
+
+    for (wrong, cause) in [
+        (skipped, "version 3 if, and only if"),
+        (format!("boxoffice-draw-3\n{EXAMPLE}"), "version 3 if, and only if"),
+        (text.replace(".000Z", "Z"), "line 6: expected `skipped REGION"),
+    ] {
+        let error = verify_file(&wrong, &BeaconKey::default()).unwrap_err().to_string();
+        assert!(error.contains(cause), "{error}");
+    }
 }

@@ -187,8 +187,6 @@ pub(crate) const DRAW_ANSWER_TIMEOUT: Duration = Duration::from_secs(6);
 pub(crate) const DRAW_ENTRY_TRANSFER_MAX: Duration = Duration::from_micros(100);
 /// Pause before a refused list is fetched again, and between log lines about one source.
 pub(crate) const DRAW_FAILURE_PAUSE: Duration = Duration::from_secs(3);
-/// A new coordinator asks for missing lists at least this long, however late it is.
-pub(crate) const DRAW_ATTEMPTS_MIN: Duration = Duration::from_secs(15);
 /// Tickets that reserves may ask for, as a multiple of a tier's total, without `waitlist_factor`.
 /// Enough if three of four holds end unpaid.
 pub(crate) const RESERVE_FACTOR_DEFAULT: f64 = 3.0;

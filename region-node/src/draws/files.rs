@@ -76,7 +76,10 @@ pub(crate) async fn get_file(
         return Err(Refusal::new(Code::Conflict, detail));
     };
     let seals = status.seals.iter().map(seal_line);
-    let missing = status.missing.iter().map(|region| format!("missing {region}"));
+    let missing = status.missing.iter().map(|region| match status.skipped.get(region) {
+        Some(at) => format!("skipped {region} {at}"),
+        None => format!("missing {region}"),
+    });
     let summary: Vec<String> = seals.chain(missing).chain(status.beacon.clone()).collect();
     let summary = format!("{}\n{}", summary.join("\n"), winners.root);
     let entries = status.seals.iter().map(|seal| seal.count).sum();

@@ -4,10 +4,10 @@
 
 use askama::Template;
 use common::http::Refusal;
-use documents::texts::{HtmlText, PageLanguage};
+use documents::texts::HtmlText;
 use region_api::draw::{BeaconKey, QUICKNET_URL};
 use region_api::wire::{Concert, DrawPer, DrawReceipt, DrawResult, DrawState, DrawStatus};
-use region_api::{ReservationId, Timestamp};
+use region_api::{RegionName, ReservationId, Timestamp};
 
 use crate::concerts::draw_notice::{DrawTime, draw_times};
 use crate::limits;
@@ -114,7 +114,7 @@ pub(crate) fn render_proof(
             DrawPer::Code => "proof-per-code",
             DrawPer::Card => "proof-per-card",
         }),
-        seals: seal_rows(language, status),
+        seals: seal_rows(request, concert, status),
         round: language.fill("proof-round", [("round", (&status.round.to_string()).into())]),
         round_link: other_key.is_none().then(|| format!("{QUICKNET_URL}/public/{}", status.round)),
         winners: status.winners.as_ref().map(|winners| {
@@ -130,7 +130,13 @@ pub(crate) fn render_proof(
     })
 }
 
-fn seal_rows(language: &PageLanguage, status: &DrawStatus) -> Vec<SealRow> {
+fn seal_rows(request: &PageRequest<'_>, concert: &Concert, status: &DrawStatus) -> Vec<SealRow> {
+    let language = request.language();
+    let skip_notice = |region: &RegionName| {
+        let at = *status.skipped.get(region)?;
+        let time = request.venue_clock(concert).sale_moment("day-and-time", at);
+        Some(language.fill("proof-seal-skipped", [("time", time.into())]))
+    };
     let sealed = status.seals.iter().map(|seal| {
         let entries = language.number(seal.count);
         let values = [("count", seal.count.into()), ("entries", (&entries).into())];
@@ -138,14 +144,15 @@ fn seal_rows(language: &PageLanguage, status: &DrawStatus) -> Vec<SealRow> {
             region: seal.region.to_string(),
             summary: language.fill("proof-seal-entries", values),
             root: Some(seal.root.clone()),
-            warning: seal.late.then(|| language.say("proof-seal-late")),
+            warning: (seal.late.then(|| language.say("proof-seal-late")))
+                .or_else(|| skip_notice(&seal.region)),
         }
     });
     let missing = status.missing.iter().map(|region| SealRow {
         region: region.to_string(),
         summary: language.say("proof-seal-missing"),
         root: None,
-        warning: Some(language.say("proof-seal-missing-why")),
+        warning: skip_notice(region).or_else(|| Some(language.say("proof-seal-missing-why"))),
     });
     sealed.chain(missing).collect()
 }
@@ -167,8 +174,9 @@ fn entry_proof(
     });
     let path = request.own_link();
     EntryProof {
-        explanation: explain_result(language, receipt, status.winners.as_ref(), is_punctual),
+        explanation: explain_result(language, receipt, Some(status), is_punctual),
         is_listed: receipt.state >= DrawState::Sealed
+            && !status.missing.contains(&receipt.region)
             && !matches!(receipt.result, TooLate | Withdrawn | NoCard),
         line: receipt.line.clone().unwrap_or_default(),
         index: receipt.index.unwrap_or_default(),

@@ -61,6 +61,7 @@ pub(super) fn status(concert: &Concert) -> DrawStatus {
             signed,
         }],
         missing: vec![RegionName::new("west").unwrap()],
+        skipped: Default::default(),
         beacon: Some("cd".repeat(48)),
         winners_waiting: 0,
         region: concert.region.clone(),
@@ -160,4 +161,41 @@ fn a_proof_explains_the_result_and_names_late_and_missing_lists() {
     }
     let html = render_proof(&request, &ProofFacts { beacon_key: Some("0a"), ..facts }).unwrap();
     assert!(html.contains("--beacon-key 0a") && !html.contains("drand.sh"), "{html}");
+}
+
+#[test]
+fn entrants_read_why_a_draw_waits_and_that_their_region_was_skipped() {
+    use DrawState::{Closed, Done, Drawn, Sealed};
+    let zone = TimeZone::UTC;
+    let request = PageRequest::for_tests("en", "/r/abc", &zone);
+    let (region, beacon) = ("waits until all of our servers", "waits for its public random value");
+    for (opens_in, state, has_beacon, expected) in [
+        (-20, Sealed, true, None),
+        (-25, Closed, false, Some(region)),
+        (-25, Sealed, false, Some(beacon)),
+        (-25, Sealed, true, Some(region)),
+        (-25, Drawn, true, Some(region)),
+    ] {
+        let concert = with_draw(opens_in, state);
+        let status = DrawStatus { state, beacon: has_beacon.then(String::new), ..status(&concert) };
+        let reservation = Reservation { amount: None, ..reservation(ReservationStatus::Queued) };
+        let (stage, id, draw) = (EntryStage::Drawing, &entry_id(0), &status.settings);
+        let entry = EntryFacts { stage, id, draw, status: Some(&status), card: None, receipt: None };
+        let html = render_entry(&request, &new_facts(&concert, &reservation), &entry).unwrap();
+        assert_eq!([region, beacon].into_iter().find(|text| html.contains(text)), expected);
+    }
+
+    let concerts = [with_draw(-25, Done)];
+    let own = concerts[0].region.clone();
+    let (missing, skipped) = (vec![own.clone()], [(own, now())].into());
+    let status = &DrawStatus { seals: Vec::new(), missing, skipped, ..status(&concerts[0]) };
+    let receipt = DrawReceipt { line: None, number: None, ..receipt(DrawResult::Lost) };
+    let (id, concerts) = (entry_id(0), &concerts[..]);
+    let entry = Some((&id, &receipt));
+    let facts = ProofFacts { status, concerts, beacon_key: None, entry, now: now() };
+    let html = render_proof(&request, &facts).unwrap();
+    for text in ["The draw went on without it", "the seller decided to go on without waiting"] {
+        assert!(html.contains(text), "{text}: {html}");
+    }
+    headings("/r/abc/draw", |request| render_proof(request, &facts).unwrap());
 }

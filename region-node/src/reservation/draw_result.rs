@@ -3,22 +3,26 @@
 use documents::texts::{HtmlText, PageLanguage, round_people};
 use region_api::ReservationId;
 use region_api::limits::DRAW_BLOCK_LINES;
-use region_api::wire::{Concert, DrawReceipt, DrawResult, DrawStatus, RegionSeal, WinnersSummary};
+use region_api::wire::{Concert, DrawReceipt, DrawResult, DrawStatus, RegionSeal};
 
 /// Explains a receipt. `is_punctual`: the join came before the close.
 pub(crate) fn explain_result(
     language: &PageLanguage,
     receipt: &DrawReceipt,
-    winners: Option<&WinnersSummary>,
+    status: Option<&DrawStatus>,
     is_punctual: bool,
 ) -> Vec<HtmlText> {
     let only = |id: &str| vec![language.say(id)];
+    let winners = status.and_then(|status| status.winners.as_ref());
+    let is_missing = status.is_some_and(|it| it.missing.contains(&receipt.region));
+    let is_skipped = status.is_some_and(|it| it.skipped.contains_key(&receipt.region));
     let drawn = winners.zip(receipt.place).zip(receipt.number.as_ref());
     let ((winners, place), number) = match (receipt.result, drawn) {
         (DrawResult::TooLate, _) if is_punctual => return only("draw-why-fault"),
         (DrawResult::TooLate, _) => return only("draw-why-too-late"),
         (DrawResult::Withdrawn, _) => return only("draw-why-withdrawn"),
         (DrawResult::NoCard, _) => return only("draw-why-no-card"),
+        _ if is_missing => return only("draw-why-skipped"),
         (DrawResult::Entered, _) | (_, None) => return only("draw-why-entered"),
         (_, Some(drawn)) => drawn,
     };
@@ -41,6 +45,7 @@ pub(crate) fn explain_result(
             let values = [("count", winners.count.into()), ("people", (&people).into())];
             language.fill("draw-turn-ran-out", values)
         }
+        DrawResult::Reserve if is_skipped => language.say("draw-why-skipped"),
         _ => language.say("draw-turn-too-few"),
     };
     vec![first, second]

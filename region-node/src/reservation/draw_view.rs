@@ -7,7 +7,7 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::texts::{HtmlText, round_people};
-use region_api::ReservationId;
+use region_api::{ReservationId, Timestamp};
 use region_api::wire::{
     Chance, DrawReceipt, DrawResult, DrawSettings, DrawState, DrawStatus, ReservationReason,
     ReservationStatus,
@@ -20,6 +20,7 @@ use super::reservation_view::{RequestedTierRow, ReservationFacts, poll_ms, reque
 use crate::concerts::concert_view::{ConcertFacts, Countdown, ListRow, is_sold_out};
 use crate::concerts::draw_notice::{DrawTime, draw_times};
 use crate::concerts::list_form::hold_time;
+use crate::limits;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 use crate::pages::name_fields::NameFields;
 
@@ -198,6 +199,8 @@ fn describe(
         EntryStage::Ended => return describe_end(request, entry),
     };
     let mut paragraphs = vec![language.say(why)];
+    let fault = entry.status.and_then(|status| fault_text(status, stage, facts.now));
+    paragraphs.extend(fault.map(|id| language.say(id)));
     if let Some(position) = facts.reservation.position.filter(|_| stage == EntryStage::Reserve) {
         let people = round_people(position - 1);
         let id = if people == position - 1 { "ahead" } else { "ahead-about" };
@@ -213,6 +216,22 @@ fn describe(
     (language.say(heading), paragraphs)
 }
 
+/// Says why a draw is late, or why an entry had no chance to win.
+fn fault_text(status: &DrawStatus, stage: EntryStage, now: Timestamp) -> Option<&'static str> {
+    let is_late = now > status.settings.draw_at.plus_ms(limits::DRAW_LATE_MS);
+    match (stage, status.state) {
+        (EntryStage::Drawing | EntryStage::Reserve, _) if status.missing.contains(&status.region) => {
+            Some("draw-why-skipped")
+        }
+        (EntryStage::Drawing | EntryStage::TooLate, state) if is_late => match state {
+            DrawState::Sealed if status.beacon.is_none() => Some("draw-awaits-beacon"),
+            DrawState::Done => None,
+            _ => Some("draw-awaits-region"),
+        },
+        _ => None,
+    }
+}
+
 fn describe_end(request: &PageRequest<'_>, entry: &EntryFacts<'_>) -> (HtmlText, Vec<HtmlText>) {
     let language = request.language();
     let (heading, last) = match entry.receipt.map(|it| (it.result, it.won.is_some())) {
@@ -224,8 +243,7 @@ fn describe_end(request: &PageRequest<'_>, entry: &EntryFacts<'_>) -> (HtmlText,
         Some((DrawResult::Lost, _)) => ("draw-lost", "not-charged"),
         _ => ("ended-sold-out", "not-charged"),
     };
-    let winners = entry.status.and_then(|status| status.winners.as_ref());
-    let why = entry.receipt.map(|receipt| explain_result(language, receipt, winners, true));
+    let why = entry.receipt.map(|receipt| explain_result(language, receipt, entry.status, true));
     let why = why.into_iter().flatten().reduce(|one, next| HtmlText::joined(&one, " ", &next));
     (language.say(heading), why.into_iter().chain([language.say(last)]).collect())
 }

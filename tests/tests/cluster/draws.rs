@@ -1,5 +1,5 @@
-//! Draws in three regions: the same winners despite crashes, each side's own after a cut, and
-//! none from a region that is written off.
+//! Draws in three regions: the same winners despite crashes and cuts, and none from a region that
+//! is skipped or written off.
 
 use crate::archive_support::{OpsProgram, count, leftovers};
 use crate::support::{
@@ -130,6 +130,28 @@ impl DrawCluster {
 
     async fn wait_for_state(&self, at: usize, state: DrawState) -> DrawStatus {
         self.wait_for(at, state.as_str(), |status| status.state == state).await
+    }
+
+    fn cut_off_south(&self) {
+        self.servers.cut_region(SOUTH);
+        for at in [EAST, WEST] {
+            self.servers.cut_one_way(at, SOUTH);
+            self.servers.cut_one_way(SOUTH, at);
+        }
+    }
+
+    /// Checks that a region with the beacon is still in a state when `wait_ms` has long passed.
+    async fn assert_stays(&self, at: usize, state: DrawState) {
+        let seen = self.wait_for(at, state.as_str(), |it| it.beacon.is_some() && it.state >= state);
+        let DrawStatus { as_of, settings, .. } = seen.await;
+        let until = as_of.plus_ms(2 * settings.wait_ms + 2_000);
+        assert_eq!(self.wait_for(at, "wait_ms passes", |it| it.as_of > until).await.state, state);
+    }
+
+    async fn skip_south(&self) {
+        let ops = OpsProgram::of(&self.servers.cluster_file());
+        ops.refused("draw skip demo south", "--yes").await;
+        ops.text("draw skip demo south --yes").await;
     }
 
     async fn start_again(&mut self, at: usize) {
@@ -327,7 +349,7 @@ async fn supply_beacon(draw: &DrawCluster, at: usize, round: u64) {
     let _: Value = admin.put("/v1/draws/demo/beacon", &beacon).await.unwrap();
 }
 
-/// The archive has the files of both sides beside it, and nothing of the draw stays in a region.
+/// The archive has the public file beside it, and nothing of the draw stays in a region.
 async fn archive_keeps_the_draw(draw: &DrawCluster, files: BTreeSet<String>) {
     let ops = OpsProgram::of(&draw.servers.cluster_file());
     let sql = draw.servers.sql(EAST).await.unwrap();
@@ -363,15 +385,11 @@ async fn archive_keeps_the_draw(draw: &DrawCluster, files: BTreeSet<String>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_side_of_a_cut_draws_with_a_late_beacon_and_the_archive_keeps_both_files() {
+async fn a_draw_waits_for_a_cut_region_until_it_is_skipped_and_that_region_follows() {
     let (entrants, wait_ms) = (crowd_size(60) as u64, 2_000);
     let draw = DrawCluster::start((entrants / 10).max(6), wait_ms).await;
     draw.show_draw_as_due().await;
-    draw.servers.cut_region(SOUTH);
-    for at in [EAST, WEST] {
-        draw.servers.cut_one_way(at, SOUTH);
-        draw.servers.cut_one_way(SOUTH, at);
-    }
+    draw.cut_off_south();
     let options = buyers("demo", entrants, Duration::from_millis(1_000 + 2 * entrants));
     let options = LoadOptions { lapse: 0.0, until: options.over + 3 * STEP_MAX, ..options };
     let crowd = start_buyers(&draw.servers, &options);
@@ -388,27 +406,67 @@ async fn each_side_of_a_cut_draws_with_a_late_beacon_and_the_archive_keeps_both_
         round = late.round;
     }
     supply_beacon(&draw, EAST, round).await;
-    let has_drawn = |status: &DrawStatus| status.state >= DrawState::Drawn;
-    draw.wait_for(WEST, "west gets the beacon from east", has_drawn).await;
-    draw.wait_for(EAST, "east draws", has_drawn).await;
-    draw.wait_for_state(SOUTH, DrawState::Sealed).await;
     supply_beacon(&draw, SOUTH, round).await;
-    draw.wait_for(SOUTH, "south draws alone", has_drawn).await;
+    // West gets the beacon from east.
+    join_all(ALL.map(|at| draw.assert_stays(at, DrawState::Sealed))).await;
 
-    let [east, west, south] =
-        [draw.file(EAST).await.0, draw.file(WEST).await.0, draw.file(SOUTH).await.0];
-    assert!(east == west && east.contains("\nmissing south\n"), "{east}");
-    assert!(south.contains("\nmissing east\n") && south.contains("\nmissing west\n"), "{south}");
-    let not_proven = draw.assert_books_are_correct().await.join("\n");
-    for words in ["different winners: east, west; south", "east drew without the lists of south"] {
-        assert!(not_proven.contains(words), "{words}: {not_proven}");
+    draw.skip_south().await;
+    for at in [EAST, WEST] {
+        draw.wait_for_state(at, DrawState::Done).await;
     }
-
+    draw.wait_for_state(SOUTH, DrawState::Sealed).await;
     draw.servers.partition_proxy.heal();
+    let skipped = draw.wait_for_state(SOUTH, DrawState::Done).await.skipped;
+
+    let (east, VerifiedDraw { file, outcome, .. }) = draw.file(EAST).await;
+    assert!(east == draw.file(WEST).await.0 && east == draw.file(SOUTH).await.0, "{east}");
+    assert!(east.contains("\nskipped south ") && file.skipped == skipped, "{east}");
+    assert!(outcome.winners.iter().all(|winner| winner.region.as_str() != "south"));
+    let south = draw.servers.sql(SOUTH).await.unwrap();
+    assert!(count(&south, "draw_place WHERE region = 'south' AND tier IS NULL").await > 0);
+    let not_proven = draw.assert_books_are_correct().await.join("\n");
+    assert!(not_proven.contains("east drew without the lists of south"), "{not_proven}");
+    assert!(!not_proven.contains("different winners"), "{not_proven}");
+
     let (report, verdict) = verify_sale(&draw.servers, &crowd.await.unwrap(), entrants).await;
     assert!(report.sold > 0 && report.rejected > 0 && report.waiting == 0, "{report:?}");
     assert_eq!(verdict.looked_at.accepted, entrants);
-    archive_keeps_the_draw(&draw, [east, south].into()).await;
+    archive_keeps_the_draw(&draw, [east].into()).await;
+}
+
+/// South has all winners, and the other regions have most of their tickets.
+#[tokio::test(flavor = "multi_thread")]
+async fn tickets_are_kept_for_the_winners_of_a_silent_region_until_it_is_skipped() {
+    let draw = DrawCluster::start(6, 1_000).await;
+    let mut entrants = Vec::new();
+    for _ in 0..3 {
+        entrants.push(join(&draw.servers, SOUTH, "demo", "A", 2).await);
+    }
+    draw.wait_for_entries(3).await;
+    draw.close_entry().await;
+    let is_due = |it: &DrawStatus| it.seals.len() == 3 && it.as_of >= time_of_round(it.round);
+    let sealed = join_all(ALL.map(|at| draw.wait_for(at, "all lists", is_due))).await;
+    draw.cut_off_south();
+    supply_beacon(&draw, EAST, sealed[EAST].round).await;
+    draw.assert_stays(EAST, DrawState::Drawn).await;
+
+    draw.skip_south().await;
+    draw.wait_for_state(EAST, DrawState::Done).await;
+    let sql = draw.servers.sql(EAST).await.unwrap();
+    join(&draw.servers, EAST, "demo", "A", 2).await;
+    wait_until("a later buyer has a hold", async || count(&sql, "reservation").await == 1).await;
+    draw.servers.partition_proxy.heal();
+    draw.wait_for_state(SOUTH, DrawState::Done).await;
+    wait_until("only two winners are served", async || draw.holds().await.0.len() == 3).await;
+
+    let mut results = Vec::new();
+    for (buyer, id) in &entrants {
+        let receipt = buyer.get(&format!("/v1/reservations/{id}/draw")).await.json();
+        results.push(receipt["result"].as_str().unwrap().to_owned());
+    }
+    results.sort();
+    assert_eq!(results, ["reserve", "won", "won"]);
+    assert_eq!(draw.file(SOUTH).await.0, draw.file(EAST).await.0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -164,7 +164,7 @@ struct ChangedSettings {
     /// Time of the draw
     #[arg(long, value_parser = parse_time)]
     draw_at: Option<TypedTime>,
-    /// Wait for the lists of other regions, and then for winners without tickets
+    /// Let reserves wait so long for winners who get no tickets although all regions answer
     #[arg(long = "draw-wait", value_name = "DURATION", value_parser = parse_duration_ms)]
     draw_wait_ms: Option<u64>,
     /// Unit that gets one number in the draw

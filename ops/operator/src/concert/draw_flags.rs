@@ -20,7 +20,8 @@ pub(super) struct DrawFlags {
     /// Time of the draw [default: 2 minutes after the close of the entry]
     #[arg(long, value_parser = parse_time)]
     pub(super) draw_at: Option<TypedTime>,
-    /// Wait for the lists of other regions, and then for winners without tickets [default: 2m]
+    /// Let reserves wait so long for winners who get no tickets although all regions answer
+    /// [default: 2m]
     #[arg(long = "draw-wait", value_name = "DURATION", value_parser = parse_duration_ms)]
     pub(super) draw_wait_ms: Option<u64>,
     /// Unit that gets one number in the draw [default: user]

@@ -1,6 +1,7 @@
 //! The arguments of `ops draw`.
 
 use super::beacon::{self, SupplyBeaconArgs};
+use super::skip::{self, SkipRegionArgs};
 use super::source::{DrawSelection, DrawSource};
 use super::verify::{self, VerifyDrawArgs};
 use super::watch::{self, WatchDrawArgs};
@@ -32,6 +33,8 @@ enum DrawSubcommand {
     Export(DrawSelection),
     /// Give the round of a draw to regions that cannot reach the beacon
     Beacon(SupplyBeaconArgs),
+    /// Let a draw go on without a region that is away. Its entrants cannot win
+    Skip(SkipRegionArgs),
     /// Check a public file, and compute its winners again. Needs no cluster
     Verify(Box<VerifyDrawArgs>),
 }
@@ -47,6 +50,7 @@ pub async fn run(context: &CommandContext, args: DrawArgs) -> Result<()> {
         DrawSubcommand::Watch(args) => watch::run(context, args).await,
         DrawSubcommand::Export(selection) => export::run(context, &selection).await,
         DrawSubcommand::Beacon(args) => beacon::run(context, args).await,
+        DrawSubcommand::Skip(args) => skip::run(context, args).await,
         DrawSubcommand::Verify(args) => verify::run(context, &args),
     }
 }

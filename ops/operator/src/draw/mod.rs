@@ -10,6 +10,7 @@ mod export;
 mod limits;
 mod saved_seals;
 mod show;
+mod skip;
 mod source;
 mod text_file;
 mod verify;

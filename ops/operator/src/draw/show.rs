@@ -7,6 +7,7 @@ use anyhow::Result;
 use region_api::draw::time_of_round;
 use region_api::wire::{DrawStatus, RegionSeal};
 use serde_json::json;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// Runs the command.
@@ -34,7 +35,7 @@ fn print_settings(CheckedStatus { status, terms }: &CheckedStatus) {
         ("tickets", pools.collect::<Vec<_>>().join(", ")),
         ("entry", format!("from {} until {}", settings.entry_opens_at, settings.entry_closes_at)),
         ("beacon", format!("round {round} at {}", time_of_round(round))),
-        ("wait for lists and winners", wait.to_string()),
+        ("wait for winners", wait.to_string()),
     ];
     for (name, value) in facts {
         output::line(format_args!("{name}: {value}"));
@@ -59,6 +60,10 @@ fn print_regions(statuses: &[&DrawStatus]) {
         ]);
     }
     output::line(format_args!("\n{table}"));
+
+    for (region, at) in BTreeMap::from_iter(statuses.iter().flat_map(|status| &status.skipped)) {
+        output::line(format_args!("skipped: {region}, decided at {at}"));
+    }
 
     let mut roots = statuses.iter().filter_map(|status| Some(&status.winners.as_ref()?.root));
     if roots.next().is_some_and(|first| roots.any(|root| root != first)) {

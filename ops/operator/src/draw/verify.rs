@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 
 const PUBLIC_FILE: TextFileKind = TextFileKind {
     name: "the public file of a draw",
-    beginnings: &["boxoffice-draw-1", "boxoffice-draw-2"],
+    beginnings: &["boxoffice-draw-1", "boxoffice-draw-2", "boxoffice-draw-3"],
     size_max_bytes: FILE_MAX_BYTES,
 };
 
@@ -86,6 +86,7 @@ fn report(args: &VerifyDrawArgs, key: &BeaconKey, draw: &VerifiedDraw) -> Value 
         "seals_compared": args.seals.is_some(),
         "seals": lists.collect::<Vec<_>>(),
         "missing": file.missing,
+        "skipped": file.skipped,
         "persons": persons,
         "tickets": tickets_won(draw),
         "winners": {"count": file.winner_count, "root": outcome.root.to_string()},
@@ -114,6 +115,10 @@ fn print(args: &VerifyDrawArgs, key: &BeaconKey, draw: &VerifiedDraw) {
     output::line(format_args!("winners: {count} of {persons}, tickets: {}", tickets_won(draw)));
     for region in &file.missing {
         output::line(format_args!("missing: the entries of {region} did not take part"));
+    }
+    for (region, at) in &file.skipped {
+        let known = if *at < time_of_round(round) { "before" } else { "AFTER" };
+        output::line(format_args!("skipped: the seller left {region} out at {at}, {known} the round"));
     }
     output::line(match args.seals {
         Some(_) => "seals: all lists are those that were saved before the round",

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, ensure};
 use cluster::ClusterFile;
 use common::files::replace_durably;
 use region_api::archive_file::sha256_hex;
-use region_api::draw::DrawName;
+use region_api::draw::{DrawFile, DrawName};
 use region_api::wire::ledger::DrawRow;
 use region_api::{ConcertName, RegionName};
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,7 @@ use std::path::Path;
 use verify::concert_books::ConcertBooks;
 use verify::problems::AuditProblem;
 
-/// Digits of its SHA-256 in the name of a file. Regions that were cut off have different files.
+/// Digits of its SHA-256 in the name of a file. A restored region may have another file.
 const NAME_DIGITS: usize = 12;
 
 /// A public file beside an archive.
@@ -83,7 +83,7 @@ fn is_file_of(text: &str, row: &DrawRow) -> bool {
     let [terms, beacon, root] =
         [&row.terms, &row.beacon, &row.winners_root].map(|it| it.as_deref().unwrap_or_default());
     let end = format!("\nbeacon {beacon}\nwinners {} {root}\n", row.winners.unwrap_or_default());
-    text.lines().next() == Some(terms) && text.ends_with(&end)
+    DrawFile::terms_in(text) == Some(terms) && text.ends_with(&end)
 }
 
 /// The result of comparing the files beside an archive with their hashes in it.

@@ -23,13 +23,16 @@ struct DrawProblem {
     command: &'static str,
 }
 
-const PROBLEMS: [DrawProblem; 7] = [
+const REPAIR_OR_SKIP: &str =
+    "Bring the region or its connection back. Only if that takes too long, go on without it:";
+
+const PROBLEMS: [DrawProblem; 8] = [
     DrawProblem {
         applies: |draw, report, now| report.state < DrawState::Sealed && is_seal_due(draw, now),
         is_urgent: true,
         heading: "the list is not sealed in",
-        meaning: "A list that is sealed after the draw's time proves nothing. Without it, the \
-                  other regions go on after their wait, and its entrants have unequal odds.",
+        meaning: "A list that is sealed after the draw's time proves nothing. The draw waits \
+                  for it unless the region is skipped, and no entry is lost.",
         next_step: "A seal needs the region's Redis and PostgreSQL. See whether they work:",
         command: advice::STATUS,
     },
@@ -47,9 +50,9 @@ const PROBLEMS: [DrawProblem; 7] = [
         },
         is_urgent: true,
         heading: "lists of other regions have not arrived in",
-        meaning: "After its wait, a region draws without them, and the odds are unequal.",
-        next_step: "Pause the sale to stop that wait, and see which list is missing:",
-        command: advice::DRAW_SHOW,
+        meaning: "Nobody gets tickets until every region takes part. No entry is lost.",
+        next_step: REPAIR_OR_SKIP,
+        command: advice::DRAW_SKIP,
     },
     DrawProblem {
         applies: |draw, report, _| {
@@ -71,10 +74,22 @@ const PROBLEMS: [DrawProblem; 7] = [
         },
         is_urgent: true,
         heading: "winners wait for their tickets in",
-        meaning: "The tickets have not reached these regions. After the draw's wait, reserves \
-                  elsewhere may get them.",
+        meaning: "The tickets have not reached these regions. If all regions answer, reserves \
+                  elsewhere may get them after the draw's wait.",
         next_step: "See where the tickets are, and whether they may move:",
         command: advice::QUOTA_SHOW,
+    },
+    DrawProblem {
+        applies: |draw, report, _| {
+            let is_long = report.state_age_ms >= WINNERS_WAITING_MS && !draw.is_paused;
+            let are_served = draw.reports().all(|(_, other)| other.winners_waiting == 0);
+            report.state == DrawState::Drawn && are_served && is_long
+        },
+        is_urgent: true,
+        heading: "another region is awaited in",
+        meaning: "Reserves and later buyers wait until the winners of every region have tickets.",
+        next_step: REPAIR_OR_SKIP,
+        command: advice::DRAW_SKIP,
     },
     DrawProblem {
         applies: |_, report, _| !report.missing.is_empty(),
@@ -118,17 +133,16 @@ pub(super) fn draw_alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
     of_reports.chain(unreported(facts)).collect()
 }
 
-/// Regions without a report between the time for the seal and the end of the others' wait.
+/// Awaited regions without a report, from the time for the seal until the others have drawn.
 fn unreported(facts: &SaleFacts) -> Option<ConsoleAlarm> {
     let now = facts.meta.as_of;
     let is_due = |draw: &&DrawFacts| {
-        let waits = now < draw.round_time().plus_ms(draw.settings.wait_ms);
         let is_new_leader = facts.elected_age_ms <= FIRST_REPORTS_MS;
-        is_seal_due(draw, now) && waits && draw.state < DrawState::Drawn && !is_new_leader
+        is_seal_due(draw, now) && draw.state < DrawState::Drawn && !is_new_leader
     };
     let found = facts.shown_draws().filter(is_due).flat_map(|draw| {
         let silent = draw.regions.iter().filter(|it| it.reported.is_none());
-        silent.map(move |it| (draw, it.region))
+        silent.filter(move |it| !draw.skipped.contains(&it.region)).map(move |it| (draw, it.region))
     });
     alarm(&DrawProblem { heading: "no seal is reported by", ..PROBLEMS[0] }, found.collect())
 }

@@ -42,8 +42,8 @@ impl ReadinessFacts<'_> {
             )
         } else if draw.wait_ms < DRAW_STEP_MS_MIN && self.sale.regions.len() > 1 {
             (
-                format!("Regions wait only {} for each other", duration_text(draw.wait_ms)),
-                "After a short fault, they would draw without a list. Wait a minute or more.",
+                format!("Reserves wait only {} for winners", duration_text(draw.wait_ms)),
+                "They could get tickets that are on their way to a winner. Wait a minute or more.",
             )
         } else if entry_ms >= BALLOT_ENTRY_MS
             && definition.hold_ms < BALLOT_HOLD_MS_MIN

@@ -28,7 +28,9 @@ pub(crate) struct DrawFacts {
     pub(crate) is_paused: bool,
     /// Regions that have started and are not written off.
     pub(crate) regions: Vec<RegionDrawFigures>,
-    /// The earliest step among the regions that report it; without any, an estimate.
+    /// Those for which it no longer waits.
+    pub(crate) skipped: Vec<RegionId>,
+    /// The earliest step among the other regions that report it; without any, an estimate.
     pub(crate) state: DrawState,
 }
 
@@ -86,7 +88,9 @@ impl DrawFacts {
         });
         let reports: Vec<_> = reports.collect();
 
-        let reported = reports.iter().filter_map(|it| Some(it.reported.as_ref()?.state)).min();
+        let skipped = concerts.first()?.skipped_regions.keys().copied().collect::<Vec<_>>();
+        let awaited = reports.iter().filter(|it| !skipped.contains(&it.region));
+        let reported = awaited.filter_map(|it| Some(it.reported.as_ref()?.state)).min();
         let state = match reported {
             Some(state) => state,
             None if now < settings.entry_opens_at => DrawState::Announced,
@@ -101,6 +105,7 @@ impl DrawFacts {
             concerts: concerts.iter().map(|order| order.concert).collect(),
             title: concerts.first()?.definition.title.clone(),
             is_paused: concerts.iter().any(|order| order.paused),
+            skipped,
             regions: reports,
             state,
             settings,

@@ -108,6 +108,7 @@ fn each_problem_of_a_draw_has_its_own_alarm() {
     assert_eq!(alarms("09:01:10", Sealed, unsealed), "");
     assert_eq!(alarms("09:01:20", Sealed, unsealed), "the list is not sealed in west!");
     assert_eq!(alarms("09:01:20", Sealed, Vec::clear), "no seal is reported by west!");
+    assert!(alarms("11:00:00", Sealed, Vec::clear).contains("no seal is reported by west!"));
 
     let sealed = |west: &mut Vec<DrawVitals>| west[0] = report(Sealed);
     assert_eq!(alarms("09:02:20", Drawn, sealed), "");
@@ -124,6 +125,10 @@ fn each_problem_of_a_draw_has_its_own_alarm() {
     assert_eq!(
         alarms("09:04:00", Drawn, |it| (it[0].winners_waiting, it[0].state_age_ms) = (9, 90_000)),
         "winners wait for their tickets in west!"
+    );
+    assert_eq!(
+        alarms("09:04:00", Drawn, |west| west[0].state_age_ms = 90_000),
+        "another region is awaited in west!"
     );
     assert_eq!(
         alarms("09:05:00", Done, |west| west[0].missing.push("east".parse().unwrap())),

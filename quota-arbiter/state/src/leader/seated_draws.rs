@@ -19,7 +19,7 @@ pub(super) enum DrawPhase {
     Awaited,
     /// All regions have.
     Drawn,
-    /// The time to wait for regions has passed, or there is no draw.
+    /// `wait_ms` has passed, or there is no draw. Later winners still get their `won_seats`.
     Over,
 }
 
@@ -62,7 +62,9 @@ impl QuotaLeader {
         concert: &ConcertId,
         now_ms: u64,
     ) -> DrawPhase {
-        let Some(draw) = state.concert(concert).and_then(draw_of) else { return DrawPhase::Over };
+        let Some(order) = state.concert(concert) else { return DrawPhase::Over };
+        let Some(draw) = draw_of(order) else { return DrawPhase::Over };
+        let mut awaited = state.drawing_regions().filter(|it| !order.skipped_regions.contains_key(it));
         // Draws and queues travel in different messages, so the winners may be a heartbeat behind.
         let has_reported_winners = |region: RegionId| {
             let name: ConcertId = draw.name.as_str().parse().ok()?;
@@ -72,9 +74,7 @@ impl QuotaLeader {
         match self.draws.now {
             Some(now) if now >= draw.draw_at.plus_ms(draw.wait_ms) => DrawPhase::Over,
             Some(now) if now < draw.entry_opens_at => DrawPhase::Announced,
-            _ if state.drawing_regions().all(|it| has_reported_winners(it) == Some(true)) => {
-                DrawPhase::Drawn
-            }
+            _ if awaited.all(|it| has_reported_winners(it) == Some(true)) => DrawPhase::Drawn,
             _ => DrawPhase::Awaited,
         }
     }

@@ -211,3 +211,32 @@ fn only_entries_and_snapshots_with_a_draw_have_version_three() {
     }
     assert_eq!(LogEntry::new(5, EntryPayload::KeepBackupRegions {}).version, 2);
 }
+
+#[test]
+fn a_draw_skips_a_region_once_after_its_close_and_never_the_last_one() {
+    let mut state = state_with(&["one", "two"]);
+    let skip = |draw: &str, region: &str| OperatorCommand::SkipRegion {
+        draw: draw.parse().unwrap(),
+        region: region.parse().unwrap(),
+    };
+    for (at, draw, region, is_stored) in [
+        (DURING, "tour", "west", false),
+        (AFTER, "one", "west", false),
+        (AFTER, "tour", "south", false),
+        (AFTER, "tour", "west", true),
+        ("2030-01-12T00:00:00Z", "tour", "west", false),
+        (AFTER, "tour", "east", false),
+    ] {
+        assert_eq!(apply(&mut state, at, skip(draw, region)), is_stored, "{at} {draw} {region}");
+    }
+    assert!(apply(&mut state, AFTER, put("one", json!({"title": "U"}))));
+    for order in state.concerts(..) {
+        assert_eq!(order.skipped_regions, [("west".parse().unwrap(), time(AFTER))].into());
+    }
+
+    assert_eq!(read_version(&entry(AFTER, skip("tour", "west"))).unwrap(), 15);
+    assert_eq!(read_version(&state.snapshot()).unwrap(), 15);
+    let mut restored = ReplicatedState::default();
+    restored.restore(&state.snapshot()).unwrap();
+    assert_eq!(restored, state);
+}

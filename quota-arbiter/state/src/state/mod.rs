@@ -32,6 +32,7 @@ mod seats;
 #[cfg(test)]
 mod setting_tests;
 mod settlement;
+mod skipped_regions;
 mod sold_tickets;
 mod team_commands;
 #[cfg(test)]

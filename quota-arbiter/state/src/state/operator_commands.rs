@@ -224,6 +224,9 @@ impl ReplicatedState {
             OperatorCommand::SetNotice { concert, notice } => {
                 self.set_notice(concert, notice.as_deref(), changes)
             }
+            OperatorCommand::SkipRegion { draw, region } => {
+                self.skip_region(draw, *region, now, changes)
+            }
             OperatorCommand::PauseConcert { concert, paused } => {
                 self.pause_concert(concert, *paused, now, changes)
             }

@@ -294,6 +294,7 @@ impl ReplicatedState {
     /// The state in the earliest version that can hold it, for arbiters that are not upgraded yet.
     fn versioned(&self) -> VersionedSnapshot<&Self> {
         let least = match self.kept_backup_plan {
+            _ if self.has_skipped_regions() => LogFeature::SkippedRegion.version(),
             _ if self.has_office_data() => LogFeature::Office.version(),
             _ if self.seat_maps.has_names() => LogFeature::HallName.version(),
             _ if self.has_narrow_messages() => LogFeature::NarrowMessage.version(),

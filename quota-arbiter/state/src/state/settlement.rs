@@ -146,6 +146,7 @@ fn archive(order: &mut ConcertOrder, sha256: Option<&String>, now: Timestamp) {
     order.archive_sha256 = sha256.cloned();
     order.notice = None;
     order.messages = Vec::new();
+    order.skipped_regions.clear();
     let definition = &mut order.definition;
     *definition = definition.without_products();
     (definition.venue, definition.weights) = Default::default();

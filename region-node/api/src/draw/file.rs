@@ -6,18 +6,25 @@ use super::{
     BeaconError, BeaconKey, BeaconSignature, DrawHash, DrawOrder, DrawOutcome, DrawSeed, DrawTerms,
     LineError, SealedList,
 };
-use crate::RegionName;
+use crate::{RegionName, Timestamp};
+use std::collections::BTreeMap;
 use std::fmt;
+
+/// A line before the terms of a file with a skipped region. The terms keep their own mark, because
+/// they were sealed before the decision.
+const SKIPPED_VERSION_LINE: &str = "boxoffice-draw-3\n";
 
 /// The contents of a public file. Displayed as the file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DrawFile {
-    /// The first line.
+    /// The tickets and the round.
     pub terms: DrawTerms,
     /// The lists that took part.
     pub lists: Vec<SealedList>,
     /// The regions whose lists did not.
     pub missing: Vec<RegionName>,
+    /// When an operator decided to draw without a region. Only `missing` regions are written.
+    pub skipped: BTreeMap<RegionName, Timestamp>,
     /// The signature of the terms' round.
     pub beacon: BeaconSignature,
     /// Number of winners.
@@ -59,19 +66,30 @@ pub enum DrawFileError {
     Winners(u64),
 }
 
+impl DrawFile {
+    /// The line of the terms in the text of a file.
+    pub fn terms_in(text: &str) -> Option<&str> {
+        text.strip_prefix(SKIPPED_VERSION_LINE).unwrap_or(text).lines().next()
+    }
+}
+
 impl fmt::Display for DrawFile {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut regions: Vec<_> = self.lists.iter().map(|it| (it.region(), Some(it))).collect();
         regions.extend(self.missing.iter().map(|region| (region, None)));
         regions.sort_by_key(|(region, _)| *region);
 
+        if self.missing.iter().any(|region| self.skipped.contains_key(region)) {
+            f.write_str(SKIPPED_VERSION_LINE)?;
+        }
         writeln!(f, "{}", self.terms)?;
         for (region, list) in regions {
-            match list {
-                Some(it) => {
+            match (list, self.skipped.get(region)) {
+                (Some(it), _) => {
                     write!(f, "seal {region} {} {}\n{}", it.count(), it.root(), it.lines())?
                 }
-                None => writeln!(f, "missing {region}")?,
+                (None, Some(at)) => writeln!(f, "skipped {region} {at}")?,
+                (None, None) => writeln!(f, "missing {region}")?,
             }
         }
         writeln!(f, "beacon {}\nwinners {} {}", self.beacon, self.winner_count, self.winners_root)
@@ -101,15 +119,29 @@ struct FileReader<'a> {
 
 impl<'a> FileReader<'a> {
     fn read(mut self) -> Result<DrawFile, DrawFileError> {
+        let names_skipped = self.rest.starts_with(SKIPPED_VERSION_LINE);
+        if names_skipped {
+            self.parse_line(Ok)?;
+        }
         let terms: DrawTerms = self.parse_line(str::parse)?;
-        let (mut lists, mut missing, mut previous) = (Vec::new(), Vec::new(), None);
+        let (mut lists, mut missing, mut skipped) = (Vec::new(), Vec::new(), BTreeMap::new());
+        let mut previous = None;
         while previous.is_none() || !self.rest.starts_with("beacon ") {
-            let (region, seal) = self.parse_line(|line| parse_region(line, previous.as_ref()))?;
-            match seal {
-                Some((count, root)) => lists.push(self.read_list(&terms, &region, count, root)?),
-                None => missing.push(region.clone()),
+            let (region, part) = self.parse_line(|line| parse_region(line, previous.as_ref()))?;
+            match part {
+                RegionPart::Sealed { count, root } => {
+                    lists.push(self.read_list(&terms, &region, count, root)?);
+                }
+                RegionPart::Missing { skipped_at } => {
+                    missing.push(region.clone());
+                    skipped.extend(skipped_at.map(|at| (region.clone(), at)));
+                }
             }
             previous = Some(region);
+        }
+        if names_skipped == skipped.is_empty() {
+            let cause = "a file has version 3 if, and only if, a region is skipped";
+            return Err(DrawFileError::Format { line: 1, cause: LineError(cause.into()) });
         }
 
         let beacon =
@@ -125,7 +157,7 @@ impl<'a> FileReader<'a> {
             let cause = LineError("the file goes on after its winners".into());
             return Err(DrawFileError::Format { line: self.line + 1, cause });
         }
-        Ok(DrawFile { terms, lists, missing, beacon, winner_count, winners_root })
+        Ok(DrawFile { terms, lists, missing, skipped, beacon, winner_count, winners_root })
     }
 
     fn read_list(
@@ -162,24 +194,34 @@ impl<'a> FileReader<'a> {
     }
 }
 
-/// Parses the line of a region: its name, and the count and root of its list unless it is missing.
+/// What the line of a region says about its list.
+enum RegionPart {
+    Sealed { count: u64, root: DrawHash },
+    Missing { skipped_at: Option<Timestamp> },
+}
+
 fn parse_region(
     line: &str,
     previous: Option<&RegionName>,
-) -> Result<(RegionName, Option<(u64, DrawHash)>), LineError> {
+) -> Result<(RegionName, RegionPart), LineError> {
     let form = "seal REGION COUNT ROOT` or `missing REGION";
-    let (region, seal) = match line.strip_prefix("missing ") {
-        Some(region) => (region, None),
-        None => match split_fields(line, ' ', form)? {
-            ["seal", region, count, root] => {
-                (region, Some((parse_number("the count", count, 0, u64::MAX)?, root.parse()?)))
-            }
-            _ => return Err(expected(form)),
-        },
+    let (region, part) = if let Some(region) = line.strip_prefix("missing ") {
+        (region, RegionPart::Missing { skipped_at: None })
+    } else if line.starts_with("skipped ") {
+        let form = "skipped REGION YYYY-MM-DDThh:mm:ss.sssZ";
+        let [_, region, time] = split_fields(line, ' ', form)?;
+        let at = time.parse::<Timestamp>().ok().filter(|at| at.to_string() == time);
+        (region, RegionPart::Missing { skipped_at: Some(at.ok_or_else(|| expected(form))?) })
+    } else {
+        let ["seal", region, count, root] = split_fields(line, ' ', form)? else {
+            return Err(expected(form));
+        };
+        let count = parse_number("the count", count, 0, u64::MAX)?;
+        (region, RegionPart::Sealed { count, root: root.parse()? })
     };
     let region: RegionName = region.parse()?;
     if previous.is_some_and(|previous| *previous >= region) {
         return Err(LineError(format!("the region {region} is out of order")));
     }
-    Ok((region, seal))
+    Ok((region, part))
 }

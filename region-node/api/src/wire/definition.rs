@@ -528,7 +528,7 @@ impl ConcertDefinition {
     }
 
     /// The latest format that this program reads.
-    pub const FORMAT_VERSION: u32 = latest_format(13);
+    pub const FORMAT_VERSION: u32 = latest_format(15);
 
     /// The earliest format that holds this definition. Format 1 has no zone, end or opening of the
     /// doors, texts of at most 200 bytes, and prices of at most [`limits::PRICE_MINOR_MAX`].

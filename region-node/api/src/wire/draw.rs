@@ -6,6 +6,7 @@ use crate::body::{Checked, InvalidField, objects};
 use crate::draw::BeaconSignature;
 use crate::{ConcertName, Money, RegionName, TierName, Timestamp, limits};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 /// The step of a draw in one region. It only advances.
@@ -60,7 +61,7 @@ pub struct DrawStatus {
     pub settings: DrawSettings,
     /// Its concerts, by name.
     pub concerts: Vec<ConcertName>,
-    /// The first line of the public file.
+    /// The line of the terms in the public file.
     pub terms: String,
     /// The round of the beacon that decides.
     pub round: u64,
@@ -72,11 +73,16 @@ pub struct DrawStatus {
     pub seals: Vec<RegionSeal>,
     /// The regions whose lists were missing when the winners were computed.
     pub missing: Vec<RegionName>,
+    /// The regions for which the draw does not wait, each with the time of the operator's decision.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schema(value_type = BTreeMap<String, Timestamp>)]
+    pub skipped: BTreeMap<RegionName, Timestamp>,
     /// The signature of the round; null until this region has it.
     pub beacon: Option<String>,
     /// Null until `drawn`.
     pub winners: Option<WinnersSummary>,
-    /// This region's winners who wait for their tickets, while `drawn`.
+    /// This region's winners who wait for their tickets: while `drawn`, and also later if a region
+    /// was skipped.
     pub winners_waiting: u64,
     /// Region that answers.
     pub region: RegionName,

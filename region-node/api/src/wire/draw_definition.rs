@@ -26,8 +26,8 @@ pub struct DrawDefinition {
     /// The first round of the beacon from then on decides. By default 2 minutes after the close.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draw_at: Option<Timestamp>,
-    /// How long a region waits for missing lists, and then for winners who get no tickets: 1 s to
-    /// a day, by default 2 minutes.
+    /// How long reserves wait for winners who get no tickets although all regions answer: 1 s to a
+    /// day, by default 2 minutes.
     #[serde(default = "default_wait_ms")]
     #[schema(minimum = 1000, maximum = 86400000)]
     pub wait_ms: u64,
@@ -65,7 +65,7 @@ pub struct DrawSettings {
     pub entry_closes_at: Timestamp,
     /// The first round of the beacon from then on decides.
     pub draw_at: Timestamp,
-    /// How long a region waits for missing lists, and then for winners who get no tickets.
+    /// How long reserves wait for winners who get no tickets although all regions answer.
     pub wait_ms: u64,
     /// The unit that gets one number.
     pub per: DrawPer,

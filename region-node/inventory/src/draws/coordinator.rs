@@ -6,7 +6,7 @@
 use super::beacon::{self, BeaconConfig};
 use super::exchange::{self, FetchError};
 use super::stored_draw::StoredDraw;
-use super::{entries, lists, mails, places, status};
+use super::{agreement, entries, lists, mails, places, skipped, status};
 use crate::allocator::AllocatorState;
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
 use crate::limits;
@@ -18,6 +18,7 @@ use futures::future::join_all;
 use region_api::draw::{BeaconSignature, DrawName, DrawTerms, time_of_round};
 use region_api::wire::{BeaconRequest, DrawState, DrawStatus, RegionSeal};
 use region_api::{KeyPurpose, RegionName};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use store::db::DbError;
@@ -52,6 +53,8 @@ pub async fn run(context: DrawContext, shutdown: CancellationToken) {
     let state = (&context, RunningDraws::default());
     task.run(&shutdown, state, |(context, draws)| Box::pin(draws.start_due(context))).await;
 }
+
+type PeerAnswer<'a> = (&'a PeerClient, DrawStatus);
 
 /// The draws that this node works on, and their tasks.
 #[derive(Default)]
@@ -93,21 +96,19 @@ impl DrawContext {
             && !self.backups.is_written_off(region, draw.settings.entry_closes_at)
     }
 
-    /// Whether only lists of written-off regions are missing, and no other region has them either.
-    fn has_all_remaining_lists(
-        &self,
-        draw: &StoredDraw,
-        listed: &HashSet<RegionName>,
-        answers: &[(&PeerClient, DrawStatus)],
-    ) -> bool {
-        let mut remaining = self.peers.iter().filter(|peer| self.takes_part(&peer.region, draw));
-        remaining.all(|PeerClient { region, .. }| {
-            let answer = answers.iter().find(|(peer, _)| peer.region == *region);
-            let has_no_more = answer.is_some_and(|(_, status)| {
-                status.seals.iter().all(|seal| listed.contains(&seal.region))
-            });
-            has_no_more && listed.contains(region)
-        })
+    /// The other regions without which the draw does not go on. One that has never started has no
+    /// entries and no tickets.
+    fn awaited(&self, draw: &StoredDraw, answers: &[PeerAnswer<'_>]) -> Vec<&RegionName> {
+        let has_started = |region| {
+            self.backups.is_living(region)
+                || !self.backups.is_living(&self.services.region)
+                || answers.iter().any(|(peer, _)| peer.region == *region)
+        };
+        let peers = self.peers.iter().map(|peer| &peer.region);
+        peers
+            .filter(|it| !draw.skipped.contains_key(*it) && !draw.missing.contains(it))
+            .filter(|it| self.takes_part(it, draw) && has_started(*it))
+            .collect()
     }
 
     /// Lists count only under equal terms, and release 0.1.2 knows no runs of seats. So a region
@@ -115,7 +116,7 @@ impl DrawContext {
     async fn terms_to_seal(&self, draw: &StoredDraw) -> DrawTerms {
         if draw.terms.has_seats() {
             let older = draw.terms_with_margin();
-            let answers = self.ask_peers(&older.draw).await;
+            let answers = self.ask_peers(&older.draw, |_| true).await;
             let line = older.to_string();
             if answers.iter().any(|(_, status)| status.terms == line) {
                 tracing::warn!(draw = %older.draw, "draw.sealing_without_runs");
@@ -125,18 +126,14 @@ impl DrawContext {
         draw.terms.clone()
     }
 
-    /// Whether the arbiters answer, and all other regions have answered that they have drawn.
-    fn has_contact(&self, answers: &[(&PeerClient, DrawStatus)]) -> bool {
-        let lease = &self.services.arbiter_lease;
-        let drawn = answers.iter().filter(|(_, status)| status.state >= DrawState::Drawn);
-        drawn.count() == self.peers.len()
-            && (lease.is_standalone() || lease.link_status().connected)
-    }
-
-    /// The answers of the other regions that can be reached.
-    async fn ask_peers(&self, draw: &DrawName) -> Vec<(&PeerClient, DrawStatus)> {
-        let peers =
-            Vec::from_iter(self.peers.iter().filter(|it| !self.backups.is_gone(&it.region)));
+    /// The answers of the chosen other regions that can be reached.
+    async fn ask_peers(
+        &self,
+        draw: &DrawName,
+        is_chosen: impl Fn(&RegionName) -> bool,
+    ) -> Vec<PeerAnswer<'_>> {
+        let mut peers = Vec::from_iter(&self.peers);
+        peers.retain(|it| is_chosen(&it.region) && !self.backups.is_gone(&it.region));
         let asked: Vec<_> = peers.iter().map(|peer| exchange::fetch_status(peer, draw)).collect();
         let mut answers = Vec::new();
         for (peer, answer) in peers.into_iter().zip(join_all(asked).await) {
@@ -155,9 +152,6 @@ impl DrawContext {
 struct DrawRun {
     context: Arc<DrawContext>,
     name: DrawName,
-    began: Instant,
-    /// Since when [`DrawContext::has_contact`] holds.
-    contact_since: Option<Instant>,
     /// Winners who waited at the last look, in each region that has drawn.
     waiting: HashMap<RegionName, u64>,
     /// When each failing source of a list or of the beacon was last reported.
@@ -167,7 +161,7 @@ struct DrawRun {
 impl DrawRun {
     fn new(context: Arc<DrawContext>, name: DrawName) -> Self {
         let (waiting, failed_at) = Default::default();
-        Self { context, name, began: Instant::now(), contact_since: None, waiting, failed_at }
+        Self { context, name, waiting, failed_at }
     }
 
     /// Runs until the draw needs no more work, or another node is the coordinator.
@@ -236,15 +230,18 @@ impl DrawRun {
         Ok(Some(if has_advanced { Duration::ZERO } else { limits::DRAW_STEP_INTERVAL }))
     }
 
-    /// Collects lists and the beacon. Returns whether the winners were computed.
+    /// Collects lists and the beacon. Returns whether the draw has advanced.
     async fn draw_when_ready(&mut self, draw: &StoredDraw) -> Result<bool, DbError> {
         let context = self.context.clone();
         let services = &*context.services;
-        let answers = context.ask_peers(&self.name).await;
+        let answers = context.ask_peers(&self.name, |it| !draw.skipped.contains_key(it)).await;
+        if self.adopt_skipped(draw, &answers).await? {
+            return Ok(true);
+        }
         let seals = lists::load_seals(&services.db, &draw.terms).await?;
         let mut listed: HashSet<RegionName> = seals.into_iter().map(|seal| seal.region).collect();
-        let mut regions = Vec::from_iter(context.peers.iter().map(|peer| &peer.region));
-        regions.push(&services.region);
+        let peers = Vec::from_iter(context.peers.iter().map(|peer| &peer.region));
+        let regions = [&peers[..], &[&services.region]].concat();
 
         for (peer, status) in &answers {
             for seal in status.seals.iter().filter(|seal| regions.contains(&&seal.region)) {
@@ -253,22 +250,34 @@ impl DrawRun {
                 }
             }
         }
-        if draw.is_paused() {
-            restart_wait(services, draw).await?;
-        }
-
         let Some(beacon) = self.find_beacon(draw, &answers).await? else { return Ok(false) };
-        let is_complete = regions.iter().all(|region| listed.contains(*region))
-            || context.has_all_remaining_lists(draw, &listed, &answers);
-        if !is_complete && !self.may_stop_waiting(draw) {
-            return Ok(false);
-        }
-        // A concert may have been cancelled while the lists were fetched.
-        let Some(draw) = StoredDraw::load(&services.db, &self.name).await? else {
+
+        // A concert may have been cancelled, or a region skipped, while the lists were fetched.
+        let own = status::load(&services.db, &services.region, &self.name).await?;
+        let (Some(own), Some(draw)) = (own, StoredDraw::load(&services.db, &self.name).await?)
+        else {
             return Ok(false);
         };
-        places::draw_winners(services, &draw, beacon, &regions).await?;
+        let awaited = context.awaited(&draw, &answers);
+        let answers = answers.iter().map(|(_, status)| status);
+        let answers = Vec::from_iter(answers.filter(|it| !draw.skipped.contains_key(&it.region)));
+        let used = agreement::final_lists(&own, &peers, &awaited, &answers);
+        let Some(used) = used.filter(|_| own.skipped == draw.skipped) else { return Ok(false) };
+        places::draw_winners(services, &draw, beacon, &regions, &used).await?;
         Ok(true)
+    }
+
+    /// Stores the decisions that only other regions have got from the arbiters. Returns whether
+    /// there were any.
+    async fn adopt_skipped(
+        &self,
+        draw: &StoredDraw,
+        answers: &[PeerAnswer<'_>],
+    ) -> Result<bool, DbError> {
+        let mut news = BTreeMap::from_iter(answers.iter().flat_map(|(_, it)| it.skipped.clone()));
+        news.retain(|it, _| !draw.skipped.contains_key(it) && !draw.missing.contains(it));
+        skipped::store(&self.context.services.db, &self.name, &news).await?;
+        Ok(!news.is_empty())
     }
 
     /// Fetches and stores a list. `false` if that has failed, now or a moment ago.
@@ -292,7 +301,7 @@ impl DrawRun {
         match fetched.await {
             Ok((list, signed)) => {
                 let db = &self.context.services.db;
-                lists::store_fetched(db, draw, &list, &signed, &seal.signed).await?;
+                lists::store_fetched(db, draw, &peer.region, &list, &signed, &seal.signed).await?;
                 Ok(true)
             }
             Err(error) => {
@@ -306,7 +315,7 @@ impl DrawRun {
     async fn find_beacon(
         &mut self,
         draw: &StoredDraw,
-        answers: &[(&PeerClient, DrawStatus)],
+        answers: &[PeerAnswer<'_>],
     ) -> Result<Option<BeaconSignature>, DbError> {
         let (context, round) = (self.context.clone(), draw.terms.round);
         if draw.beacon.is_some() || draw.now < time_of_round(round) {
@@ -339,8 +348,8 @@ impl DrawRun {
         Ok(found)
     }
 
-    /// Ends the draw when no winner waits in any region, or none was served for a long time.
-    /// Returns whether it has.
+    /// Ends the draw when no winner waits in any region, or none was served for a long time
+    /// although all servers answer. Returns whether the draw has advanced.
     async fn finish_when_served(&mut self, draw: &StoredDraw) -> Result<bool, RegionServicesError> {
         let context = self.context.clone();
         let services = &*context.services;
@@ -349,10 +358,16 @@ impl DrawRun {
             services.queue.mark_active(concert.concert_id).await?;
         }
 
-        let answers = context.ask_peers(&self.name).await;
+        let answers = context.ask_peers(&self.name, |it| !draw.missing.contains(it)).await;
+        if self.adopt_skipped(draw, &answers).await? {
+            return Ok(true);
+        }
         let drawn = answers.iter().filter(|(_, status)| status.state >= DrawState::Drawn);
         let mut counts: Vec<_> =
             drawn.map(|(peer, it)| (&peer.region, it.winners_waiting)).collect();
+        let (awaited, lease) = (context.awaited(draw, &answers), &services.arbiter_lease);
+        let has_contact = awaited.iter().all(|it| counts.iter().any(|(region, _)| region == it))
+            && (lease.is_standalone() || lease.link_status().connected);
         counts.push((&services.region, status::count_waiting_winners(&services.db, draw).await?));
         let mut has_progress = false;
         for (region, waiting) in counts {
@@ -360,39 +375,31 @@ impl DrawRun {
             has_progress |= before.is_none_or(|before| waiting < before);
         }
 
-        let peers = context.peers.iter().map(|peer| &peer.region);
-        let mut awaited = peers.filter(|it| context.takes_part(it, draw)).chain([&services.region]);
-        let are_served = awaited.all(|region| self.waiting.get(region) == Some(&0));
-        let since = self.contact_since.unwrap_or_else(Instant::now);
-        self.contact_since = context.has_contact(&answers).then_some(since);
+        // A skipped region counts again while it answers.
+        let answering = answers.iter().map(|(peer, _)| &peer.region);
+        let answering = answering.filter(|it| draw.skipped.contains_key(*it));
+        let is_served = |region: &RegionName| self.waiting.get(region) == Some(&0);
+        let is_own_served = is_served(&services.region);
+        let are_served = is_own_served && awaited.into_iter().chain(answering).all(is_served);
+        // A region that is done sells the won seats to others, so winners must take any.
+        let is_overtaken = draw.terms.has_seats()
+            && !is_own_served
+            && answers.iter().any(|(_, status)| status.state == DrawState::Done);
         if !are_served {
-            if has_progress || draw.is_paused() {
+            if has_progress || draw.is_paused() || !(has_contact || is_overtaken) {
                 restart_wait(services, draw).await?;
                 return Ok(false);
             }
-            // A region that is done sells the won seats to others, so winners must take any.
-            let is_overtaken = draw.terms.has_seats()
-                && answers.iter().any(|(_, status)| status.state == DrawState::Done);
             if !draw.has_waited() && !is_overtaken {
                 return Ok(false);
             }
         }
 
-        let had_contact = if are_served {
-            context.peers.iter().all(|peer| context.takes_part(&peer.region, draw))
-        } else {
-            // Contact that returned just before the end of the wait came too late for the winners.
-            let least = Duration::from_millis(draw.settings.wait_ms / 2);
-            self.contact_since.is_some_and(|since| since.elapsed() >= least)
-        };
+        let had_contact = (are_served || has_contact && draw.has_waited())
+            && draw.skipped.is_empty()
+            && context.peers.iter().all(|peer| context.takes_part(&peer.region, draw));
         places::finish(services, draw, had_contact).await?;
         Ok(true)
-    }
-
-    /// A node that has just taken over first tries to reach the other regions.
-    fn may_stop_waiting(&self, draw: &StoredDraw) -> bool {
-        let least = Duration::from_millis(draw.settings.wait_ms).min(limits::DRAW_ATTEMPTS_MIN);
-        draw.has_waited() && self.began.elapsed() >= least
     }
 
     fn has_just_failed(&self, source: &str) -> bool {

@@ -25,11 +25,8 @@ const INSERT_LIST: &str = "
 INSERT INTO draw_list (draw, region, entries, root, sealed_at, signed, block_roots)
 VALUES ($1, $2, $3, $4, $5, $6, $7)";
 
-/// A region that seals late waits as long for the others as one that is in time.
-const SET_SEALED: &str = "
-UPDATE draw SET state = 'sealed', terms = $2, changed_at = now(),
-    waiting_since = greatest($3, clock_timestamp())
-WHERE draw = $1";
+const SET_SEALED: &str =
+    "UPDATE draw SET state = 'sealed', terms = $2, changed_at = now() WHERE draw = $1";
 
 statements! {
     BLOCKS_FROM finds ["draw_block_pkey(draw, region, first_line)"] = "
@@ -70,15 +67,16 @@ pub(super) async fn seal(
     }
 
     let locked = transition::lock_concerts(services, &tx, draw).await?;
-    let round_at = time_of_round(draw.terms.round).to_datetime();
-    execute(&tx, SET_SEALED, &[&draw.name(), &draw_terms, &round_at]).await?;
+    execute(&tx, SET_SEALED, &[&draw.name(), &draw_terms]).await?;
     transition::commit(services, tx, &locked).await
 }
 
-/// Stores the checked list of another region, unless the winners are computed or it is stored.
+/// Stores the checked list of another region, unless the winners are computed, it is stored, or
+/// the region from which it came has been skipped meanwhile.
 pub(super) async fn store_fetched(
     db: &Db,
     draw: &StoredDraw,
+    source: &RegionName,
     list: &SealedList,
     statement: &SealStatement,
     signed: &str,
@@ -86,7 +84,9 @@ pub(super) async fn store_fetched(
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let exists = "SELECT FROM draw_list WHERE draw = $1 AND region = $2";
+    let is_skipped = "SELECT FROM draw WHERE draw = $1 AND skipped ? $2";
     if !transition::lock_in_state(&tx, draw.name(), DrawState::Sealed).await?
+        || query_opt(&tx, is_skipped, &[&draw.name(), &source.as_str()]).await?.is_some()
         || query_opt(&tx, exists, &[&draw.name(), &list.region().as_str()]).await?.is_some()
     {
         return Ok(());
@@ -123,9 +123,10 @@ async fn insert_seal(
     execute(tx, INSERT_LIST, &[&draw, &region, &count, root, &at, &signed, &roots]).await.map(drop)
 }
 
-/// Loads the seals of the stored lists, by region.
+/// Loads the seals of the stored lists, by region. From `drawn`, only those that took part.
 pub(super) async fn load_seals(db: &Db, terms: &DrawTerms) -> Result<Vec<RegionSeal>, DbError> {
-    let select = "SELECT region, entries, root, sealed_at, signed FROM draw_list WHERE draw = $1";
+    let select = "SELECT region, l.entries, root, sealed_at, signed FROM draw_list l
+                  JOIN draw USING (draw) WHERE draw = $1 AND region <> ALL (missing)";
     let read = |row: &Row| {
         let sealed_at = Timestamp::from_datetime(row.get("sealed_at"));
         Ok(RegionSeal {
@@ -193,13 +194,13 @@ pub(super) async fn load_all(db: &Db, terms: &DrawTerms) -> Result<Vec<SealedLis
 
 /// Loads the public file. `None` before the winners are computed.
 pub async fn load_file(db: &Db, draw: &DrawName) -> Result<Option<String>, DbError> {
-    let Some(StoredDraw { terms, missing, beacon: Some(beacon), winners: Some(winners), .. }) =
+    let Some(StoredDraw { terms, missing, skipped, beacon: Some(beacon), winners: Some(winners), .. }) =
         StoredDraw::load(db, draw).await?
     else {
         return Ok(None);
     };
     let lists = load_all(db, &terms).await?;
     let (winner_count, winners_root) = (winners.count, winners.root.parse().map_err(corrupt)?);
-    let file = DrawFile { terms, lists, missing, beacon, winner_count, winners_root };
+    let file = DrawFile { terms, lists, missing, skipped, beacon, winner_count, winners_root };
     Ok(Some(compute(move || file.to_string()).await))
 }

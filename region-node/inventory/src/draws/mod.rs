@@ -5,6 +5,7 @@
 //! 1. `open`: [`entries`] copies the joins from before the close out of Redis. Later joins stay.
 //! 2. `closed`: [`lists`] seals them.
 //! 3. `sealed`: `exchange` fetches the other regions' lists, and [`beacon`] the random value.
+//!    `agreement` says when the lists are final.
 //! 4. `drawn`: `places` has put this region's winners on the waitlist. The quota policy brings
 //!    their tickets here, and the allocator holds them.
 //! 5. `done`: the reserves are on the waitlist, all other entries are rejected, and the allocator
@@ -14,6 +15,7 @@
 //! so it happens once, also with two coordinators. The winners depend only on the stored lists and
 //! the beacon. Holds still come only from the region's slice, so a draw cannot oversell.
 
+mod agreement;
 pub mod beacon;
 mod coordinator;
 pub mod entries;
@@ -22,6 +24,7 @@ pub mod lists;
 mod mails;
 mod places;
 pub mod receipt;
+pub(crate) mod skipped;
 pub mod status;
 mod stored_draw;
 mod transition;

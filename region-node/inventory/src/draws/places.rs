@@ -20,6 +20,7 @@ use region_api::draw::{
 };
 use region_api::wire::DrawState;
 use region_api::{ConcertName, Entry, RegionName};
+use std::collections::BTreeSet;
 use store::concerts::ConcertRow;
 use store::concerts::snapshot::{self, QueueGeneration, RangeReason};
 use store::db::statements::statements;
@@ -149,19 +150,22 @@ impl AwardColumns {
 }
 
 /// Computes the winners from the stored lists, and ends the state `sealed`. `regions` are all
-/// regions, with a list or not.
+/// regions, and `used` those whose lists take part.
 pub(super) async fn draw_winners(
     services: &RegionServices,
     draw: &StoredDraw,
     beacon: BeaconSignature,
     regions: &[&RegionName],
+    used: &BTreeSet<&RegionName>,
 ) -> Result<(), DbError> {
-    let lists = lists::load_all(&services.db, &draw.terms).await?;
-    let is_missing = |region: &&&RegionName| lists.iter().all(|list| list.region() != **region);
-    let missing: Vec<&str> = regions.iter().filter(is_missing).map(|it| it.as_str()).collect();
-    let (terms, room, list_count) = (draw.terms.clone(), reserve_room(draw), lists.len() as i64);
-    let ended = draw.ended_concerts();
-    let computed = compute(move || ComputedDraw::new(&terms, &lists, beacon, &room, ended)).await;
+    let mut lists = lists::load_all(&services.db, &draw.terms).await?;
+    let list_count = lists.len() as i64;
+    let unused = Vec::from_iter(lists.extract_if(.., |list| !used.contains(list.region())));
+    let missing = regions.iter().filter(|region| !used.contains(**region));
+    let missing: Vec<&str> = missing.map(|region| region.as_str()).collect();
+    let (terms, room, ended) = (draw.terms.clone(), reserve_room(draw), draw.ended_concerts());
+    let computed = move || ComputedDraw::new(&terms, lists, unused, beacon, &room, ended);
+    let computed = compute(computed).await;
 
     let mut client = transition::connect(&services.db, draw).await?;
     let tx = client.transaction().await?;
@@ -205,18 +209,24 @@ fn reserve_room(draw: &StoredDraw) -> Vec<u64> {
 }
 
 impl ComputedDraw {
+    /// The entries of `unused` lists cannot win. They can be reserves, so that none is rejected
+    /// while tickets stay unsold.
     fn new(
         terms: &DrawTerms,
-        lists: &[SealedList],
+        mut lists: Vec<SealedList>,
+        unused: Vec<SealedList>,
         beacon: BeaconSignature,
         room: &[u64],
         ended: Vec<ConcertName>,
     ) -> Self {
-        let seed = DrawSeed::new(&terms.draw, &beacon);
-        let order = DrawOrder::new(terms, lists, seed);
+        let (seed, used) = (DrawSeed::new(&terms.draw, &beacon), lists.len());
+        lists.extend(unused);
+        let order = DrawOrder::new(terms, &lists[..used], seed);
+        let with_unused = (used < lists.len()).then(|| DrawOrder::new(terms, &lists, seed));
         let awards = order.awards(&ended);
         let served = awards.winners.iter().chain(&awards.substitutes).map(|award| &award.winner);
-        let reserves = order.reserves_without(&ended, served, room, limits::WAITLIST_MAX as usize);
+        let (all, most) = (with_unused.as_ref().unwrap_or(&order), limits::WAITLIST_MAX as usize);
+        let reserves = all.reserves_without(&ended, served, room, most);
 
         let numbers: Vec<_> = order.numbers().collect();
         let samples = numbers.len().min(limits::DRAW_NUMBER_SAMPLES);

@@ -6,6 +6,7 @@ use region_api::draw::{DrawHash, DrawSeed, ListEntry, PersonId, merkle};
 use region_api::limits::DRAW_BLOCK_LINES;
 use region_api::wire::{DrawReceipt, DrawResult, DrawSettings, DrawState, EntryWish, WonTickets};
 use region_api::{ReservationId, Timestamp};
+use serde_json::Value;
 use store::concerts::ConcertRow;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, to_u64};
@@ -23,7 +24,9 @@ SELECT coalesce(d.state, 'open') AS state, d.beacon, d.persons, d.number_samples
        (SELECT ranks FROM draw_wish WHERE concert_id = $1 AND entry = $2 AND user_hash = $3),
        (SELECT card_hash FROM draw_card WHERE draw = $4 AND user_hash = $3 AND saved_at < $5),
        coalesce((SELECT changed_at < $5 FROM reservation WHERE concert_id = $1 AND entry = $2),
-           false) AS is_withdrawn
+           false) AS is_withdrawn,
+       (SELECT tier FROM reservation WHERE concert_id = $1 AND entry = $2) IS NOT NULL AS was_held,
+       d.missing, d.skipped
 FROM (SELECT) always LEFT JOIN draw d ON d.draw = $4
 LEFT JOIN (
     SELECT tiers, user_hash FROM draw_entry WHERE concert_id = $1 AND entry = $2 LIMIT 1
@@ -97,8 +100,17 @@ pub async fn load(
     if let Some(person) = person.filter(|_| is_stored && state >= DrawState::Sealed) {
         add_path(db, id, person, &mut receipt).await?;
         if receipt.line.is_some() && state >= DrawState::Drawn {
-            add_number(settings, &row, person, &mut receipt)?;
             add_result(db, concert, id, person, &mut receipt).await?;
+            if row.get::<_, Vec<&str>>("missing").contains(&id.region.as_str()) {
+                (receipt.line, receipt.index, receipt.path) = (None, None, Vec::new());
+            } else {
+                add_number(settings, &row, person, &mut receipt)?;
+            }
+            // The other regions have not kept tickets for the winners of a skipped one.
+            let is_skipped = row.get::<_, Value>("skipped").get(id.region.as_str()).is_some();
+            if receipt.result == DrawResult::Won && is_skipped && !row.get::<_, bool>("was_held") {
+                (receipt.result, receipt.won) = (DrawResult::Reserve, None);
+            }
         }
     }
     Ok(Some(receipt))

@@ -16,6 +16,10 @@ SELECT count(*) FROM (
 ) w";
 }
 
+const WAITING_AMONG_OTHERS: &str = "
+SELECT count(*) FROM waitlist w JOIN draw_place p USING (concert_id, entry, tier)
+WHERE concert_id = $1 AND p.region = (SELECT region FROM region)";
+
 /// Draws whose entry has opened, and one of whose sales is not closed. Those with work come first;
 /// `$1` leaves out the others. `OFFSET 0` keeps PostgreSQL from reading all open sales.
 const RUNNING: &str = "
@@ -55,6 +59,7 @@ pub async fn load(
         as_of: draw.now,
         settings: draw.settings,
         missing: draw.missing,
+        skipped: draw.skipped,
         winners: draw.winners,
     }))
 }
@@ -78,11 +83,17 @@ pub(super) async fn find_running(
     rows.iter().map(|row| row.get::<_, &str>(0).parse().map_err(corrupt)).collect()
 }
 
-/// While `drawn`, the waitlist has only winners.
+/// While `drawn`, the waitlist has only winners. Those who still wait at `done` are counted only if
+/// a region was skipped, because that one may return with their tickets.
 pub(super) async fn count_waiting_winners(db: &Db, draw: &StoredDraw) -> Result<u64, DbError> {
+    let count = match draw.state {
+        Some(DrawState::Drawn) => WAITING.sql,
+        Some(DrawState::Done) if !draw.skipped.is_empty() => WAITING_AMONG_OTHERS,
+        _ => return Ok(0),
+    };
     let mut waiting = 0;
-    for concert in draw.concerts.iter().filter(|_| draw.state == Some(DrawState::Drawn)) {
-        waiting += to_u64(db.query_one(WAITING.sql, &[&concert.concert_id]).await?.get(0));
+    for concert in &draw.concerts {
+        waiting += to_u64(db.query_one(count, &[&concert.concert_id]).await?.get(0));
     }
     Ok(waiting)
 }

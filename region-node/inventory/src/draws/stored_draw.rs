@@ -4,6 +4,7 @@ use quota_protocol::policy::draw_margin;
 use region_api::draw::{BeaconSignature, DrawName, DrawTerms, TermsPool};
 use region_api::wire::{DrawSettings, DrawState, WinnersSummary};
 use region_api::{ConcertName, RegionName, Timestamp};
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use store::concerts::{ConcertRow, draws};
 use store::db::{Db, DbError, ReadColumns as _};
@@ -11,7 +12,8 @@ use tokio_postgres::Row;
 
 const LOAD: &str = "
 SELECT d.state, coalesce(d.entries, 0) AS entries, d.terms, d.beacon, d.waiting_since, d.missing,
-       d.winners, d.winners_root, d.persons, d.last_number, d.mailed_to, now() AS now
+       d.winners, d.winners_root, d.persons, d.last_number, d.mailed_to, d.skipped,
+       now() AS now
 FROM (SELECT) always LEFT JOIN draw d ON d.draw = $1";
 
 /// One reading of a draw.
@@ -28,6 +30,7 @@ pub(super) struct StoredDraw {
     pub(super) beacon: Option<BeaconSignature>,
     pub(super) waiting_since: Option<Timestamp>,
     pub(super) missing: Vec<RegionName>,
+    pub(super) skipped: BTreeMap<RegionName, Timestamp>,
     pub(super) winners: Option<WinnersSummary>,
     /// Concert id and entry of the last contact that has its mail; `None` if no mail is due.
     pub(super) mailed_to: Option<Vec<i64>>,
@@ -61,6 +64,7 @@ impl StoredDraw {
                 .map(str::parse)
                 .collect::<Result<_, _>>()
                 .map_err(corrupt)?,
+            skipped: row.json_or_null("skipped")?.unwrap_or_default(),
             winners: read_winners(&row),
             mailed_to: row.get("mailed_to"),
             now: Timestamp::from_datetime(row.get("now")),
@@ -106,7 +110,7 @@ impl StoredDraw {
         self.unclosed_concerts().any(|concert| concert.sale_paused)
     }
 
-    /// Whether the wait for lists, or for winners, is over.
+    /// Whether the wait for winners is over.
     pub(super) fn has_waited(&self) -> bool {
         let ends_at = self.waiting_since.map(|since| since.plus_ms(self.settings.wait_ms));
         !self.is_paused() && ends_at.is_some_and(|ends_at| ends_at <= self.now)

@@ -131,6 +131,9 @@ async fn apply_order(
         // A refused definition does not hold a message back.
         let applied = apply_sale(db, shards, concert, order, operator).await;
         concerts::messages::follow_arbiters(db, concert, &order.messages).await?;
+        if let Some(draw) = order.definition.draw_name(concert) {
+            draws::skipped::store(db, draw, &order.skipped_regions).await?;
+        }
         applied?;
     }
     if let Some(stage) = order.final_stage() {

@@ -28,6 +28,11 @@ pub(super) fn write_mail(
         (_, Some(true)) => ("mail-lost", "mail-lost-why", "mail-lost-card"),
         (_, None) => ("mail-lost", "mail-lost-why", "not-charged"),
     };
+    let why = match why {
+        "mail-lost-why" if entry.was_skipped => "draw-why-skipped",
+        "mail-reserve-why" if entry.was_skipped => "mail-reserve-skipped",
+        why => why,
+    };
 
     let say = |id| language.say(id).to_plain_text();
     let clock = VenueClock { language, zone: entry.time_zone.as_ref(), shop_zone: time_zone };
@@ -70,6 +75,7 @@ mod tests {
             has_card,
             has_list: false,
             is_decided: false,
+            was_skipped: false,
             signed_id: "abc".into(),
             email: "ann@example.org".into(),
             language: language.into(),
@@ -116,6 +122,14 @@ mod tests {
         .assert_eq(&write(DrawLost, &entry("zh-Hans", None)).unwrap());
         let without_card = write(DrawLost, &entry("en", Some(false))).unwrap();
         assert!(without_card.starts_with("Your entry was not in the draw"), "{without_card}");
+    }
+
+    #[test]
+    fn an_entrant_of_a_skipped_region_reads_the_true_cause() {
+        for event in [DrawLost, DrawReserve] {
+            let text = write(event, &MailedEntry { was_skipped: true, ..entry("en", None) });
+            assert!(text.as_ref().unwrap().contains("The draw went on without it"), "{text:?}");
+        }
     }
 
     #[test]

@@ -141,7 +141,7 @@ impl FormLayout<'_> {
             self.field(drawn, Time, "Time of the draw", "If empty, 2 minutes after entry closes."),
             self.choice("draw-per", "One chance for each", "", units.into()),
             self.field("draw-name", Line, "Shared draw", "Optional. One name for a whole tour."),
-            self.field("draw-wait_ms", Line, "Wait for a silent region", "If empty, 2m."),
+            self.field("draw-wait_ms", Line, "Wait for unserved winners", "If empty, 2m."),
             self.field("draw-save_card", Tick, "Entries need a card", "Winners are charged."),
         ];
         group(GroupKind::Fold, "Draw", parts)

@@ -21,7 +21,9 @@ SELECT c.concert, c.title, c.venue, c.starts_at, c.ends_at, c.doors_open_at, c.t
        ) IS NOT NULL END AS has_card,
        c.cancelled_at IS NOT NULL OR c.closed_at IS NOT NULL
            OR (SELECT true FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2) IS NOT NULL
-           AS is_decided
+           AS is_decided,
+       (SELECT (SELECT region FROM region) = ANY (d.missing) FROM draw d WHERE d.draw = c.draw_name)
+           IS TRUE AS was_skipped
 FROM (SELECT * FROM draw_entry e WHERE e.concert_id = $1 AND e.entry = $2 LIMIT 1) e
 JOIN concert c ON c.concert_id = e.concert_id
 CROSS JOIN LATERAL (
@@ -47,6 +49,8 @@ pub(crate) struct MailedEntry {
     pub(crate) has_list: bool,
     /// It does not wait for tickets any more.
     pub(crate) is_decided: bool,
+    /// The list of its region did not take part.
+    pub(crate) was_skipped: bool,
     /// The reservation id as the buyer has it.
     pub(crate) signed_id: String,
     pub(crate) email: String,
@@ -72,6 +76,7 @@ impl MailedEntry {
             has_card: row.get("has_card"),
             has_list: row.get::<_, Option<bool>>("has_list").unwrap_or_default(),
             is_decided: row.get("is_decided"),
+            was_skipped: row.get("was_skipped"),
             signed_id: row.get("signed_id"),
             email: row.get("email"),
             language: row.get("language"),
