@@ -2,7 +2,7 @@
 //! that groups the orders of all regions.
 //!
 //! Invariant: only a payer selects an order. Anybody can type another buyer's address, so a mailbox
-//! neither selects one nor joins two payers.
+//! neither selects one nor joins two payers. Nor does an account holder, who may have namesakes.
 
 use crate::wire::{AboveLimit, RefundOrderRequest};
 use crate::{RegionName, Timestamp};
@@ -67,6 +67,9 @@ pub struct ReviewedOrder {
     pub transferred: bool,
     /// Hash of the card or account that paid. Equal in all regions, and different in each concert.
     pub payer: Option<Uuid>,
+    /// The same for the bank and the verified name, with methods that identify no account.
+    #[serde(default)]
+    pub account_holder: Option<Uuid>,
     /// The same for the e-mail address.
     pub mailbox: Option<Uuid>,
     /// Whether no search has found its payment yet.
@@ -96,6 +99,8 @@ impl ReviewedOrder {
 pub enum GroupBy {
     /// The card or account that paid.
     Payer,
+    /// The bank and the name of the account that paid.
+    AccountHolder,
     /// The e-mail address.
     Mailbox,
 }
@@ -151,7 +156,7 @@ impl Review {
 
         let mut review =
             Self { limit: limit.unwrap_or(highest), groups: Vec::new(), orders, inherited };
-        for kind in [GroupBy::Payer, GroupBy::Mailbox] {
+        for kind in [GroupBy::Payer, GroupBy::AccountHolder, GroupBy::Mailbox] {
             if by.is_none_or(|only| only == kind) {
                 let mut left = BTreeMap::from_iter(&review.orders);
                 for order in review.selected() {
@@ -172,7 +177,8 @@ impl Review {
 
     /// Counts the orders that were free, or whose payment names no payer.
     pub fn without_payer(&self) -> usize {
-        self.orders.values().filter(|it| it.payer.is_none() && !it.unsearched).count()
+        let unnamed = self.orders.values().filter(|it| it.payer.or(it.account_holder).is_none());
+        unnamed.filter(|it| !it.unsearched).count()
     }
 
     /// Counts the orders whose payment no search has found yet.
@@ -207,6 +213,7 @@ fn find_groups<'a>(
     for order in orders {
         let hash = match by {
             GroupBy::Payer => order.payer,
+            GroupBy::AccountHolder => order.account_holder,
             GroupBy::Mailbox => order.mailbox,
         };
         if let Some(hash) = hash {
@@ -244,6 +251,7 @@ mod tests {
 
     /// Reads orders such as `4ax`, the earliest first: tickets, payer and mailbox, with `-` for
     /// none. Then `u` is used, `t` transferred, and `8` the limit in its time. Regions alternate.
+    /// All orders with `h` have one account holder.
     fn pages(orders: &str) -> Vec<ReviewPage> {
         let hash = |letter: u8| (letter != b'-').then(|| Uuid::from_u128(letter.into()));
         let page = |(number, text): (u16, &str)| {
@@ -259,6 +267,7 @@ mod tests {
                 used: marks.contains('u'),
                 transferred: marks.contains('t'),
                 payer: hash(bytes[1]),
+                account_holder: marks.contains('h').then(Uuid::max),
                 mailbox: hash(bytes[2]),
                 unsearched: marks.contains('?'),
             };
@@ -287,6 +296,7 @@ mod tests {
             ("a typed address", "4ax 4ax 4bx", "Payer 0 1*, Mailbox 0 2"),
             ("no chain", "4ax 4bx 4by 4cy", "Payer 1 2*, Mailbox 0 1"),
             ("no payer", "4-x 4-y 4-- 4--", ""),
+            ("one bank account", "4-xh 4-y 4-zh", "AccountHolder 0 2"),
             ("used and transferred", "4ax 4ayu 4azt 4aw", "Payer 0 1 2 3*"),
             ("a lowered limit", "4ax8 4ax8 1ax", "Payer 0 1 2*"),
             ("the largest first", "4ax 1ax 4by 4by", "Payer 2 3*, Payer 0 1*"),
@@ -329,10 +339,10 @@ mod tests {
 
     #[test]
     fn the_orders_that_no_payer_can_have_are_counted() {
-        let mut pages = pages("4ax 1-y 1-z? 1--");
+        let mut pages = pages("4ax 1-y 1-z? 1-- 1--h");
         pages[0].inherited.insert("north".parse().unwrap(), 7);
         let gaps = Review::new(pages, None, None).gaps().join("\n");
-        for part in ["payer: 2 of 4", "yet: 1 of 4", "north was written off", "(7 in all)"] {
+        for part in ["payer: 2 of 5", "yet: 1 of 5", "north was written off", "(7 in all)"] {
             assert!(gaps.contains(part), "{gaps}");
         }
     }

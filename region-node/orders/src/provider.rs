@@ -138,6 +138,8 @@ pub(crate) struct ChargedPayer {
     pub(crate) intent: String,
     /// The method and the provider's id of the card or account, if the method has one.
     pub(crate) payer: Option<String>,
+    /// The bank and the name that it has verified. Two persons can share them.
+    pub(crate) account_holder: Option<String>,
     pub(crate) email: Option<String>,
 }
 

@@ -28,9 +28,9 @@ pub(super) struct ReviewArgs {
     #[arg(long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=i64::from(PER_PERSON_MAX)))]
     limit: Option<u16>,
-    /// List only one kind of groups. Those by mailbox select no order, because anybody can type
-    /// another buyer's address
-    #[arg(long, value_parser = PossibleValuesParser::new(["payer", "mailbox"]).map(parse_by))]
+    /// List only one kind of groups. Only those by payer select orders, because people share names,
+    /// and anybody can type another buyer's address
+    #[arg(long, value_parser = PossibleValuesParser::new(GROUP_KINDS).map(parse_by))]
     by: Option<GroupBy>,
     /// Refund the selected orders in full. Their tickets become void and are for sale again
     #[arg(long)]
@@ -45,8 +45,14 @@ pub(super) struct ReviewArgs {
     confirmation: Confirmation,
 }
 
+const GROUP_KINDS: [&str; 3] = ["payer", "account-holder", "mailbox"];
+
 fn parse_by(text: String) -> GroupBy {
-    if text == "payer" { GroupBy::Payer } else { GroupBy::Mailbox }
+    match text.as_str() {
+        "payer" => GroupBy::Payer,
+        "account-holder" => GroupBy::AccountHolder,
+        _ => GroupBy::Mailbox,
+    }
 }
 
 fn parse_order(text: &str) -> Result<OrderNumber, String> {
@@ -218,6 +224,7 @@ fn print_groups(review: &Review) {
     for group in &review.groups {
         let common = match group.by {
             GroupBy::Payer => "One card or account",
+            GroupBy::AccountHolder => "One name at one bank, which two people can share",
             GroupBy::Mailbox => "One e-mail address, which anybody can type",
         };
         let mut table = output::table(&["order", "held at", "tickets", "proposal"]);

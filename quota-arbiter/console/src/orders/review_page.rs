@@ -230,6 +230,7 @@ impl OrderReviewPage {
     fn heading(&self, group: &OrderGroup) -> String {
         let common = match group.by {
             GroupBy::Payer => "One card or account",
+            GroupBy::AccountHolder => "One name at one bank",
             GroupBy::Mailbox => "One e-mail address",
         };
         let orders = count_text(group.orders.len() as u64, "order");

@@ -21,8 +21,9 @@ statements! {
         entry: i64, signed_id: Option<String>, arrival_ms: i64, held_at: OffsetDateTime,
         tickets: i16, used: bool, transferred: bool, former_limit: Option<i16>,
         email: Option<String>, payer: Option<Uuid>, mailbox: Option<Uuid>, unsearched: bool,
+        account_holder: Option<Uuid>,
     } = "
-SELECT r.entry, r.signed_id, r.arrival_ms, r.held_at, t.*, p.payer, p.mailbox,
+SELECT r.entry, r.signed_id, r.arrival_ms, r.held_at, t.*, p.payer, p.mailbox, p.account_holder,
        (p.status = 'succeeded' AND p.payer_read IS NULL) IS TRUE AS unsearched,
        (SELECT max(max_per_person) FROM former_limits l
         WHERE l.concert_id = $1 AND l.replaced_at >= r.held_at) AS former_limit,
@@ -106,6 +107,7 @@ fn read_order(
         used: row.used,
         transferred: row.transferred,
         payer: row.payer,
+        account_holder: row.account_holder,
         mailbox: contact.or(row.mailbox),
         unsearched: row.unsearched,
     })

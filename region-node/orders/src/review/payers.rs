@@ -37,14 +37,16 @@ WHERE p.payer_read IS NULL";
     /// A locked payment stays unread until the next search.
     STORE_PAYERS finds ["payment_pkey(intent)"] = "
 WITH found AS MATERIALIZED (
-    SELECT p.ctid, listed.payer, listed.mailbox
-    FROM unnest($1::text[], $2::uuid[], $3::uuid[]) listed (intent, payer, mailbox)
+    SELECT p.ctid, listed.payer, listed.mailbox, listed.holder
+    FROM unnest($1::text[], $2::uuid[], $3::uuid[], $4::uuid[])
+        listed (intent, payer, mailbox, holder)
     CROSS JOIN LATERAL (
         SELECT ctid FROM payment p WHERE p.intent = listed.intent
         LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED
     ) p
 )
-UPDATE payment p SET payer_read = true, payer = found.payer, mailbox = found.mailbox
+UPDATE payment p SET payer_read = true, payer = found.payer, mailbox = found.mailbox,
+    account_holder = found.holder
 FROM found WHERE p.ctid = found.ctid";
 }
 
@@ -144,12 +146,14 @@ pub(crate) async fn store(db: &Db, ring: &KeyRing, paid: &[ChargedPayer]) -> Res
         let charged = paid.get(usize::try_from(number - 1).ok()?)?;
         let concert = ConcertName::new(&concert).ok()?;
         let hasher = ConcertHasher::new(ring, u8::try_from(hash_key).ok()?).ok()?;
-        let payer = charged.payer.as_ref().map(|it| format!("payer {it}"));
-        let payer = payer.map(|it| hasher.identity(&concert, &it).to_uuid());
+        let hash = |kind: &str, text: &Option<String>| {
+            Some(hasher.identity(&concert, &format!("{kind} {}", text.as_ref()?)).to_uuid())
+        };
+        let (payer, holder) = (hash("payer", &charged.payer), hash("holder", &charged.account_holder));
         let mailbox = charged.email.as_deref().and_then(|it| hash_mailbox(&hasher, &concert, it));
-        Some((charged.intent.as_str(), payer, mailbox))
+        Some((charged.intent.as_str(), payer, mailbox, holder))
     };
-    let (intents, payers, mailboxes): (Vec<_>, Vec<_>, Vec<_>) =
+    let (intents, payers, mailboxes, holders): (Vec<_>, Vec<_>, Vec<_>, Vec<_>) =
         rows.iter().map(PaidConcert::read).filter_map(hash).collect();
-    db.execute(STORE_PAYERS.sql, &[&intents, &payers, &mailboxes]).await.map(drop)
+    db.execute(STORE_PAYERS.sql, &[&intents, &payers, &mailboxes, &holders]).await.map(drop)
 }

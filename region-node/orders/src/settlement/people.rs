@@ -99,7 +99,8 @@ SELECT json_build_object(
                 WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY t.number),
             'payments', ARRAY(
                 SELECT json_build_object('intent', intent, 'amount', amount, 'currency', currency,
-                    'status', status, 'created_at', created_at, 'payer', payer, 'mailbox', mailbox)
+                    'status', status, 'created_at', created_at, 'payer', payer, 'mailbox', mailbox,
+                    'account_holder', account_holder)
                 FROM payment p WHERE p.concert_id = r.concert_id AND p.entry = r.entry))
         FROM (
             SELECT r.* FROM concert c CROSS JOIN unnest($1::uuid[]) u (user_hash)

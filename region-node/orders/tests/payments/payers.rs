@@ -30,8 +30,14 @@ SELECT intent, 'sandbox', concert_id, entry, amount, 'EUR', 'succeeded', '' FROM
 INSERT INTO ticket (ticket_id, concert_id, entry, number, tier, holder_hash, status)
 SELECT gen_random_uuid(), concert_id, entry, 1, 0, user_hash, 'valid' FROM reservation";
 
-/// Every 2,500th payment has one card, and the one after it none. Six others have one address.
+/// Every 2,500th payment has one card, and the one after it none. Six others have one address,
+/// and five come from one bank account.
 fn intent(number: u32) -> Value {
+    if (20_010..20_015).contains(&number) {
+        let ideal = json!({ "bic": "B", "iban_last4": "1234", "verified_name": "A Name" });
+        return json!({ "id": format!("pi_{number}"), "status": "succeeded", "latest_charge": {
+            "payment_method_details": { "type": "ideal", "ideal": ideal } } });
+    }
     let fingerprint = match number % 2_500 {
         0 => Some("script".to_owned()),
         1 => None,
@@ -98,7 +104,7 @@ async fn the_payers_of_25_000_payments_take_one_call_for_a_hundred_and_are_read_
     }
     let review = load_review(&region, &ring).await;
     let groups = Vec::from_iter(review.groups.iter().map(|group| (group.by, group.tickets)));
-    assert_eq!(groups, [(GroupBy::Payer, 10), (GroupBy::Mailbox, 6)]);
+    assert_eq!(groups, [(GroupBy::Payer, 10), (GroupBy::AccountHolder, 5), (GroupBy::Mailbox, 6)]);
     assert_eq!((review.orders.len(), review.without_payer(), review.unsearched()), (25_000, 10, 0));
     assert_eq!(review.selected().count(), 6);
 

@@ -13,6 +13,8 @@ use std::ops::RangeInclusive;
 
 /// The fields that identify a card or an account. PayPal has the second, and BLIK the third.
 const PAYER_FIELDS: [&str; 3] = ["fingerprint", "payer_id", "buyer_id"];
+/// iDEAL and Bancontact have the first two, and EPS and P24 only the third.
+const BANK_FIELDS: [&str; 3] = ["bic", "iban_last4", "bank"];
 
 #[derive(Deserialize)]
 struct ChargedIntent {
@@ -71,8 +73,17 @@ fn read_payer(intent: &str, charge: &Value) -> ChargedPayer {
     ChargedPayer {
         intent: intent.to_owned(),
         payer: ids.find(|id| !id.is_empty()).map(|id| format!("{method} {id}")),
+        account_holder: read_account_holder(&details[method]),
         email: email.map(str::to_owned),
     }
+}
+
+/// Needs the name, because thousands of a bank's customers share the last four digits.
+fn read_account_holder(details: &Value) -> Option<String> {
+    let name = details["verified_name"].as_str()?.to_lowercase();
+    let name = Vec::from_iter(name.split_whitespace()).join(" ");
+    let bank = BANK_FIELDS.map(|field| details[field].as_str().unwrap_or_default());
+    (!name.is_empty()).then(|| format!("{} {name}", bank.join(" ")))
 }
 
 #[cfg(test)]
@@ -96,5 +107,26 @@ mod tests {
             assert_eq!(read_payer("pi_1", &charge).payer.as_deref(), payer, "{charge}");
         }
         assert_eq!(read_payer("pi_1", &json!("ch_1")).payer, None);
+    }
+
+    #[test]
+    fn a_bank_payment_names_the_holder_of_its_account() {
+        let holder = |method: &str, details: Value| {
+            let charge = json!({"payment_method_details": {"type": method, method: details}});
+            read_payer("pi_1", &charge).account_holder
+        };
+        for method in ["ideal", "bancontact"] {
+            let of = |last4: &str, name: Value| {
+                holder(method, json!({"bic": "B", "iban_last4": last4, "verified_name": name}))
+            };
+            assert_eq!(of("1234", json!(" A  NAME")).as_deref(), Some("B 1234  a name"));
+            assert_ne!(of("1234", json!("A Name")), of("4321", json!("A Name")));
+            assert_eq!((of("1234", Value::Null), of("1234", json!(" "))), (None, None));
+        }
+        for method in ["eps", "p24"] {
+            let of = |bank: &str| holder(method, json!({"bank": bank, "verified_name": "A Name"}));
+            assert!(of("one").is_some() && of("one") != of("other"));
+        }
+        assert_eq!(holder("twint", json!({})), None);
     }
 }
