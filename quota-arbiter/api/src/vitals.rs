@@ -5,6 +5,8 @@
 //! This is not part of the heartbeat, because only one node of a region sends that, and only while
 //! the region's database answers.
 
+use std::collections::BTreeMap;
+
 use quota_protocol::ConcertId;
 use region_api::{InvalidField, Timestamp, body::Checked};
 use serde::{Deserialize, Serialize};
@@ -213,6 +215,9 @@ pub struct ProviderVitals {
     pub waiting_calls: u32,
     /// The latest call.
     pub last_call: Option<ProviderCallResult>,
+    /// By currency and method: for how many days a payment can be refunded, if there is a limit.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub refund_days: BTreeMap<String, BTreeMap<String, u16>>,
 }
 
 /// The result of a call to the payment provider.

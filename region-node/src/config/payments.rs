@@ -5,7 +5,7 @@ use common::config::{ConfigError, check_rules};
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
 use common_api::InvalidField;
-use orders::provider::stripe::check_methods;
+use orders::provider::stripe::{check_methods, refund_days};
 use region_api::wire::ConcertDefinition;
 use region_api::wire::diagnosis::ProviderKeyMode;
 use serde::Deserialize;
@@ -158,6 +158,12 @@ impl PaymentProviderConfig {
             ),
             (methods.is_none(), "payments.methods", methods.as_deref().unwrap_or_default()),
         ])
+    }
+
+    /// By currency: the methods whose payments can be refunded only for some days.
+    pub(crate) fn refund_days(&self) -> BTreeMap<String, BTreeMap<String, u16>> {
+        let methods = self.methods_by_currency().into_iter();
+        methods.map(|(currency, names)| (currency, refund_days(&names))).collect()
     }
 
     /// The methods by currency in capitals. A variable, whose key is in lower case, overrides the

@@ -309,6 +309,7 @@ fn payment_settings_that_cannot_work_are_refused() {
         Config::from_toml(&GOOD.replace("[payments]", &format!("[payments]\n{line}")), "node.toml")
     };
     let config = with("methods.eur = ['card', 'ideal']").unwrap();
+    assert_eq!(config.payments.refund_days()["EUR"]["ideal"], 180);
     assert_eq!(config.payments.methods_by_currency()["EUR"], ["card", "ideal"]);
     let payments = with("publishable_key = 'pk_test_1'").unwrap().payments;
     let warns = |mode| payments.publishable_key_warning(mode).is_some();

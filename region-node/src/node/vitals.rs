@@ -254,6 +254,7 @@ impl<'a> VitalsTask<'a> {
                 calls_per_s: calls as f32 / seconds,
                 failed_per_s: failed as f32 / seconds,
                 waiting_calls: waiting_calls(app),
+                refund_days: app.config.payments.refund_days(),
                 last_call: now.provider.last.map(|call| ProviderCallResult {
                     age_ms: call.at.elapsed().as_millis() as u64,
                     took_ms: call.took.as_millis() as u64,

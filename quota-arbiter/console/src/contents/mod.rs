@@ -19,6 +19,7 @@ pub(crate) mod memory;
 pub(crate) mod plan_check;
 mod promoter_checks;
 pub(crate) mod readiness;
+mod refund_check;
 mod region_facts;
 pub(crate) mod reported_checks;
 pub(crate) mod sale_facts;

@@ -144,6 +144,7 @@ impl ReadinessFacts<'_> {
             checks.insert(1, ("Gate", self.gate(gate)));
         }
         checks.extend(self.order.definition.vat_rate.map(|rate| ("Invoices", self.invoices(rate))));
+        checks.extend(self.refund_periods().map(|note| ("Refunds", note)));
         checks.extend(self.access_checks());
         checks.extend(self.draw_checks());
         checks.push(("Bots", self.bots()));

@@ -128,6 +128,23 @@ fn the_list_shows_what_stops_buyers_then_the_promoter_s_part_and_folds_the_rest(
 }
 
 #[test]
+fn a_method_whose_refunds_end_before_the_concert_gets_a_note() {
+    for (currency, starts_at, expected) in [
+        ("EUR", "2027-07-14T09:00:00Z", ""),
+        ("EUR", "2027-07-14T11:00:00Z", "Refunds"),
+        ("PLN", "2028-01-01T00:00:00Z", ""),
+    ] {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            order.definition.starts_at = time(starts_at);
+            let periods = [(currency.to_owned(), [("p24".to_owned(), 180)].into())];
+            sale.regions[1].vitals.0[0].provider.refund_days = periods.into();
+        };
+        let open = open_checks(change, |_| {});
+        assert_eq!(String::from_iter(open.into_iter().filter(|it| *it == "Refunds")), expected);
+    }
+}
+
+#[test]
 fn the_notice_on_withdrawal_needs_a_date_and_a_train_needs_its_timetable() {
     let warnings = |owes_notice: bool, change: fn(&mut ConcertOrder)| {
         let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {

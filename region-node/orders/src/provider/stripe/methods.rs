@@ -8,23 +8,24 @@ use std::collections::BTreeMap;
 
 /// Cards, including those in Apple Pay and Google Pay.
 pub(super) const CARD: &str = "card";
-/// Each method with its currencies. Empty if only Stripe checks them.
-const METHODS: [(&str, &[&str]); 15] = [
-    (CARD, &[]),
-    ("alipay", &[]),
-    ("bancontact", &["EUR"]),
-    ("blik", &["PLN"]),
-    ("eps", &["EUR"]),
-    ("ideal", &["EUR"]),
-    ("link", &[]),
-    ("mobilepay", &["DKK", "EUR", "NOK", "SEK"]),
-    ("p24", &["EUR", "PLN"]),
-    ("paypal", &[]),
-    ("pix", &[]),
-    ("revolut_pay", &[]),
-    ("swish", &["SEK"]),
-    ("twint", &["CHF"]),
-    ("wechat_pay", &[]),
+/// Each method with its currencies, which are empty if only Stripe checks them, and with the days
+/// for which a payment can be refunded, where a limit is known.
+const METHODS: [(&str, &[&str], Option<u16>); 15] = [
+    (CARD, &[], None),
+    ("alipay", &[], Some(90)),
+    ("bancontact", &["EUR"], Some(180)),
+    ("blik", &["PLN"], None),
+    ("eps", &["EUR"], Some(180)),
+    ("ideal", &["EUR"], Some(180)),
+    ("link", &[], None),
+    ("mobilepay", &["DKK", "EUR", "NOK", "SEK"], None),
+    ("p24", &["EUR", "PLN"], Some(180)),
+    ("paypal", &[], Some(180)),
+    ("pix", &[], Some(90)),
+    ("revolut_pay", &[], Some(180)),
+    ("swish", &["SEK"], Some(365)),
+    ("twint", &["CHF"], Some(180)),
+    ("wechat_pay", &[], Some(180)),
 ];
 /// A Pix can be paid for as long as a usual hold lasts, instead of four hours.
 const PIX_OPEN_S: &str = "600";
@@ -40,8 +41,8 @@ pub fn check_methods(setting: &BTreeMap<String, Vec<String>>) -> Result<(), Stri
             return Err(format!("{code} needs at least one method"));
         }
         for (index, name) in names.iter().enumerate() {
-            let Some((_, currencies)) = METHODS.iter().find(|(known, _)| known == name) else {
-                let all = METHODS.map(|(known, _)| known).join(", ");
+            let Some((_, currencies, _)) = METHODS.iter().find(|(known, ..)| known == name) else {
+                let all = METHODS.map(|(known, ..)| known).join(", ");
                 return Err(format!("{name} is not among the methods that confirm at once: {all}"));
             };
             if !currencies.is_empty() && !currencies.contains(&code.as_str()) {
@@ -53,6 +54,12 @@ pub fn check_methods(setting: &BTreeMap<String, Vec<String>>) -> Result<(), Stri
         }
     }
     Ok(())
+}
+
+/// Those of the methods whose payments can be refunded only for some days, with that number.
+pub fn refund_days(methods: &[String]) -> BTreeMap<String, u16> {
+    let offered = METHODS.iter().filter(|(name, ..)| methods.iter().any(|it| it == name));
+    offered.filter_map(|&(name, _, days)| Some((name.to_owned(), days?))).collect()
 }
 
 /// Form fields that offer these methods, or cards if there are none.
@@ -78,6 +85,17 @@ pub(super) fn method_fields(methods: &[String], api_version: &str) -> Vec<(Strin
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_manual_has_the_refund_period_of_each_method() {
+        let manual = include_str!("../../../../../docs/operations/payments.md");
+        let periods = refund_days(&METHODS.map(|(name, ..)| name.to_owned()));
+        for (name, days) in &periods {
+            let row = manual.lines().find(|row| row.starts_with(&format!("| {days} days |")));
+            assert!(row.is_some_and(|row| row.contains(&format!("`{name}`"))), "{name}");
+        }
+        assert_eq!(refund_days(&[CARD.into(), "ideal".into()]), [("ideal".into(), 180)].into());
+    }
 
     #[test]
     fn the_list_of_methods_has_the_name_that_the_api_version_knows() {

@@ -18,7 +18,7 @@ pub mod signature;
 mod trials;
 
 pub use client::{StripeClient, StripeClientError};
-pub use methods::check_methods;
+pub use methods::{check_methods, refund_days};
 pub use opening::CHECKOUT_ORIGIN;
 #[doc(hidden)]
 pub use trials::{ProviderTrial, TriedPage};
