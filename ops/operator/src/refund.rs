@@ -7,12 +7,14 @@ use anyhow::{Context as _, Result};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess};
-use region_api::RegionName;
+use region_api::{Money, RegionName};
 use region_api::wire::reversal::{
     OpenRefund, OpenRefundList, OpenRefundStatus, RefundActionAnswer, RefundPaidRequest,
 };
 use serde::Serialize;
 use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use uuid::Uuid;
 
 /// Arguments of `ops refund`.
@@ -45,7 +47,11 @@ enum RefundSubcommand {
     /// Record that a failed refund, or one of the box office, was paid without the provider
     Paid {
         /// Id of the refund, as in the list
-        id: Uuid,
+        #[arg(required_unless_present = "file", conflicts_with = "file")]
+        id: Option<Uuid>,
+        /// File with the ids of many refunds, one in each line
+        #[arg(long)]
+        file: Option<PathBuf>,
         /// How it was paid. Stored for ever in the audit log, so leave out personal data
         #[arg(long)]
         reason: String,
@@ -96,8 +102,12 @@ pub async fn run(context: &CommandContext, args: OpenRefundArgs) -> Result<()> {
     match args.command {
         RefundSubcommand::List { failed } => print_list(context, &fetch(&regions, failed).await?),
         RefundSubcommand::Retry { refunds, .. } => retry(context, &regions, &refunds).await,
-        RefundSubcommand::Paid { id, reason, confirmation } => {
+        RefundSubcommand::Paid { id: Some(id), reason, confirmation, .. } => {
             record_paid(context, &regions, id, reason, confirmation).await
+        }
+        RefundSubcommand::Paid { id: None, file, reason, confirmation } => {
+            let ids = read_ids(&file.unwrap_or_default())?;
+            record_all_paid(context, &regions, ids, reason, confirmation).await
         }
         RefundSubcommand::Sync { payments } => sync(context, &regions, &payments).await,
     }
@@ -201,6 +211,65 @@ async fn record_paid(
         return output::json(&json!({ "refund": id, "paid": owed }));
     }
     output::line(format_args!("✓ {owed} of {intent} counts as paid back"));
+    Ok(())
+}
+
+fn read_ids(file: &Path) -> Result<BTreeSet<Uuid>, CommandFailure> {
+    let refused = |why: String| CommandFailure::Usage(format!("{}: {why}", file.display()));
+    let bytes = std::fs::read(file).map_err(|error| refused(error.to_string()))?;
+    let text = table_files::text::decode(&bytes).map_err(|error| refused(error.to_string()))?;
+    let lines = (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty());
+    let parse = |(number, line): (u64, &str)| {
+        line.parse().map_err(|_| refused(format!("line {number} is not the id of a refund")))
+    };
+    lines.map(parse).collect()
+}
+
+/// Names and leaves out the ids that are not open, so that an interrupted run can be repeated.
+async fn record_all_paid(
+    context: &CommandContext,
+    regions: &RegionClients,
+    mut left_out: BTreeSet<Uuid>,
+    reason: String,
+    confirmation: Confirmation,
+) -> Result<()> {
+    let mut chosen = fetch(regions, true).await?;
+    chosen.retain(|found| left_out.remove(&found.refund.id));
+    if chosen.is_empty() {
+        let why = "no id in the file is a failed refund; see `ops refund list`";
+        return Err(CommandFailure::Usage(why.to_owned()).into());
+    }
+    for id in &left_out {
+        output::note(format_args!("warning: {}", not_failed(*id)));
+    }
+    let mut sums = BTreeMap::new();
+    for owed in chosen.iter().map(|found| found.refund.owed) {
+        sums.entry(owed.currency).or_insert(Money { amount: 0, ..owed }).amount += owed.amount;
+    }
+    let (count, sums) = (chosen.len(), Vec::from_iter(sums.values().map(Money::to_string)));
+    let what = format!(
+        "{} will count as paid back, and will never be sent (refunds: {count}). This cannot be \
+         undone.",
+        sums.join(" and ")
+    );
+    confirmation.ask(&what, "paid")?;
+
+    let (request, mut paid) = (RefundPaidRequest { reason }, Vec::new());
+    for RegionOpenRefund { client, refund: OpenRefund { id, .. }, .. } in chosen {
+        let answer = client.post(&format!("/v1/refunds/{id}/paid"), &request).await;
+        let RefundActionAnswer { applied } = answer
+            .with_context(|| format!("after {} of {count}; run the command again", paid.len()))?;
+        if applied {
+            paid.push(id);
+        } else {
+            output::note(format_args!("warning: {}", not_failed(id)));
+            left_out.insert(id);
+        }
+    }
+    if context.json {
+        return output::json(&json!({ "refunds": paid, "left_out": left_out }));
+    }
+    output::line(format_args!("✓ refunds that count as paid back: {}", paid.len()));
     Ok(())
 }
 

@@ -57,6 +57,37 @@ async fn a_goodwill_refund_is_in_the_account_once_it_has_arrived() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_refunds_in_a_file_count_as_paid_also_after_an_interrupted_run() {
+    let test_region = &region(8).await;
+    let mut intents = Vec::new();
+    for _ in 0..4 {
+        intents.push(buy(test_region).await);
+    }
+    ops(test_region, "concert cancel demo --yes").await;
+    test_region.wait_until_settled(std::time::Duration::from_secs(40)).await.unwrap();
+    for intent in &intents {
+        change(test_region, intent, "refund-failed").await;
+    }
+    ops(test_region, &format!("refund sync {}", intents.join(" "))).await;
+    let failed = async || {
+        let listed = ops(test_region, "refund list --failed").await["refunds"].take();
+        let ids = listed.as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap().to_owned());
+        Vec::from_iter(ids)
+    };
+    let ids = failed().await;
+    ops(test_region, &format!("refund paid {} --reason transfer --yes", ids[0])).await;
+
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let paid = format!("refund paid --file {} --reason transfer --yes", file.path().display());
+    std::fs::write(&file, format!("{}\npi_1\n", ids[1])).unwrap();
+    assert_ops_refuses(test_region, &paid, "line 2 is not the id of a refund").await;
+    std::fs::write(&file, format!("\u{feff}{}\r\n\r\n{}", ids[..3].join("\r\n"), ids[1])).unwrap();
+    assert_eq!(ops(test_region, &paid).await, json!({"refunds": ids[1..3], "left_out": ids[..1]}));
+    assert_eq!(failed().await, ids[3..]);
+    assert_ops_refuses(test_region, &paid, "no id in the file").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn failed_refunds_hold_up_the_settlement_until_an_operator_resolves_them() {
     let test_region = &mut region(6).await;
     let [first, second, disputed] =
