@@ -7,10 +7,10 @@ use anyhow::{Context as _, Result};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess};
-use region_api::{Money, RegionName};
 use region_api::wire::reversal::{
     OpenRefund, OpenRefundList, OpenRefundStatus, RefundActionAnswer, RefundPaidRequest,
 };
+use region_api::{Money, RegionName};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -182,6 +182,15 @@ async fn retry(context: &CommandContext, regions: &RegionClients, ids: &[Uuid]) 
     Ok(())
 }
 
+/// The refunds that an operator may pay without the provider.
+async fn fetch_payable(regions: &RegionClients) -> Result<Vec<RegionOpenRefund<'_>>> {
+    let mut open = fetch(regions, false).await?;
+    open.retain(|it| {
+        matches!(it.refund.status, OpenRefundStatus::Failed | OpenRefundStatus::ByHand)
+    });
+    Ok(open)
+}
+
 async fn record_paid(
     context: &CommandContext,
     regions: &RegionClients,
@@ -189,10 +198,7 @@ async fn record_paid(
     reason: String,
     confirmation: Confirmation,
 ) -> Result<()> {
-    let mut open = fetch(regions, false).await?;
-    open.retain(|it| {
-        matches!(it.refund.status, OpenRefundStatus::Failed | OpenRefundStatus::ByHand)
-    });
+    let open = fetch_payable(regions).await?;
     let found = open.into_iter().find(|found| found.refund.id == id);
     let RegionOpenRefund { client, refund, .. } = found.ok_or_else(|| not_failed(id))?;
     let (owed, intent) = (refund.owed, refund.payment_or_order());
@@ -233,10 +239,10 @@ async fn record_all_paid(
     reason: String,
     confirmation: Confirmation,
 ) -> Result<()> {
-    let mut chosen = fetch(regions, true).await?;
+    let mut chosen = fetch_payable(regions).await?;
     chosen.retain(|found| left_out.remove(&found.refund.id));
     if chosen.is_empty() {
-        let why = "no id in the file is a failed refund; see `ops refund list`";
+        let why = "no id in the file is a refund that waits for you; see `ops refund list`";
         return Err(CommandFailure::Usage(why.to_owned()).into());
     }
     for id in &left_out {

@@ -46,7 +46,8 @@ fn the_example_is_written_byte_for_byte_and_is_in_the_manual() {
     let listed: Vec<String> = winners.iter().map(DrawWinner::to_string).collect();
     assert_eq!(listed, ["east demo 7 A 2", "east demo 5 B 1"]);
     let (missing, skipped) = Default::default();
-    let file = DrawFile { terms, lists, missing, skipped, beacon, winner_count: 2, winners_root: root };
+    let file =
+        DrawFile { terms, lists, missing, skipped, beacon, winner_count: 2, winners_root: root };
     assert_eq!(file.to_string(), EXAMPLE);
 
     let verified = verify_file(EXAMPLE, &BeaconKey::default()).unwrap();
@@ -146,8 +147,15 @@ fn concerts_and_regions_are_ordered_by_their_bytes() {
     let root = merkle::leaf(&terms.to_string());
     let missing = ["b", "aa", "a-b", "a"].map(|name| name.parse().unwrap()).to_vec();
     let beacon = ROUND_123.parse().unwrap();
-    let file =
-        DrawFile { terms, lists: vec![], missing, skipped: [].into(), beacon, winner_count: 0, winners_root: root };
+    let file = DrawFile {
+        terms,
+        lists: vec![],
+        missing,
+        skipped: [].into(),
+        beacon,
+        winner_count: 0,
+        winners_root: root,
+    };
     assert!(file.to_string().contains("\nmissing a\nmissing a-b\nmissing aa\nmissing b\nbeacon"));
     assert_eq!(verify_file(&file.to_string(), &BeaconKey::default()).unwrap().persons, 0);
 }

@@ -180,7 +180,8 @@ fn entrants_read_why_a_draw_waits_and_that_their_region_was_skipped() {
         let status = DrawStatus { state, beacon: has_beacon.then(String::new), ..status(&concert) };
         let reservation = Reservation { amount: None, ..reservation(ReservationStatus::Queued) };
         let (stage, id, draw) = (EntryStage::Drawing, &entry_id(0), &status.settings);
-        let entry = EntryFacts { stage, id, draw, status: Some(&status), card: None, receipt: None };
+        let entry =
+            EntryFacts { stage, id, draw, status: Some(&status), card: None, receipt: None };
         let html = render_entry(&request, &new_facts(&concert, &reservation), &entry).unwrap();
         assert_eq!([region, beacon].into_iter().find(|text| html.contains(text)), expected);
     }

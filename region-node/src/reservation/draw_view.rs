@@ -7,11 +7,11 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::texts::{HtmlText, round_people};
-use region_api::{ReservationId, Timestamp};
 use region_api::wire::{
     Chance, DrawReceipt, DrawResult, DrawSettings, DrawState, DrawStatus, ReservationReason,
     ReservationStatus,
 };
+use region_api::{ReservationId, Timestamp};
 
 use super::card_view::CardPart;
 use super::draw_result::{DrawValues, explain_result};
@@ -220,7 +220,9 @@ fn describe(
 fn fault_text(status: &DrawStatus, stage: EntryStage, now: Timestamp) -> Option<&'static str> {
     let is_late = now > status.settings.draw_at.plus_ms(limits::DRAW_LATE_MS);
     match (stage, status.state) {
-        (EntryStage::Drawing | EntryStage::Reserve, _) if status.missing.contains(&status.region) => {
+        (EntryStage::Drawing | EntryStage::Reserve, _)
+            if status.missing.contains(&status.region) =>
+        {
             Some("draw-why-skipped")
         }
         (EntryStage::Drawing | EntryStage::TooLate, state) if is_late => match state {

@@ -461,7 +461,8 @@ async fn tickets_are_kept_for_the_winners_of_a_silent_region_until_it_is_skipped
 
     let mut results = Vec::new();
     for (buyer, id) in &entrants {
-        let receipt = buyer.get(&format!("/v1/reservations/{id}/draw")).await.json();
+        let path = format!("/v1/reservations/{id}/draw");
+        let receipt = buyer.call("GET", &path, &Value::Null).await.json();
         results.push(receipt["result"].as_str().unwrap().to_owned());
     }
     results.sort();

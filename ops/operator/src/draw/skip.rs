@@ -36,8 +36,8 @@ pub(super) async fn run(context: &CommandContext, args: SkipRegionArgs) -> Resul
         return Err(CommandFailure::Check(why).into());
     }
 
-    let has_list = statuses
-        .any(|it| it.region != region && it.seals.iter().any(|seal| seal.region == region));
+    let has_list =
+        statuses.any(|it| it.region != region && it.seals.iter().any(|seal| seal.region == region));
     let entrants = if has_list {
         "Its list has arrived and takes part, but no tickets are kept for its winners."
     } else {

@@ -118,7 +118,9 @@ fn print(args: &VerifyDrawArgs, key: &BeaconKey, draw: &VerifiedDraw) {
     }
     for (region, at) in &file.skipped {
         let known = if *at < time_of_round(round) { "before" } else { "AFTER" };
-        output::line(format_args!("skipped: the seller left {region} out at {at}, {known} the round"));
+        output::line(format_args!(
+            "skipped: the seller left {region} out at {at}, {known} the round"
+        ));
     }
     output::line(match args.seals {
         Some(_) => "seals: all lists are those that were saved before the round",

@@ -21,7 +21,9 @@ impl ReadinessFacts<'_> {
         let periods = offered.filter(|(currency, _)| currencies.contains(currency.as_str()));
         let too_short = periods
             .flat_map(|(_, methods)| methods)
-            .filter(|(_, days)| definition.sale_opens_at.plus_ms(u64::from(**days) * DAY_MS) < ends_at)
+            .filter(|(_, days)| {
+                definition.sale_opens_at.plus_ms(u64::from(**days) * DAY_MS) < ends_at
+            })
             .map(|(method, days)| format!("{method} ({days} days)"));
         let too_short = BTreeSet::from_iter(too_short);
 

@@ -64,7 +64,8 @@ impl QuotaLeader {
     ) -> DrawPhase {
         let Some(order) = state.concert(concert) else { return DrawPhase::Over };
         let Some(draw) = draw_of(order) else { return DrawPhase::Over };
-        let mut awaited = state.drawing_regions().filter(|it| !order.skipped_regions.contains_key(it));
+        let mut awaited =
+            state.drawing_regions().filter(|it| !order.skipped_regions.contains_key(it));
         // Draws and queues travel in different messages, so the winners may be a heartbeat behind.
         let has_reported_winners = |region: RegionId| {
             let name: ConcertId = draw.name.as_str().parse().ok()?;

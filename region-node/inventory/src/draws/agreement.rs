@@ -35,7 +35,9 @@ pub(super) fn final_lists<'a>(
         && answers.iter().any(|it| lists_of(it).contains(&own.region));
     let agrees = |region: &&RegionName| {
         answers.iter().find(|it| it.region == **region).is_some_and(|it| {
-            lists.contains(*region) && lists_of(it) == lists && it.skipped.keys().eq(own.skipped.keys())
+            lists.contains(*region)
+                && lists_of(it) == lists
+                && it.skipped.keys().eq(own.skipped.keys())
         })
     };
     (is_complete || awaited.iter().all(agrees)).then_some(lists)

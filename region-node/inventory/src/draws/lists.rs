@@ -194,8 +194,14 @@ pub(super) async fn load_all(db: &Db, terms: &DrawTerms) -> Result<Vec<SealedLis
 
 /// Loads the public file. `None` before the winners are computed.
 pub async fn load_file(db: &Db, draw: &DrawName) -> Result<Option<String>, DbError> {
-    let Some(StoredDraw { terms, missing, skipped, beacon: Some(beacon), winners: Some(winners), .. }) =
-        StoredDraw::load(db, draw).await?
+    let Some(StoredDraw {
+        terms,
+        missing,
+        skipped,
+        beacon: Some(beacon),
+        winners: Some(winners),
+        ..
+    }) = StoredDraw::load(db, draw).await?
     else {
         return Ok(None);
     };

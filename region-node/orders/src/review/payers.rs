@@ -149,7 +149,8 @@ pub(crate) async fn store(db: &Db, ring: &KeyRing, paid: &[ChargedPayer]) -> Res
         let hash = |kind: &str, text: &Option<String>| {
             Some(hasher.identity(&concert, &format!("{kind} {}", text.as_ref()?)).to_uuid())
         };
-        let (payer, holder) = (hash("payer", &charged.payer), hash("holder", &charged.account_holder));
+        let (payer, holder) =
+            (hash("payer", &charged.payer), hash("holder", &charged.account_holder));
         let mailbox = charged.email.as_deref().and_then(|it| hash_mailbox(&hasher, &concert, it));
         Some((charged.intent.as_str(), payer, mailbox, holder))
     };
