@@ -44,6 +44,9 @@ pub(crate) const HELD_SEATS_WAIT: Duration = Duration::from_secs(1);
 /// Interval between two looks during that wait.
 pub const SUPPORT_POLL: Duration = Duration::from_millis(100);
 
+/// Wait for a backup region to count its copies before a write-off. Commands wait for 10 s.
+pub(crate) const COPIES_WAIT: Duration = Duration::from_secs(5);
+
 /// Wait for the regions before a deletion, and again after the close. Commands wait for 10 s.
 pub(crate) const DELETION_STEP_TIMEOUT: Duration = Duration::from_millis(4500);
 

@@ -389,8 +389,8 @@ async fn write_off(
     let request_id = uuid::Uuid::new_v4().to_string();
     let RegionCount { sales, sold_in_total } = count;
     let body = WriteOffRequest { fenced, sales, sold_in_total, request_id };
-    let reply: CommandReply =
-        arbiters.post(&format!("/v1/regions/{region}/write-off"), &body).await?;
+    let path = format!("/v1/regions/{region}/write-off?accept_loss={}", missing_copies.accept_loss);
+    let reply: CommandReply = arbiters.post(&path, &body).await?;
     if missing_copies.accept_loss {
         // Older arbiters refuse this, and the write-off holds without it.
         let path = format!("/v1/regions/{region}/accept-loss");

@@ -39,7 +39,7 @@ pub(crate) struct MissingCopyOptions {
     #[arg(skip)]
     pub(crate) exported: Vec<String>,
     /// Go on although the copies differ from the counted sales, or cannot be read. Uncopied tickets
-    /// are lost and refunded; tickets whose return was not copied stay valid
+    /// are lost and refunded; tickets whose return was not copied stay valid and keep their places
     #[arg(long)]
     pub(crate) accept_loss: bool,
 }
@@ -75,8 +75,7 @@ pub(crate) fn admin_of(cluster: &ClusterFile, region: RegionId) -> Result<AdminC
     AdminClient::of(cluster.region(Some(&RegionName::new(region.as_str())?))?)
 }
 
-/// Imports the exported tickets. Fails if the write-off of `lost` would then lose any, or
-/// free the seat of one.
+/// Imports the exported tickets. Fails if the write-off of `lost` would then lose any.
 pub(crate) async fn complete_and_check(
     cluster: &ClusterFile,
     lost: &RegionOverview,
@@ -104,10 +103,7 @@ pub(crate) async fn complete_and_check(
 
     let mut may_go_on = options.accept_loss;
     let differences = match fetch_copies(cluster, lost).await {
-        Ok(copied) => {
-            count.check_seats(&copied)?;
-            compare(sales, &inherited, &copied)
-        }
+        Ok(copied) => compare(sales, &inherited, &copied),
         Err(error) => {
             // Restored arbiters grant nothing until the write-off, so it must not wait.
             may_go_on |= lost.awaited;

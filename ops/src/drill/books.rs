@@ -13,7 +13,7 @@ use operator::failover::postgres_server::PostgresServer;
 use operator::failover::{PairRole, ServerPair};
 use region_api::ReservationId;
 use region_api::wire::ledger::ReservationRowState;
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 use std::time::{Duration, Instant};
 use tokio_postgres::{Client, Row};
@@ -29,6 +29,17 @@ pub(super) async fn superuser_of(region: &RegionAccess) -> Result<Client> {
     let standby = pair.find(|role| *role == PairRole::Standby);
     let server = pair.primary().or_else(|error| standby.ok_or(error))?;
     server.connect().await
+}
+
+/// Replaces the options of a count by those in the refusal of a write-off, if that has any.
+pub(super) fn correct_sales(sales: &str, refusal: &str) -> Option<String> {
+    let corrected = refusal.split_once("replace these options:")?.1;
+    let words = Vec::from_iter(sales.split_whitespace().chain(corrected.split_whitespace()));
+    let options = words.array_windows().filter(|[name, _]| name.starts_with("--"));
+    let by_pool = options.map(|&[name, value]| {
+        ((name, value.split_once('=').map(|(pool, _)| pool)), format!("{name} {value}"))
+    });
+    Some(Vec::from_iter(by_pool.collect::<BTreeMap<_, _>>().into_values()).join(" "))
 }
 
 /// Returns the sales of a region as the options of `ops region write-off`.
@@ -188,6 +199,15 @@ fn oversold(tier: &TierTickets) -> i64 {
 mod tests {
     use super::*;
     use verify::RegionTickets;
+
+    #[test]
+    fn the_options_of_a_refusal_replace_those_of_the_same_pool() {
+        let sales = "--sold a/A=3 --refunded a/A=1 --sold a/B=2 --sold-in-total 5";
+        let refusal = "add --tickets, or replace these options:\n--sold a/A=4\n--sold-in-total 6\n.";
+        let expected = "--refunded a/A=1 --sold a/A=4 --sold a/B=2 --sold-in-total 6";
+        assert_eq!(correct_sales(sales, refusal).as_deref(), Some(expected));
+        assert_eq!(correct_sales(sales, "no arbiter can answer"), None);
+    }
 
     #[test]
     fn a_region_that_sells_more_than_it_has_is_oversold_while_others_have_tickets() {

@@ -150,10 +150,12 @@ impl DrillRun<'_> {
             DrillStep::AddArbiter(number) => self.add_arbiter(number).await?,
             DrillStep::WriteOffEast => {
                 let sales = books::count_sales(&self.cluster.description.regions[EAST]).await?;
-                let command = format!(
-                    "cargo ops region write-off east --fenced killed --accept-loss --yes {sales}"
-                );
-                self.operate(&command).await?;
+                let command = "cargo ops region write-off east --fenced killed --accept-loss --yes";
+                if let Err(refusal) = self.operate(&format!("{command} {sales}")).await {
+                    // A return of the last second was not copied, so its ticket keeps its place.
+                    let sales = books::correct_sales(&sales, &format!("{refusal:#}"));
+                    self.operate(&format!("{command} {}", sales.ok_or(refusal)?)).await?;
+                }
                 self.accept_loss("east", self.killed_ms);
             }
             DrillStep::ForbidWrites(server) => self.forbid_writes(server).await?,

@@ -1,6 +1,7 @@
 //! Runs all checks of an audit on its evidence. Each check is a function in [`ledger`],
 //! [`payments`] or another module beside this one.
 
+use crate::admissions::invariant_admissions;
 use crate::box_office::{box_office_accounts, invariant_box_office};
 use crate::concert_books::ConcertBooks;
 use crate::evidence::AuditEvidence;
@@ -64,6 +65,7 @@ pub(crate) fn audit_with(
         if let Some(history) = &history {
             cross_region::invariant_regions(&evidence.books, history, &mut problems);
             invariant_sold_tickets_known(&evidence.books, history, &mut problems);
+            invariant_admissions(&evidence.books, history, &mut problems);
             result = cross_region::invariant_all_tickets(
                 &evidence.books,
                 arbiter_evidence,

@@ -9,6 +9,7 @@
 
 pub mod accepted_joins;
 pub mod account;
+pub mod admissions;
 pub mod arbiter_history;
 pub mod arbiter_log;
 mod archived_people;

@@ -6,9 +6,11 @@
 use arbiter_api::{CommittedLogItem, QuotaView};
 use operator::excess_orders::find_excess_orders;
 use region_api::Timestamp;
+use region_api::wire::TicketStatus;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use verify::account::ConcertRecords;
+use verify::admissions::invariant_admissions;
 use verify::arbiter_history::{self, ArbiterEvidence, ReplayStart};
 use verify::arbiter_log::{ArbiterLog, ReplayBase};
 use verify::buyer_limits::invariant_buyer_limits;
@@ -162,6 +164,7 @@ fn broken_invariants(sale: &SaleEvidence) -> BTreeSet<&'static str> {
     invariant_buyer_limits(&sale.books, &mut problems);
     if let Some(history) = arbiter_history::invariant_logs(&sale.arbiter_evidence, &mut problems) {
         cross_region::invariant_regions(&sale.books, &history, &mut problems);
+        invariant_admissions(&sale.books, &history, &mut problems);
         cross_region::invariant_all_tickets(
             &sale.books,
             &sale.arbiter_evidence,
@@ -468,6 +471,48 @@ fn a_written_off_region_counts_with_the_sales_that_its_operator_counted() {
         verify::lost_tickets::invariant_sold_tickets_known(&sale.books, &history, &mut found);
         assert_eq!(found.into_problems().len(), expected, "accepted for {region}");
     }
+}
+
+/// West has sold four tickets, which east has copied, and is written off with a count of none. East
+/// then sells all ten.
+fn sale_after_a_write_off_below_the_copies() -> SaleEvidence {
+    let mut sale = correct_sale();
+    write_west_off(&mut sale, 0);
+    let order = json!({"move": {"pool": "demo/A", "from": "pool", "to": "east", "tickets": 6}});
+    append_order(&mut sale, 79, &order);
+
+    let ticket = |number: u128, tier: Value| {
+        json!({"ticket_id": uuid::Uuid::from_u128(number), "region": "west", "entry": 1,
+            "number": 1, "quantity": 1, "tier": tier, "user_hash": PERSON, "holder_hash": PERSON,
+            "amount": 1, "currency": "EUR", "status": "valid", "refunded": false, "issued_at": NOW})
+    };
+    let mut east = books("east", [12, 2, 10, 0, 10, 0], PERSON);
+    east.reservations.clear();
+    east.tickets = serde_json::from_value((0..10).map(|it| ticket(it, json!(0))).collect()).unwrap();
+    let copies = (10..14).map(|it| ticket(it, json!("A")));
+    east.written_off_tickets = serde_json::from_value(copies.collect()).unwrap();
+    sale.books = vec![east];
+    sale
+}
+
+#[test]
+fn an_audit_fails_while_more_tickets_admit_than_the_tier_has_places() {
+    let mut sale = sale_after_a_write_off_below_the_copies();
+    assert_eq!(broken_invariants(&sale), ["invariant_admissions"].into(), "all counters agree");
+    sale.arbiter_evidence.at_rest = false;
+    assert_eq!(broken_invariants(&sale), ["invariant_admissions"].into(), "during a sale");
+
+    let statuses = [TicketStatus::Void, TicketStatus::Void, TicketStatus::Void, TicketStatus::Used];
+    for (copy, status) in sale.books[0].written_off_tickets.iter_mut().zip(statuses) {
+        copy.status = status;
+    }
+    assert_eq!(broken_invariants(&sale), ["invariant_admissions"].into(), "one too many");
+
+    let mut resold = sale.clone();
+    resold.books[0].tickets[0].issued_at = NOW.parse::<Timestamp>().unwrap().plus_ms(1);
+    assert_eq!(broken_invariants(&resold), BTreeSet::new(), "sold after the first reading");
+    sale.books[0].tickets[0].status = TicketStatus::Void;
+    assert_eq!(broken_invariants(&sale), BTreeSet::new(), "four are void");
 }
 
 fn unknown_region(sale: &mut SaleEvidence) {

@@ -17,6 +17,7 @@ pub mod concert_import;
 pub mod concerts;
 #[doc(hidden)]
 pub mod continuation;
+pub mod copied_sales;
 #[doc(hidden)]
 pub mod deletion;
 #[doc(hidden)]

@@ -12,6 +12,7 @@ use region_api::{InvalidField, Timestamp, body::Checked};
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    copied_sales::{CopiesAnswer, CopiesQuestion},
     draws::{BeaconVitals, DrawVitals},
     export::{ExportAnswer, ExportQuestion},
     limits::{OPERATOR_BODY_MAX_BYTES, REPORTED_DRAWS_MAX, REPORTED_QUEUES_MAX, TEXT_MAX_CHARS},
@@ -37,6 +38,9 @@ pub struct VitalsBody {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion: Option<crate::deletion::DeletionAnswer>,
+    /// The answer to [`VitalsReply::copies`] of the previous reply.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copies: Option<CopiesAnswer>,
 }
 
 /// The state of one node, and of its region as the node sees it.
@@ -269,6 +273,9 @@ pub struct VitalsReply {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion: Option<crate::deletion::DeletionQuestion>,
+    /// A region that an operator wants to write off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copies: Option<CopiesQuestion>,
     /// All keys whose certificates the node must refuse in calls between regions.
     #[serde(default)]
     pub revoked_keys: Vec<crate::KeyFingerprint>,

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use arbiter_api::{CommandReply, WriteOffRequest, calls::RelayedCall};
+use arbiter_api::{CommandReply, calls::RelayedCall};
 use arbiter_state::{
     log_entry::{OperatorCommand, OperatorRequestId},
     team::Team,
@@ -79,10 +79,9 @@ impl dyn ConsoleBackend {
     }
 }
 
-/// A change that the console asks for. Write-offs and deletions take several log entries.
+/// A change that the console asks for. A deletion takes several log entries.
 pub enum ConsoleCommand {
     Single(OperatorRequestId, Box<OperatorCommand>),
-    WriteOff(OperatorRequestId, RegionId, WriteOffRequest),
     DeleteConcert(ConcertId),
 }
 

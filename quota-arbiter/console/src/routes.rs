@@ -130,7 +130,6 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
         .route("/console/regions/{region}", get(region_page::show_region))
         .route("/console/regions/{region}/drain", post(region_page::drain_region))
         .route("/console/regions/{region}/resume", post(region_page::resume_region))
-        .route("/console/regions/{region}/write-off", post(region_page::write_off_region))
         .route_layer(middleware::from_fn_with_state(context.clone(), roles::require_role))
         .merge(routes_for_strangers())
         .method_not_allowed_fallback(refuse_method)

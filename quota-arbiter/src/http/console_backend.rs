@@ -17,7 +17,6 @@ use region_api::{RegionName, Timestamp};
 
 use super::{
     ApiContext, Refusal, command_request::execute, deletion::delete_concert,
-    operator_commands::write_off_command,
 };
 use crate::node::{KnownLeader, NodeUnavailable, ReadConsistency};
 
@@ -38,10 +37,6 @@ impl ConsoleBackend for ApiContext {
         Box::pin(async move {
             match command {
                 ConsoleCommand::Single(id, command) => execute(&self, operator, id, *command).await,
-                ConsoleCommand::WriteOff(id, region, request) => {
-                    let command = write_off_command(&self, region, request).await?;
-                    execute(&self, operator, id, command).await
-                }
                 ConsoleCommand::DeleteConcert(name) => delete_concert(self, operator, name).await,
             }
         })

@@ -6,6 +6,7 @@ use arbiter_api::deletion::ConcertUsage;
 use arbiter_common::{node_reports, region_questions::RegionQuestions};
 use arbiter_console::ConsoleMemory;
 use quota_protocol::ConcertId;
+use region_api::{RegionName, wire::ticket_copies::CopiedSales};
 use tokio::sync::MutexGuard;
 
 use super::open_calls;
@@ -16,6 +17,7 @@ pub struct ConsoleInbox {
     pub(crate) memory: Arc<ConsoleMemory>,
     pub(crate) nodes: node_reports::NodeReports,
     pub(crate) deletions: RegionQuestions<ConcertId, ConcertUsage>,
+    pub(crate) copies: RegionQuestions<RegionName, CopiedSales>,
     pub(crate) calls: open_calls::OpenCalls,
     /// Wakes the nodes that wait for a change of the team or the shop.
     pub(crate) office_changed: tokio::sync::Notify,

@@ -33,6 +33,7 @@ mod team;
 mod team_rules;
 mod views;
 mod vitals;
+mod write_off;
 
 pub use arbiter_console::ConsoleSessions;
 pub(crate) use common::http::{Refusal, identify_requests};

@@ -1,14 +1,14 @@
 //! The routes for operators' commands about concerts, tickets and regions.
 
 use arbiter_api::{
-    ChangeConcertRequest, CommandReply, MoveRequest, SetTotalRequest, WriteOffRequest,
+    ChangeConcertRequest, CommandReply, MoveRequest, SetTotalRequest,
     continuation::ContinueRequest, limits::REGION_BODY_MAX_BYTES,
 };
 use arbiter_common::commands::change_command;
 use axum::Json;
-use quota_protocol::{ConcertId, QuotaCommand, RegionId, command::CountedSales};
+use quota_protocol::{ConcertId, QuotaCommand, RegionId};
 use region_api::{
-    Code, ConcertName,
+    ConcertName,
     wire::{ConcertDefinition, NoticeRequest, ReopenRequest, warnings::WarnedAnswer},
 };
 
@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{
     limits::{WRITE_OFF_SEAT_SIZE_BYTES, WRITE_OFF_TIER_SIZE_BYTES},
-    log_entry::{EntryPayload, OperatorCommand},
+    log_entry::OperatorCommand,
     node::ReadConsistency,
     state::POOL,
 };
@@ -189,18 +189,8 @@ pub(super) async fn resume_region(request: CommandRequest) -> CommandResponse {
     request.execute(OperatorCommand::Quota(QuotaCommand::Resume { region })).await
 }
 
-/// `POST /v1/regions/{region}/write-off`
-pub(super) async fn write_off_region(mut request: CommandRequest) -> CommandResponse {
-    let region = request.path.get(0, "region")?;
-    let size_max_bytes = size_with_all_tiers(&request.context).await?;
-    let body: WriteOffRequest = request.body_of_size(size_max_bytes).await?;
-    let request_id = body.request_id.clone();
-    let command = write_off_command(&request.context, region, body).await?;
-    request.execute_once(&request_id, command).await
-}
-
 /// The largest body that names every tier, however many there are, in bytes.
-async fn size_with_all_tiers(context: &ApiContext) -> Result<usize, Refusal> {
+pub(super) async fn size_with_all_tiers(context: &ApiContext) -> Result<usize, Refusal> {
     let sales_bytes = context.node.read(ReadConsistency::Stale, |view| {
         let tiers = view.state().concerts(..).flat_map(|order| &order.definition.tiers);
         let seats = tiers.map(|tier| if tier.seats.is_some() { tier.total as usize } else { 0 });
@@ -227,42 +217,4 @@ pub(super) async fn continue_region(mut request: CommandRequest) -> CommandRespo
         return Err(Refusal::invalid("registration", "is of another region"));
     }
     request.execute(OperatorCommand::Quota(QuotaCommand::Continue { fenced, registration })).await
-}
-
-/// The command for a checked request. Restored arbiters do not know which concerts were on sale
-/// after their backup, so only the total shows that no sales are left out.
-///
-/// The answer holds until the command is applied: a recovery begins only when arbiters start.
-/// Also stores the backup regions, of which the command makes one an heir.
-pub(super) async fn write_off_command(
-    context: &ApiContext,
-    region: RegionId,
-    request: WriteOffRequest,
-) -> Result<OperatorCommand, Refusal> {
-    let WriteOffRequest { fenced, mut sales, sold_in_total, .. } = request;
-    let read = context.node.read(ReadConsistency::Linearizable, move |view| {
-        let issuer = view.state().issuer();
-        let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
-        // A count with a total lists every tier, also those of which the region never had a ticket.
-        if sold_in_total.is_some() {
-            sales.retain(|CountedSales { pool, sold, refunded, .. }| {
-                let may_have_had = is_awaited || !issuer.slice(&region, pool).granted.is_zero();
-                let is_zero = sold.is_zero() && refunded.is_zero();
-                !is_zero || may_have_had && issuer.pools().contains_key(pool)
-            });
-        }
-        (is_awaited, sales)
-    });
-    let (is_awaited, sales) = read.await?;
-    if is_awaited && sold_in_total.is_none() {
-        let detail = format!(
-            "sold_in_total: the arbiters were restored and do not know which concerts {region} has \
-             sold. Count its sold tickets of all concerts (count-sales.sql does), and add \
-             --sold-in-total to `{} region write-off`",
-            common::program_name::name()
-        );
-        return Err(Refusal::new(Code::Conflict, detail));
-    }
-    context.node.propose(EntryPayload::KeepBackupRegions {}).await?;
-    Ok(OperatorCommand::Quota(QuotaCommand::WriteOff { region, fenced, sales }))
 }

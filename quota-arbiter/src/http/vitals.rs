@@ -6,6 +6,7 @@ use std::{
 };
 
 use arbiter_api::{
+    copied_sales::{CopiesAnswer, CopiesQuestion},
     deletion::{DeletionAnswer, DeletionQuestion},
     limits::{FOUND_ORDERS_MAX, REGION_BODY_MAX_BYTES, VITALS_WAIT_MS},
     order_search::{OrderAnswer, OrderQuestion},
@@ -28,7 +29,7 @@ pub(super) async fn receive_vitals(
 ) -> Result<Json<VitalsReply>, Refusal> {
     let (arrived, received_at) = (Instant::now(), SystemTime::now());
     let region = authorized_region(&role, &path)?;
-    let VitalsBody { vitals, answers, export, seats, deletion } =
+    let VitalsBody { vitals, answers, export, seats, deletion, copies } =
         body::parse(body, REGION_BODY_MAX_BYTES).await?;
     let status = context.node.status();
     if !status.leads {
@@ -54,6 +55,9 @@ pub(super) async fn receive_vitals(
     if let Some(DeletionAnswer { id, usage }) = deletion {
         console.deletions.note_answer(region, id, usage);
     }
+    if let Some(CopiesAnswer { id, copied }) = copies {
+        console.copies.note_answer(region, id, copied);
+    }
     if let Some(answer) = export {
         memory.exports.note_answer(region, answer);
     }
@@ -62,12 +66,14 @@ pub(super) async fn receive_vitals(
         () = memory.searches.wait_for_question(region) => {}
         () = memory.taken_seats.wait_for_question(region) => {}
         () = console.deletions.wait_for_question(region) => {}
+        () = console.copies.wait_for_question(region) => {}
         () = memory.exports.wait_for_question(region), if answers_exports => {}
         () = tokio::time::sleep(Duration::from_millis(VITALS_WAIT_MS)) => {}
     }
     let questions = memory.searches.open_for(region).into_iter();
     let seats = memory.taken_seats.open_for(region).pop();
     let deletion = console.deletions.open_for(region).pop();
+    let copies = console.copies.open_for(region).pop();
     Ok(Json(VitalsReply {
         received_at: Timestamp::from_datetime(received_at.into()),
         waited_ms: arrived.elapsed().as_millis() as u64,
@@ -77,6 +83,7 @@ pub(super) async fn receive_vitals(
         questions: questions.map(|(id, text)| OrderQuestion { id, text }).collect(),
         seats: seats.map(|(id, concert)| SeatQuestion { id, concert }),
         deletion: deletion.map(|(id, concert)| DeletionQuestion { id, concert }),
+        copies: copies.map(|(id, region)| CopiesQuestion { id, region }),
         export: answers_exports.then(|| memory.exports.take_question(region)).flatten(),
         revoked_keys: context.node.status().revoked_keys.clone(),
     }))

@@ -132,7 +132,7 @@ async fn pages_offer_only_what_the_role_may_use(operator: &TestOperator) {
         ("/console/concerts/demo/overview", "/console/concerts/demo/export", &["finance"]),
         ("/console/concerts/demo", "/console/concerts/demo/cancel", &[]),
         ("/console/regions/east", "/console/regions/east/drain", &[]),
-        ("/console/regions/east", "/console/regions/east/write-off", &[]),
+        ("/console/regions/east", "region write-off east", &[]),
     ] {
         let (roles, (status, html)) = (&operator.roles, operator.call("GET", page).await);
         let may = operator.has_any(allowed);

@@ -15,6 +15,7 @@ use crate::limits::{
 };
 use crate::operators::deletion::find_usage;
 use crate::operators::export;
+use arbiter_api::copied_sales::{CopiesAnswer, CopiesQuestion};
 use arbiter_api::deletion::{DeletionAnswer, DeletionQuestion};
 use arbiter_api::export::{ExportAnswer, ExportQuestion};
 use arbiter_api::limits::{PAYING_COUNTED_MAX, REPORTED_QUEUES_MAX};
@@ -31,6 +32,7 @@ use inventory::quota::arbiter_client::ArbiterClientConfig;
 use inventory::quota::{ArbiterClient, ArbiterClientError};
 use orders::history::{console, order_history};
 use orders::provider::provider_watch::ProviderCallCounts;
+use orders::tickets::sql::inherited_tickets;
 use region_api::wire::OrderHistory;
 use region_api::{ReservationId, Timestamp};
 use std::cmp::Reverse;
@@ -74,6 +76,7 @@ struct VitalsTask<'a> {
     export: Option<ExportAnswer>,
     seats: Option<SeatAnswer>,
     deletion: Option<DeletionAnswer>,
+    copies: Option<CopiesAnswer>,
     /// A check of the provider that is under way.
     provider_check: JoinSet<()>,
     fonts: FontCoverage,
@@ -111,6 +114,7 @@ impl<'a> VitalsTask<'a> {
             export: None,
             seats: None,
             deletion: None,
+            copies: None,
             provider_check: JoinSet::new(),
             fonts: FontCoverage::default(),
             font_check: JoinSet::new(),
@@ -136,6 +140,7 @@ impl<'a> VitalsTask<'a> {
             export: self.export.take(),
             seats: self.seats.take(),
             deletion: self.deletion.take(),
+            copies: self.copies.take(),
         };
         self.leader_clock = None;
         let asked = Instant::now();
@@ -149,6 +154,7 @@ impl<'a> VitalsTask<'a> {
             export,
             seats,
             deletion,
+            copies,
             revoked_keys,
         } = self.client.send_vitals(&body).await?;
         let round_trip = asked.elapsed().saturating_sub(Duration::from_millis(waited_ms));
@@ -182,6 +188,9 @@ impl<'a> VitalsTask<'a> {
                 Ok(Ok(usage)) => self.deletion = Some(DeletionAnswer { id, usage }),
                 Ok(Err(_)) | Err(_) => tracing::warn!(%concert, "quota.concert_usage_unread"),
             }
+        }
+        if let Some(question) = copies {
+            self.copies = count_copies(self.app, question).await;
         }
         if let Some(question) = export {
             self.export = answer_export(self.app, question).await;
@@ -387,6 +396,17 @@ async fn answer_export(app: &AppState, question: ExportQuestion) -> Option<Expor
     let page = timeout(EXPORT_QUERY_TIMEOUT, export::load_page(app, &concert, &query, &operator));
     let page = page.await.inspect_err(|_| tracing::warn!(%concert, "export.page_late")).ok()?;
     Some(ExportAnswer { id, page: page.map_err(|refusal| refusal.detail().to_owned()) })
+}
+
+/// `None` if the database fails or is too slow; the leader then refuses the write-off.
+async fn count_copies(app: &AppState, question: CopiesQuestion) -> Option<CopiesAnswer> {
+    let CopiesQuestion { id, region } = question;
+    let count = inherited_tickets::count(&app.db, &region, app.backups.written_off_at(&region));
+    let Ok(Ok(copied)) = timeout(EXPORT_QUERY_TIMEOUT, count).await else {
+        tracing::warn!(%region, "quota.copies_uncounted");
+        return None;
+    };
+    Some(CopiesAnswer { id, copied })
 }
 
 async fn find_orders(app: &AppState, text: &str) -> Result<Vec<OrderHistory>, DbError> {

@@ -137,6 +137,26 @@ async fn return_two_of_three_tickets(test_cluster: &TestCluster) -> BegunPayment
     order
 }
 
+/// East has copied four tickets of west, of which two are refunded.
+async fn assert_count_below_the_copies_is_refused(test_cluster: &TestCluster) {
+    let arbiters = test_cluster.operator().unwrap();
+    let sales = ["far/A", "far/B"].map(|pool| json!({"pool": pool, "sold": 0, "refunded": 0}));
+    let body = json!({"fenced": "wiped", "sales": sales, "request_id": Uuid::new_v4()});
+    let refuse = async |query: &str| {
+        let path = format!("/v1/regions/west/write-off{query}");
+        format!("{:#}", arbiters.post::<Value>(&path, &body).await.unwrap_err())
+    };
+    test_cluster.cut_region(EAST);
+    let refusal = refuse("").await;
+    assert!(refusal.contains("east does not tell the arbiters"), "{refusal}");
+
+    test_cluster.partition_proxy.heal();
+    let corrected = "--sold far/A=4 --refunded far/A=2";
+    wait_until("east answers again", async || refuse("").await.contains(corrected)).await;
+    let refusal = refuse("?accept_loss=true").await;
+    assert!(refusal.contains(corrected), "{refusal}");
+}
+
 /// Waits until the backup region has returned the price of one ticket of each of these payments. It
 /// refunds nothing else.
 async fn assert_only_refunds(test_cluster: &TestCluster, payments: &[&BegunPayment]) {
@@ -285,6 +305,7 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     unsold.pay(test_cluster).await;
     // Neither the search after the write-off nor the account may include it.
     pay_other_installation(&test_cluster.cluster_file(), "west", "far").await;
+    assert_count_below_the_copies_is_refused(test_cluster).await;
 
     let write_off = [
         ["region", "write-off", "west", "--yes", "--fenced", "its disks were wiped"].as_slice(),
