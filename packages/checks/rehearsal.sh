@@ -201,11 +201,9 @@ at east 'sed -i s/west-1/west-2/ boxoffice.toml'
 init
 open_shop west
 certify_console west
-at east 'boxoffice quota freeze autumn --yes
-    boxoffice region continue west --fenced "its disk is destroyed" --yes'
+at east 'boxoffice region continue west --fenced "its disk is destroyed" --yes'
 figure "until west is restored" "$(since "$lost_s")"
 at world 'touch autumn.restored'
-at east 'sleep 60; boxoffice quota thaw autumn'
 wait $fans
 
 chapter "waiting list, review and door"

@@ -12,6 +12,7 @@ use crate::product_pools::ProductPools;
 use crate::quota_lookup::{is_written_off, pool_id};
 use crate::replay::LogReplay;
 use crate::seat_owners::seats_fit;
+use arbiter_api::limits::CONTINUED_SLICE_KEPT_MS;
 use quota_protocol::invariant::{
     invariant_agreement, invariant_growth, invariant_no_oversell, invariant_nothing_stranded,
     invariant_row,
@@ -227,6 +228,7 @@ pub fn invariant_all_tickets(
             issuer.regions().values().any(|region| region.state == RegionState::Draining);
         let why = match () {
             () if draining => "a region is draining",
+            () if is_keeping(books, &history.after) => "a restored region keeps them for its buyers",
             () if silent => "a region is silent",
             () if pool.frozen || pool.forgotten.is_some() => "grants are stopped",
             () => {
@@ -259,6 +261,12 @@ fn slices_by_pool(
         }
     }
     by_pool
+}
+
+/// True while a continued region keeps the tickets of its former database.
+fn is_keeping(books: &[ConcertBooks], replay: &LogReplay) -> bool {
+    let ends_at = replay.continued_at.map(|at| at.plus_ms(CONTINUED_SLICE_KEPT_MS));
+    books.iter().any(|books| Some(books.state.as_of) < ends_at)
 }
 
 /// True if the leader has had no report from some region for too long.

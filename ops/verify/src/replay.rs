@@ -53,6 +53,8 @@ pub struct LogReplay {
     pub written_off: BTreeMap<RegionId, WrittenOffRegion>,
     /// The sales that were counted then, including refunded tickets.
     pub(crate) counted_sales: BTreeMap<(RegionId, PoolId), Tickets>,
+    /// Time of the latest continuation of a region.
+    pub(crate) continued_at: Option<Timestamp>,
     founded: bool,
     settling: HashSet<ConcertId>,
     settled: HashSet<ConcertId>,
@@ -88,6 +90,7 @@ impl LogReplay {
             handled_requests,
             written_off: BTreeMap::new(),
             counted_sales: BTreeMap::new(),
+            continued_at: None,
         }
     }
 
@@ -391,6 +394,9 @@ impl LogReplay {
             }
         }
         let outcome = self.apply(command);
+        if let (QuotaCommand::Continue { .. }, CommandOutcome::Registered(_)) = (command, &outcome) {
+            self.continued_at = Some(Timestamp::from_ms(at_ms));
+        }
         if let (QuotaCommand::WriteOff { region, sales, .. }, CommandOutcome::WrittenOff(_)) =
             (command, &outcome)
         {

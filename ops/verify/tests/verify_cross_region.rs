@@ -515,6 +515,25 @@ fn an_audit_fails_while_more_tickets_admit_than_the_tier_has_places() {
     assert_eq!(broken_invariants(&sale), BTreeSet::new(), "four are void");
 }
 
+#[test]
+fn the_tickets_that_a_continued_region_keeps_are_stranded_only_after_two_minutes() {
+    let mut sale = correct_sale();
+    let row =
+        json!({"granted": 6, "returned": 3, "held_in": 3, "released": 0, "sold": 2, "refunded": 0});
+    let registration = json!({"region": "east", "identity": format!("7:1:{:032x}", 3),
+        "incarnation": 0, "epoch_as_read": 1, "database": {"epoch": 1, "rows": {"demo/A": row}}});
+    let order = json!({"quota": {"continue": {"fenced": "wiped", "registration": registration}}});
+    append_order(&mut sale, 78, &order);
+    ledger(&mut sale, 0, 1, 1);
+    sale.books[1].waitlist = vec![waits(1)];
+    assert_eq!(broken_invariants(&sale), BTreeSet::new());
+
+    for books in &mut sale.books {
+        books.state.as_of = books.state.as_of.plus_ms(120_000);
+    }
+    assert_eq!(broken_invariants(&sale), ["invariant_nothing_stranded"].into());
+}
+
 fn unknown_region(sale: &mut SaleEvidence) {
     sale.books[1].state.region = "north".parse().unwrap();
 }

@@ -3,10 +3,11 @@
 //! must be notified. The server and the simulator use the same code.
 //!
 //! Pure: times are arguments. Nothing here can sell a ticket twice, because the issuer checks each
-//! command again when it is applied. All of it is lost with the leadership; the next leader needs a
-//! round or two to collect it again.
+//! command again when it is applied. All of it but the kept slices is lost with the leadership; the
+//! next leader needs a round or two to collect it again.
 
 mod channel_claims;
+mod kept_slices;
 mod manual_transfers;
 mod move_history;
 mod pool_changes;

@@ -132,6 +132,7 @@ impl QuotaLeader {
     /// is the time of day, `now_ms` the leader's own clock.
     pub fn plan_upcoming_sales(&mut self, state: &ReplicatedState, now: Timestamp, now_ms: u64) {
         self.draws.now = Some(now);
+        self.kept_slices.remove_expired(now);
         let changes = &mut self.pool_changes;
         let changed = std::mem::take(&mut changes.announced);
         let is_upcoming = |order: &&ConcertOrder| {

@@ -11,6 +11,7 @@ use quota_protocol::{
 };
 
 use super::{
+    kept_slices::KeptSlices,
     manual_transfers::ManualTransfers,
     move_history::{MoveHistory, TicketMove},
     pool_changes::PoolChanges,
@@ -53,6 +54,7 @@ pub struct QuotaLeader {
     /// Pools to plan without tolerance and cooldown, because an operator asked for it.
     pub(super) forced_pools: BTreeSet<PoolId>,
     pub(super) manual_transfers: ManualTransfers,
+    pub(super) kept_slices: KeptSlices,
     pub(super) awaited_grants: AwaitedGrants,
     pub(super) draws: DrawProgress,
     move_history: MoveHistory,
@@ -81,6 +83,7 @@ impl QuotaLeader {
             urgent_pools: BTreeSet::new(),
             forced_pools: BTreeSet::new(),
             manual_transfers: ManualTransfers::default(),
+            kept_slices: KeptSlices::default(),
             awaited_grants: AwaitedGrants::default(),
             draws: DrawProgress::default(),
             move_history: MoveHistory::default(),
@@ -95,9 +98,10 @@ impl QuotaLeader {
         &self.policy
     }
 
-    /// Forgets everything, because another node leads now.
+    /// Forgets all that only a leader knows, because another node leads now.
     pub fn resign(&mut self) {
-        *self = Self::new(self.policy.clone());
+        let kept_slices = std::mem::take(&mut self.kept_slices);
+        *self = Self { kept_slices, ..Self::new(self.policy.clone()) };
     }
 
     /// Remembers when this node became the leader. `random` tells its answers from those of all
@@ -208,6 +212,9 @@ impl QuotaLeader {
         for (region, pool, tickets) in &changes.returned {
             self.urgent_pools.insert(*pool);
             self.manual_transfers.note_returned(state.issuer(), region, pool, *tickets);
+        }
+        if let Some(continued) = &changes.continued {
+            self.kept_slices.record(continued);
         }
         self.pool_changes.record(state, now_ms, changes);
         self.move_history.record(now_ms, changes);

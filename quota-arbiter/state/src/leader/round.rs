@@ -151,6 +151,16 @@ impl QuotaLeader {
     ) -> Vec<QuotaCommand> {
         let issuer = state.issuer();
         let mut view = self.pool_view(state, id, pool, now_ms);
+        let is_kept = self.kept_slices.contains(id) && has_buyers(state, id);
+        if is_kept {
+            self.pool_changes.plan(*id, now_ms);
+            if let Some(grant) = self.kept_slices.due_grant(issuer, id, pool, &view) {
+                self.request_returns(id, BTreeMap::new(), now_ms);
+                return vec![grant];
+            }
+            self.kept_slices.hide_spare_tickets(id, &mut view);
+        }
+
         let (mut commands, mut seats) = (Vec::new(), BTreeMap::new());
         let moves = if let Some(capacity) = capacity_to_plan(state, id, pool) {
             let GatePlan { total, moves } = plan_gate(&view, pool.total, capacity, &self.policy);
@@ -187,6 +197,8 @@ impl QuotaLeader {
                         seats: seats.remove(&region),
                     });
                 }
+                PlannedMove::RequestReturn { region, .. }
+                    if is_kept && self.kept_slices.keeps(&region, id) => {}
                 PlannedMove::RequestReturn { region, return_up_to } => {
                     asked.push(region);
                     requested.insert(region, return_up_to);
@@ -265,6 +277,12 @@ impl QuotaLeader {
         }
         view
     }
+}
+
+/// False for a gate, whose total follows its places, and for a settlement, which collects all tickets.
+fn has_buyers(state: &ReplicatedState, id: &PoolId) -> bool {
+    let order = state.concert(&id.concert);
+    order.is_none_or(|order| order.settling_since.is_none() && order.definition.gate.is_none())
 }
 
 /// The capacity of a gate whose places are to be divided. While nothing can be granted, the regions

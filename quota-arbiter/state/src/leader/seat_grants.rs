@@ -134,6 +134,7 @@ impl QuotaLeader {
         let mut wishes = SeatWishPlan::default();
         let mut planned = plan_won_seats(view, unallocated).unwrap_or_else(|| {
             wishes = self.plan_wishes(state, id, pool, view, unallocated);
+            wishes.recalls.retain(|region, _| !self.kept_slices.keeps(region, id));
             self.add_claim(id, pool, view.now_ms, &mut wishes);
             let unwished = (!wishes.kept.is_empty()).then(|| unallocated.difference(&wishes.kept));
             view.grantable = unwished.as_ref().map_or(view.grantable, Tickets::of_seats);

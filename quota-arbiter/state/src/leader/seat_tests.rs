@@ -1,6 +1,7 @@
 //! The leader with numbered seats, and regions whose databases are holders in memory.
 
 mod choice;
+mod continuation;
 
 use std::collections::BTreeMap;
 

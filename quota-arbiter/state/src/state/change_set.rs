@@ -6,7 +6,7 @@ use quota_protocol::{
     CommandOutcome, ConcertId, DatabaseRegistration, PoolId, QuotaCommand, RegionId, Tickets,
 };
 
-use super::SoldTickets;
+use super::{ContinuedRegion, SoldTickets};
 
 /// The changes of one log entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,6 +29,8 @@ pub struct ChangeSet {
     pub pools: Vec<PoolId>,
     /// Something changed that concerns every pool: a region's state, or a recovery.
     pub all_pools: bool,
+    /// A region that has continued on an older database.
+    pub continued: Option<ContinuedRegion>,
     /// The operator who ordered it.
     pub operator: Option<String>,
 }

@@ -12,6 +12,7 @@ mod channels;
 mod compression;
 mod concert_import;
 mod concert_versions;
+mod continuation;
 #[cfg(test)]
 mod draft_tests;
 #[cfg(test)]
@@ -44,6 +45,7 @@ pub use backup_plan::BackupPlan;
 pub use change_set::ChangeSet;
 pub use compression::snapshot_json;
 pub use concert_versions::ConcertChangesPage;
+pub use continuation::ContinuedRegion;
 #[doc(hidden)]
 pub use draws::{DefinitionChanges, draw_of};
 pub use operator_actions::OperatorActions;

@@ -193,6 +193,9 @@ impl ReplicatedState {
             OperatorCommand::Quota(command @ QuotaCommand::WriteOff { region, .. }) => {
                 Ok(self.write_off(*region, command, now, changes))
             }
+            OperatorCommand::Quota(command @ QuotaCommand::Continue { registration, .. }) => {
+                Ok(self.continue_region(registration.region, command, now, changes))
+            }
             OperatorCommand::Quota(command) => {
                 Ok(CommandEffect::Quota(self.apply_quota_command(command, changes)))
             }
