@@ -323,6 +323,8 @@ pub enum LoggedOrder {
     /// Changes the shop's settings; changes no quota.
     #[doc(hidden)]
     ChangeShop(Value),
+    /// Records a released standby; changes no quota.
+    SetStandby(Value),
     /// Sets the address of an arbiter.
     PutMember {
         /// Raft id.

@@ -264,6 +264,7 @@ impl LogReplay {
             | LoggedOrder::Transfer { .. }
             | LoggedOrder::Team(_)
             | LoggedOrder::ChangeShop(_)
+            | LoggedOrder::SetStandby(_)
             | LoggedOrder::PutMember { .. }
             | LoggedOrder::RevokeKey { .. }
             | LoggedOrder::SetHashKey { .. }

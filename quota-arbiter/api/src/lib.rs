@@ -64,7 +64,7 @@ pub use overview::SalesOverview;
 pub use quota::{
     AppliedMove, MoveRequest, QuotaView, RegionQuota, SetTotalRequest, TicketPlace, TierQuota,
 };
-pub use regions::{RegionOverview, RegionsView, WriteOffRequest};
+pub use regions::{RegionOverview, RegionsView, StandbyKind, StandbyRequest, WriteOffRequest};
 pub use revoked_keys::{KeyFingerprint, RevokeKeyRequest, RevokedKey, RevokedKeysView};
 pub use role::{CertificateRole, InvalidRoleUri};
 pub use sync::{PoolStock, ProviderCalls, RegisterReply, SyncBody, SyncReply};

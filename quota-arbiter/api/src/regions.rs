@@ -1,6 +1,6 @@
-//! The regions as the arbiters know them: `GET /v1/regions` and the command to write one off.
+//! The regions as the arbiters know them: `GET /v1/regions` and the commands about one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quota_protocol::{
     DatabaseIdentity, Epoch, PoolId, RegionId, Tickets, command::CountedSales, issuer::RegionState,
@@ -55,6 +55,35 @@ pub struct RegionOverview {
     /// The region that answers for the tickets that it sold before a write-off.
     #[serde(default)]
     pub heir: Option<RegionId>,
+    /// Its servers whose primary confirms writes without the standby.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub released_standbys: BTreeSet<StandbyKind>,
+}
+
+/// A kind of server that runs as a primary and a standby.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StandbyKind {
+    /// The region's database.
+    Postgres,
+    /// The region's queue.
+    Redis,
+}
+
+/// Body of `PUT /v1/regions/{region}/standby`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct StandbyRequest {
+    /// The server whose standby is meant.
+    pub server: StandbyKind,
+    /// Whether the primary confirms writes without it.
+    pub released: bool,
+}
+
+impl Checked for StandbyRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        Ok(())
+    }
 }
 
 /// Body of `POST /v1/regions/{region}/write-off`.

@@ -1,7 +1,7 @@
 //! The routes for operators' commands about concerts, tickets and regions.
 
 use arbiter_api::{
-    ChangeConcertRequest, CommandReply, MoveRequest, SetTotalRequest,
+    ChangeConcertRequest, CommandReply, MoveRequest, SetTotalRequest, StandbyRequest,
     continuation::ContinueRequest, limits::REGION_BODY_MAX_BYTES,
 };
 use arbiter_common::commands::change_command;
@@ -187,6 +187,13 @@ pub(super) async fn drain_region(request: CommandRequest) -> CommandResponse {
 pub(super) async fn resume_region(request: CommandRequest) -> CommandResponse {
     let region = request.path.get(0, "region")?;
     request.execute(OperatorCommand::Quota(QuotaCommand::Resume { region })).await
+}
+
+/// `PUT /v1/regions/{region}/standby`
+pub(super) async fn set_standby(mut request: CommandRequest) -> CommandResponse {
+    let region = request.path.get(0, "region")?;
+    let standby: StandbyRequest = request.body().await?;
+    request.execute(OperatorCommand::SetStandby { region, standby }).await
 }
 
 /// The largest body that names every tier, however many there are, in bytes.

@@ -149,6 +149,7 @@ fn command_routes(console: &Arc<ConsoleContext>) -> Router<Arc<ApiContext>> {
         .route("/v1/regions/{region}/drain", post(operator_commands::drain_region))
         .route("/v1/regions/{region}/resume", post(operator_commands::resume_region))
         .route("/v1/regions/{region}/write-off", post(super::write_off::write_off_region))
+        .route("/v1/regions/{region}/standby", put(operator_commands::set_standby))
         .route("/v1/regions/{region}/accept-loss", post(operator_commands::accept_loss))
         .route(
             "/v1/regions/{region}/continuation",

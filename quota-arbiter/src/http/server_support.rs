@@ -83,7 +83,7 @@ fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
         LogFeature::SeatMap => !state.seat_maps().is_empty(),
         LogFeature::HallName => state.seat_maps().has_names(),
         // An arbiter may be lost with the database, and the sale must not wait for it.
-        LogFeature::Continuation => true,
+        LogFeature::Continuation | LogFeature::StandbyRelease => true,
         // Buyers may need a message most while a region is away. An older server that returns
         // follows again once it is upgraded.
         LogFeature::Message | LogFeature::NarrowMessage => true,

@@ -160,6 +160,7 @@ fn region_status(view: &NodeView<'_>, region: &RegionId, known: &RegionRecord) -
         written_off_at: view.state().write_offs().get(region).map(|write_off| write_off.at),
         backup_region: plan.backup_of(region),
         heir: plan.heir_of(region),
+        released_standbys: view.state().released_standbys(region),
     }
 }
 

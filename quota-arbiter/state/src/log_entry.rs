@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use arbiter_api::{KeyFingerprint, TicketPlace, channels::ChannelCall};
+use arbiter_api::{KeyFingerprint, StandbyRequest, TicketPlace, channels::ChannelCall};
 use arbiter_raft::store::DiskId;
 use quota_protocol::{ChannelId, ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::keys::KeyId;
@@ -95,6 +95,7 @@ impl OperatorRequest {
             OperatorCommand::Team(_) => Some(LogFeature::TeamAccess),
             OperatorCommand::SkipRegion { .. } => Some(LogFeature::SkippedRegion),
             OperatorCommand::NameSeatMap { .. } => Some(LogFeature::HallName),
+            OperatorCommand::SetStandby { .. } => Some(LogFeature::StandbyRelease),
             OperatorCommand::Quota(
                 QuotaCommand::Continue { .. } | QuotaCommand::AcceptLoss { .. },
             ) => Some(LogFeature::Continuation),
@@ -316,6 +317,13 @@ pub enum OperatorCommand {
     /// Changes the shop's settings, which the leader has checked. Since version 13.
     #[doc(hidden)]
     ChangeShop(region_api::shop::ShopChange),
+    /// Records whether a region's standby is released. Since version 15.
+    SetStandby {
+        /// The region.
+        region: RegionId,
+        /// The standby, and its state.
+        standby: StandbyRequest,
+    },
     /// Records an arbiter's addresses, before it becomes a member.
     PutMember {
         /// Its raft id.

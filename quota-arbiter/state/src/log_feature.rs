@@ -48,6 +48,8 @@ pub enum LogFeature {
     /// The name of a seat map. No node has to read it.
     #[doc(hidden)]
     HallName,
+    /// The record of a released standby. No node has to read it.
+    StandbyRelease,
     /// An invitation to the team, or a change of the shop's settings.
     #[doc(hidden)]
     Office,
@@ -82,6 +84,7 @@ impl LogFeature {
             Self::NarrowMessage => 13,
             Self::SkippedRegion => 15,
             Self::HallName => 13,
+            Self::StandbyRelease => 15,
             Self::Office | Self::TeamAccess => 13,
             Self::NewerSetting(format) => format,
         }
@@ -90,7 +93,7 @@ impl LogFeature {
     /// Whether the regions' nodes must know it too. Of a channel they see only another total.
     pub fn reaches_nodes(self) -> bool {
         !matches!(self, Self::Channel | Self::SeatMap | Self::HallName | Self::Continuation)
-            && self != Self::TeamAccess
+            && !matches!(self, Self::TeamAccess | Self::StandbyRelease)
     }
 
     /// Its name in messages.
@@ -107,6 +110,7 @@ impl LogFeature {
             Self::NarrowMessage => "narrowed message",
             Self::SkippedRegion => "skipped region",
             Self::HallName => "hall name",
+            Self::StandbyRelease => "standby record",
             Self::Office => "team or shop setting",
             Self::TeamAccess => "team",
             Self::NewerSetting(_) => "newer setting",
@@ -122,7 +126,7 @@ impl LogFeature {
             Self::NarrowMessage => ". These are mails to one tier or to the waiting list",
             Self::SkippedRegion => ". These are draws that go on without a region",
             Self::HallName => ". A hall can also be used without a name",
-            Self::Office | Self::TeamAccess => "",
+            Self::Office | Self::TeamAccess | Self::StandbyRelease => "",
             Self::NewerSetting(_) => NEWER_SETTINGS.as_str(),
             Self::Catalogue => {
                 ". Catalogue fields are description, address, picture_url, public_opens_at, codes, \

@@ -36,6 +36,7 @@ mod operations_guide;
 mod order_links;
 mod passes;
 mod payment_pace;
+mod released_standby;
 mod seat_choice;
 mod seat_faults;
 mod stolen_node;

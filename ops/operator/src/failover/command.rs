@@ -2,22 +2,29 @@
 //! Redis.
 //!
 //! Invariant: a standby is promoted only after its primary is fenced, or after the operator has
-//! confirmed with `--fenced` that it is stopped.
+//! confirmed with `--fenced` that it is stopped. A release is recorded before it takes effect, and
+//! the record ends only after the standby is required again.
 
 use super::postgres_server::PostgresServer;
 use super::redis_server::RedisServer;
+use super::release_record::ReleaseRecord;
 use super::server_pair::{POLL_INTERVAL, PairRole, PairedServer, ServerPair, ServerRow};
 use crate::confirmation::Confirmation;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result, bail, ensure};
+use arbiter_api::StandbyKind;
+use arbiter_api::continuation::{ContinuationStep, DatabaseIdentity};
 use clap::builder::NonEmptyStringValueParser;
+use cluster::client::AdminClient;
 use cluster::{ClusterFile, RegionAccess};
 use region_api::RegionName;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
 /// Time for a new standby to connect. Redis copies all its data first.
 const ATTACH_WITHIN: Duration = Duration::from_secs(60);
+/// Time for the nodes to find a promoted server.
+const NODES_CONNECT_WITHIN: Duration = Duration::from_secs(30);
 
 /// Subcommands of `ops region` that connect to a region's PostgreSQL and Redis.
 #[derive(Debug, clap::Subcommand)]
@@ -44,6 +51,10 @@ pub struct PromoteArgs {
     /// not enough: nodes may still reach it
     #[arg(long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new())]
     fenced: Option<String>,
+    /// Promote a standby that was released, or of which the arbiters cannot tell. A region on a
+    /// released PostgreSQL halts until `region continue`
+    #[arg(long, requires = "fenced")]
+    accept_loss: bool,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -85,15 +96,17 @@ pub async fn run(context: &CommandContext, command: FailoverCommand) -> Result<(
     | FailoverCommand::Promote(PromoteArgs { region, .. })
     | FailoverCommand::Standby(StandbyArgs { region, .. })) = &command;
     let region = cluster.region(Some(region))?;
+    let record = |server| ReleaseRecord::new(context.home.path(), &cluster, &region.region, server);
+    let [postgres, redis] = [StandbyKind::Postgres, StandbyKind::Redis].map(record);
     match &command {
         FailoverCommand::Servers { .. } => {}
         FailoverCommand::Promote(args) => match args.server {
-            PairKind::Postgres => promote::<PostgresServer>(region, args).await?,
-            PairKind::Redis => promote::<RedisServer>(region, args).await?,
+            PairKind::Postgres => promote::<PostgresServer>(region, &postgres, args).await?,
+            PairKind::Redis => promote::<RedisServer>(region, &redis, args).await?,
         },
         FailoverCommand::Standby(args) => match args.server {
-            PairKind::Postgres => change_standby::<PostgresServer>(region, args).await?,
-            PairKind::Redis => change_standby::<RedisServer>(region, args).await?,
+            PairKind::Postgres => change_standby::<PostgresServer>(region, &postgres, args).await?,
+            PairKind::Redis => change_standby::<RedisServer>(region, &redis, args).await?,
         },
     }
     let (postgres, redis) = tokio::try_join!(
@@ -126,17 +139,23 @@ async fn read_own_pair<S: PairedServer>(region: &RegionAccess) -> Result<ServerP
     bail!(CommandFailure::Usage(format!("nothing was done: {} {why}", region.region)))
 }
 
-async fn promote<S: PairedServer>(region: &RegionAccess, args: &PromoteArgs) -> Result<()> {
+async fn promote<S: PairedServer>(
+    region: &RegionAccess,
+    record: &ReleaseRecord<'_>,
+    args: &PromoteArgs,
+) -> Result<()> {
     let pair = read_own_pair::<S>(region).await?;
     let Some(standby) = pair.find(|role| *role == PairRole::Standby) else {
         bail!("nothing was done: no standby answers. {}", pair.describe());
     };
-    let fencing = match (pair.silent(), &args.fenced) {
-        (None, _) => "The primary is fenced first, and no write is lost.".to_owned(),
-        (Some(_), Some(how)) => format!(
-            "You confirm that the primary is stopped ({how}), and that its standby was required \
-             until then. A released standby may lack confirmed writes."
-        ),
+    let (fencing, is_older_copy) = match (pair.silent(), &args.fenced) {
+        (None, _) => ("The primary is fenced first, and no write is lost.".to_owned(), false),
+        (Some(_), Some(how)) => {
+            let is_released = record.is_released().await;
+            let risk = judge_release(&is_released, args.accept_loss)?;
+            let text = format!("You confirm that the primary is stopped ({how}).{risk}");
+            (text, is_released.unwrap_or(false))
+        }
         (Some(_), None) => bail!(CommandFailure::Usage(format!(
             "nothing was done: the primary cannot be fenced from here. {}. Stop it or power its \
              machine off, then repeat this command with --fenced HOW",
@@ -163,10 +182,59 @@ async fn promote<S: PairedServer>(region: &RegionAccess, args: &PromoteArgs) -> 
     if let Some(primary) = now.iter().chain([&pair]).find_map(|pair| pair.find(has_writes)) {
         primary.fence(standby).await.context("fencing the primary")?;
     }
-    standby.promote().await.context("promoting the standby")
+    standby.promote().await.context("promoting the standby")?;
+
+    let halted = match args.server {
+        PairKind::Postgres if is_older_copy => halt(region, record, args).await,
+        _ => Ok(()),
+    };
+    // The new primary requires no standby, so the next one is released from its start.
+    halted.and(record.mark_released().await)
 }
 
-async fn change_standby<S: PairedServer>(region: &RegionAccess, args: &StandbyArgs) -> Result<()> {
+/// Refuses a standby that may lack confirmed writes. Returns the risk that `accept_loss` takes.
+fn judge_release(is_released: &Result<bool>, accept_loss: bool) -> Result<&'static str> {
+    let why = match (is_released, accept_loss) {
+        (Ok(false), _) => return Ok(""),
+        (Ok(true), true) => return Ok(" The standby was released, and its missing writes are lost."),
+        (Err(_), true) => return Ok(" You also confirm that the standby was required until then."),
+        (Ok(true), false) => "the standby was released, so it may lack confirmed writes. Restart the \
+                              primary. If its disk is lost, add --accept-loss"
+            .to_owned(),
+        (Err(error), false) => format!(
+            "only the arbiters know whether the standby was released: {error:#}. Start them. If \
+             you are sure that it was required, add --accept-loss"
+        ),
+    };
+    bail!(CommandFailure::Check(format!("nothing was done: {why}")))
+}
+
+/// Halts a region whose promoted PostgreSQL may lack sales, as the first step of `region continue`
+/// does. Its nodes notice only some losses by themselves.
+async fn halt(region: &RegionAccess, record: &ReleaseRecord<'_>, args: &PromoteArgs) -> Result<()> {
+    let name = &region.region;
+    if record.is_standalone() {
+        output::advice(format_args!("Now run `cargo ops region accept-books {name} --reason TEXT`"));
+        return Ok(());
+    }
+    let next = format!("run `cargo ops region continue {name} --fenced HOW`");
+    let begin = ContinuationStep::Begin { fenced: args.fenced.clone().unwrap_or_default() };
+    let (node, began) = (AdminClient::of(region)?, Instant::now());
+    while let Err(error) = node.put::<DatabaseIdentity>("/v1/continuation", &begin).await {
+        if began.elapsed() > NODES_CONNECT_WITHIN {
+            return Err(error.context(format!("the standby is promoted, but not halted: {next}")));
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+    output::advice(format_args!("{name} is halted until you {next}"));
+    Ok(())
+}
+
+async fn change_standby<S: PairedServer>(
+    region: &RegionAccess,
+    record: &ReleaseRecord<'_>,
+    args: &StandbyArgs,
+) -> Result<()> {
     let pair = read_own_pair::<S>(region).await?;
     ensure!(pair.0.len() > 1, "{} has only one {}", region.region, S::NAME);
     let primary = pair.primary()?;
@@ -185,6 +253,7 @@ async fn change_standby<S: PairedServer>(region: &RegionAccess, args: &StandbyAr
             primary.address()
         );
         args.confirmation.ask(&consequences, region.region.as_str())?;
+        record.mark_released().await?;
         return primary.require_standby(false).await;
     }
     if let Some(former) = pair.find(|role| *role == PairRole::FormerPrimary) {
@@ -200,13 +269,30 @@ async fn change_standby<S: PairedServer>(region: &RegionAccess, args: &StandbyAr
     let late = "no standby has all data yet: start it, or wait, and repeat this command. A \
                 PostgreSQL that was away for long needs a new copy";
     timeout(ATTACH_WITHIN, attached).await.context(late)??;
-    primary.require_standby(true).await
+    primary.require_standby(true).await?;
+    let unrecorded = "the standby is required, but the arbiters may still know it as released; \
+                      repeat this command when they answer";
+    record.mark_required().await.context(unrecorded)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn only_a_standby_that_is_known_as_required_is_promoted_without_accepting_a_loss() {
+        for (is_released, refusal) in [
+            (Ok(false), None),
+            (Ok(true), Some("the standby was released")),
+            (Err(anyhow::anyhow!("no leader")), Some("only the arbiters know")),
+        ] {
+            let error = judge_release(&is_released, false).err().map(|it| it.to_string());
+            assert_eq!(error.is_some(), refusal.is_some(), "{error:?}");
+            assert!(error.unwrap_or_default().contains(refusal.unwrap_or_default()));
+            assert!(judge_release(&is_released, true).is_ok());
+        }
+    }
 
     #[tokio::test]
     async fn servers_that_are_managed_elsewhere_or_more_than_two_are_left_alone() {

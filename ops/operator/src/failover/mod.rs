@@ -7,6 +7,7 @@
 mod command;
 pub mod postgres_server;
 pub mod redis_server;
+mod release_record;
 mod server_pair;
 
 pub use command::{FailoverCommand, PromoteArgs, StandbyArgs, run};

@@ -35,6 +35,7 @@ mod setting_tests;
 mod settlement;
 mod skipped_regions;
 mod sold_tickets;
+mod standbys;
 mod team_commands;
 #[cfg(test)]
 mod team_tests;

@@ -252,6 +252,7 @@ impl ReplicatedState {
             }
             OperatorCommand::Team(command) => self.change_team(command, now),
             OperatorCommand::ChangeShop(change) => self.change_shop(change),
+            OperatorCommand::SetStandby { region, standby } => self.set_standby(*region, *standby),
             OperatorCommand::PutMember { id, address } => self.put_member(*id, address),
             OperatorCommand::RevokeKey { key, name } => Ok(self.revoke_key(*key, name, now)),
             OperatorCommand::SetHashKey { key } => Ok(self.set_hash_key(*key)),

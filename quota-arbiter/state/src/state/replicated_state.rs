@@ -7,7 +7,7 @@ use std::{
 };
 
 use arbiter_api::{
-    ConcertOrder, KeyFingerprint, RevokedKey, channels::ChannelBooks, seat_maps::SeatMaps,
+    ConcertOrder, KeyFingerprint, RevokedKey, StandbyKind, channels::ChannelBooks, seat_maps::SeatMaps,
     sync::RegionWriteOff,
 };
 use arbiter_raft::{raft::StateMachine, store::DiskId};
@@ -67,6 +67,9 @@ pub struct ReplicatedState {
     /// `None`: the plan follows from the regions' names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) kept_backup_plan: Option<BackupPlan>,
+    /// No set is empty.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) released_standbys: BTreeMap<RegionId, BTreeSet<StandbyKind>>,
     pub(super) members: BTreeMap<u64, MemberAddress>,
     #[serde(default, rename = "disks")]
     pub(super) member_disks: BTreeMap<u64, DiskId>,
@@ -295,6 +298,7 @@ impl ReplicatedState {
     fn versioned(&self) -> VersionedSnapshot<&Self> {
         let least = match self.kept_backup_plan {
             _ if self.has_skipped_regions() => LogFeature::SkippedRegion.version(),
+            _ if !self.released_standbys.is_empty() => LogFeature::StandbyRelease.version(),
             _ if self.has_office_data() => LogFeature::Office.version(),
             _ if self.seat_maps.has_names() => LogFeature::HallName.version(),
             _ if self.has_narrow_messages() => LogFeature::NarrowMessage.version(),
