@@ -203,7 +203,8 @@ mod tests {
     #[test]
     fn the_options_of_a_refusal_replace_those_of_the_same_pool() {
         let sales = "--sold a/A=3 --refunded a/A=1 --sold a/B=2 --sold-in-total 5";
-        let refusal = "add --tickets, or replace these options:\n--sold a/A=4\n--sold-in-total 6\n.";
+        let refusal =
+            "add --tickets, or replace these options:\n--sold a/A=4\n--sold-in-total 6\n.";
         let expected = "--refunded a/A=1 --sold a/A=4 --sold a/B=2 --sold-in-total 6";
         assert_eq!(correct_sales(sales, refusal).as_deref(), Some(expected));
         assert_eq!(correct_sales(sales, "no arbiter can answer"), None);

@@ -228,7 +228,9 @@ pub fn invariant_all_tickets(
             issuer.regions().values().any(|region| region.state == RegionState::Draining);
         let why = match () {
             () if draining => "a region is draining",
-            () if is_keeping(books, &history.after) => "a restored region keeps them for its buyers",
+            () if is_keeping(books, &history.after) => {
+                "a restored region keeps them for its buyers"
+            }
             () if silent => "a region is silent",
             () if pool.frozen || pool.forgotten.is_some() => "grants are stopped",
             () => {

@@ -395,7 +395,8 @@ impl LogReplay {
             }
         }
         let outcome = self.apply(command);
-        if let (QuotaCommand::Continue { .. }, CommandOutcome::Registered(_)) = (command, &outcome) {
+        if let (QuotaCommand::Continue { .. }, CommandOutcome::Registered(_)) = (command, &outcome)
+        {
             self.continued_at = Some(Timestamp::from_ms(at_ms));
         }
         if let (QuotaCommand::WriteOff { region, sales, .. }, CommandOutcome::WrittenOff(_)) =

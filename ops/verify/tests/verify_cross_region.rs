@@ -488,7 +488,8 @@ fn sale_after_a_write_off_below_the_copies() -> SaleEvidence {
     };
     let mut east = books("east", [12, 2, 10, 0, 10, 0], PERSON);
     east.reservations.clear();
-    east.tickets = serde_json::from_value((0..10).map(|it| ticket(it, json!(0))).collect()).unwrap();
+    east.tickets =
+        serde_json::from_value((0..10).map(|it| ticket(it, json!(0))).collect()).unwrap();
     let copies = (10..14).map(|it| ticket(it, json!("A")));
     east.written_off_tickets = serde_json::from_value(copies.collect()).unwrap();
     sale.books = vec![east];

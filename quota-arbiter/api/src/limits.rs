@@ -85,8 +85,8 @@ pub const CONCERTS_PER_PAGE_MAX: usize = 500;
 /// this number, so it must not change.
 pub const POOLS_BEFORE_SALE_MS: u64 = 24 * 3_600_000;
 
-/// How long a continued region keeps the tickets of its former database. Its buyers get their places
-/// back when their pages poll, which a hidden tab does once a minute.
+/// How long a continued region keeps the tickets of its former database. Its buyers get their
+/// places back when their pages poll, which a hidden tab does once a minute.
 pub const CONTINUED_SLICE_KEPT_MS: u64 = 120_000;
 
 /// All stored seat maps: 16 of the largest, or about 2,000 theatres. Every snapshot has them, and

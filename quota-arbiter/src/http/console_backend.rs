@@ -15,9 +15,7 @@ use futures::future::BoxFuture;
 use quota_protocol::RegionId;
 use region_api::{RegionName, Timestamp};
 
-use super::{
-    ApiContext, Refusal, command_request::execute, deletion::delete_concert,
-};
+use super::{ApiContext, Refusal, command_request::execute, deletion::delete_concert};
 use crate::node::{KnownLeader, NodeUnavailable, ReadConsistency};
 
 impl ConsoleBackend for ApiContext {

@@ -105,7 +105,8 @@ async fn check_with_backup(
     needs_answer: bool,
 ) -> Result<WriteOffRequest, Refusal> {
     let name = RegionName::new(region.as_str()).map_err(|it| Refusal::invalid("region", it))?;
-    let mut answers = context.console.copies.ask(name, &BTreeSet::from([backup]), COPIES_WAIT).await;
+    let mut answers =
+        context.console.copies.ask(name, &BTreeSet::from([backup]), COPIES_WAIT).await;
     let Some(copied) = answers.remove(&backup) else {
         let detail = format!(
             "{region} is not written off: its backup region {backup} does not tell the arbiters \
@@ -242,10 +243,12 @@ mod tests {
             json!({"pool": format!("demo/{tier}"), "sold": sold, "refunded": refunded,
                 "seats": seats})
         };
-        let count = json!({"fenced": "wiped", "request_id": "", "sales": Vec::from_iter(counted.map(row)),
+        let sales = Vec::from_iter(counted.map(row));
+        let count = json!({"fenced": "wiped", "request_id": "", "sales": sales,
             "sold_in_total": counted.map_or(0, |it| it.1) + 10});
         let refusal = check_count(&serde_json::from_value(count).unwrap(), &copies).err()?;
-        let options = refusal.split_once("options:").unwrap().1.replace(&format!("demo/{tier}="), "");
+        let options =
+            refusal.split_once("options:").unwrap().1.replace(&format!("demo/{tier}="), "");
         Some(Vec::from_iter(options.split_whitespace()).join(" "))
     }
 

@@ -30,7 +30,11 @@ async fn a_released_standby_is_promoted_only_as_an_older_copy() {
     let refusal = format!("{:#}", cluster.run_as_operator(&promote("postgres")).await.unwrap_err());
     assert!(refusal.contains("nothing was done: the standby was released"), "{refusal}");
     cluster.run_as_operator(&promote("redis")).await.unwrap();
-    assert_eq!(list_released(&cluster).await, json!(["postgres", "redis"]), "no standby is required");
+    assert_eq!(
+        list_released(&cluster).await,
+        json!(["postgres", "redis"]),
+        "no standby is required"
+    );
 
     cluster.run_as_operator(&(promote("postgres") + " --accept-loss")).await.unwrap();
     let node = AdminClient::of(&cluster.description.regions[0]).unwrap();

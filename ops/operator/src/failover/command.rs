@@ -196,11 +196,15 @@ async fn promote<S: PairedServer>(
 fn judge_release(is_released: &Result<bool>, accept_loss: bool) -> Result<&'static str> {
     let why = match (is_released, accept_loss) {
         (Ok(false), _) => return Ok(""),
-        (Ok(true), true) => return Ok(" The standby was released, and its missing writes are lost."),
+        (Ok(true), true) => {
+            return Ok(" The standby was released, and its missing writes are lost.");
+        }
         (Err(_), true) => return Ok(" You also confirm that the standby was required until then."),
-        (Ok(true), false) => "the standby was released, so it may lack confirmed writes. Restart the \
+        (Ok(true), false) => {
+            "the standby was released, so it may lack confirmed writes. Restart the \
                               primary. If its disk is lost, add --accept-loss"
-            .to_owned(),
+                .to_owned()
+        }
         (Err(error), false) => format!(
             "only the arbiters know whether the standby was released: {error:#}. Start them. If \
              you are sure that it was required, add --accept-loss"
@@ -214,7 +218,9 @@ fn judge_release(is_released: &Result<bool>, accept_loss: bool) -> Result<&'stat
 async fn halt(region: &RegionAccess, record: &ReleaseRecord<'_>, args: &PromoteArgs) -> Result<()> {
     let name = &region.region;
     if record.is_standalone() {
-        output::advice(format_args!("Now run `cargo ops region accept-books {name} --reason TEXT`"));
+        output::advice(format_args!(
+            "Now run `cargo ops region accept-books {name} --reason TEXT`"
+        ));
         return Ok(());
     }
     let next = format!("run `cargo ops region continue {name} --fenced HOW`");

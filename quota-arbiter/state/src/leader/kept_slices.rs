@@ -1,8 +1,8 @@
 //! The tickets of a region that has continued on an older database.
 //!
 //! Its buyers get their places back only when their pages poll. Until then it has no queue, and the
-//! policy would give its tickets to later buyers elsewhere. So the leader grants the region what its
-//! former database had, and asks for none of it for [`CONTINUED_SLICE_KEPT_MS`].
+//! policy would give its tickets to later buyers elsewhere. So the leader grants the region what
+//! its former database had, and asks for none of it for [`CONTINUED_SLICE_KEPT_MS`].
 
 use std::collections::BTreeMap;
 
@@ -49,7 +49,8 @@ impl KeptSlices {
             let lost = continued.lost.get(id)?;
             let most = lost.tickets.min(view.grantable);
             let seats = lost.former_seats.as_ref().zip(pool.seats.as_ref());
-            let seats = seats.map(|(had, now)| had.intersection(&now.unallocated).lowest(most.get()));
+            let seats =
+                seats.map(|(had, now)| had.intersection(&now.unallocated).lowest(most.get()));
             let tickets = seats.as_ref().map_or(most, Tickets::of_seats);
 
             let is_due = view.regions.get(region)?.granted == lost.granted && !tickets.is_zero();

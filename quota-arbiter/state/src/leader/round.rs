@@ -279,7 +279,7 @@ impl QuotaLeader {
     }
 }
 
-/// False for a gate, whose total follows its places, and for a settlement, which collects all tickets.
+/// False for a gate, whose total follows its places, and for a settlement, which takes all back.
 fn has_buyers(state: &ReplicatedState, id: &PoolId) -> bool {
     let order = state.concert(&id.concert);
     order.is_none_or(|order| order.settling_since.is_none() && order.definition.gate.is_none())

@@ -7,8 +7,8 @@ use std::{
 };
 
 use arbiter_api::{
-    ConcertOrder, KeyFingerprint, RevokedKey, StandbyKind, channels::ChannelBooks, seat_maps::SeatMaps,
-    sync::RegionWriteOff,
+    ConcertOrder, KeyFingerprint, RevokedKey, StandbyKind, channels::ChannelBooks,
+    seat_maps::SeatMaps, sync::RegionWriteOff,
 };
 use arbiter_raft::{raft::StateMachine, store::DiskId};
 use quota_protocol::{

@@ -14,7 +14,11 @@ impl ReplicatedState {
         self.released_standbys.get(region).cloned().unwrap_or_default()
     }
 
-    pub(super) fn set_standby(&mut self, region: RegionId, standby: StandbyRequest) -> EffectResult {
+    pub(super) fn set_standby(
+        &mut self,
+        region: RegionId,
+        standby: StandbyRequest,
+    ) -> EffectResult {
         if !self.issuer.regions().contains_key(&region) {
             let refused = CommandOutcome::Refused(CommandRefused::NoSuchRegion(region));
             return Ok(CommandEffect::Quota(refused));
@@ -63,7 +67,8 @@ mod tests {
         for (id, (region, server, released, version, expected)) in steps.into_iter().enumerate() {
             let standby = json!({"server": server, "released": released});
             let order = json!({"set_standby": {"region": region, "standby": standby}});
-            let work = json!({"request": {"id": format!("{id:032}"), "who": "ann", "order": order}});
+            let work =
+                json!({"request": {"id": format!("{id:032}"), "who": "ann", "order": order}});
             assert_eq!(apply(work), (15, version, expected), "step {id}");
         }
     }

@@ -23,7 +23,13 @@ impl Cluster {
         let (pool, total) = (pool(), Tickets::of_seats(&all));
         cluster.apply(vec![
             QuotaCommand::CreatePool { pool, total, seats: has_seats.then_some(all) },
-            QuotaCommand::GrantUpTo { region, epoch, pool, granted, seats: has_seats.then_some(had) },
+            QuotaCommand::GrantUpTo {
+                region,
+                epoch,
+                pool,
+                granted,
+                seats: has_seats.then_some(had),
+            },
         ]);
         cluster.deliver(WEST);
         cluster.demands[EAST] = waiting(12);
@@ -61,11 +67,16 @@ impl Cluster {
 
     fn report_free_tickets_of_west(&mut self) {
         let (issuer, region) = (self.state.issuer(), self.id(WEST));
-        let (slice, current) = (issuer.slice(&region, &pool()), issuer.current_registration(&region));
-        let counters =
-            SliceCounters { granted: slice.granted, returned: slice.accepted, ..SliceCounters::ZERO };
+        let (slice, current) =
+            (issuer.slice(&region, &pool()), issuer.current_registration(&region));
+        let counters = SliceCounters {
+            granted: slice.granted,
+            returned: slice.accepted,
+            ..SliceCounters::ZERO
+        };
         let demand = self.demands[WEST].clone();
-        let pools = vec![PoolReport { pool: pool(), counters, demand, returning: None, taken: None }];
+        let pools =
+            vec![PoolReport { pool: pool(), counters, demand, returning: None, taken: None }];
         let (incarnation, epoch) = (current.incarnation, current.epoch);
         self.leader.receive_report(self.now_ms, RegionReport { region, incarnation, epoch, pools });
     }
