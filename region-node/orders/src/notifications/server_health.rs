@@ -194,7 +194,7 @@ mod tests {
         let now = start + MAIL_PROBE_INTERVAL;
         let recorded = health.note_mail("a", timeout.clone(), now);
         assert_eq!(recorded, Failed("no answer (only this mail)".into()));
-        assert_eq!((health.fault(now), health.needs_probe(now)), (None, true));
+        assert_eq!((health.fault(now), health.needs_probe(true, now)), (None, true));
         health.note_probe(Err("down".into()), now);
         assert_eq!(health.note_mail("a", timeout.clone(), now), timeout);
     }
