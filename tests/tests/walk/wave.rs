@@ -157,7 +157,10 @@ impl WalkCluster {
 
     /// Kills a node, the arbiter and another node, at random moments of the draws and sales.
     async fn crash_servers(&mut self, dice: &mut SmallRng) {
-        for is_node in [true, false, true].into_iter().filter(|_| self.has_crashes) {
+        if !self.has_crashes {
+            return;
+        }
+        for is_node in [true, false, true] {
             tokio::time::sleep(Duration::from_millis(dice.random_range(1_000..10_000))).await;
             if is_node {
                 let region = dice.random_range(0..REGIONS.len());
