@@ -19,6 +19,7 @@ pub enum ProtectionGap {
     HomeCopy,
     /// No copy of a database that the continuous backup cannot reach leaves its machine.
     DatabaseCopy(RegionName),
+    /// Urgent findings reach nobody.
     AlertReceiver,
 }
 
