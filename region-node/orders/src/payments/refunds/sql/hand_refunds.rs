@@ -90,18 +90,25 @@ pub(super) async fn load_by_order(db: &Db, concert_id: i32) -> Result<Vec<HandRe
 /// The refunds whose money staff have paid back.
 #[derive(Debug, Clone, Copy)]
 pub enum PaidByHand {
+    /// One refund, by its id.
     Refund(Uuid),
-    /// All of an order, if they add up to `amount`. `copied_user` is the buyer of an inherited one.
+    /// All of an order.
     Order {
+        /// Its concert.
         concert_id: i32,
+        /// Its queue entry.
         entry: i64,
+        /// Its buyer, if it is inherited.
         copied_user: Option<Uuid>,
+        /// What they must add up to, in minor units.
         amount: i64,
     },
 }
 
+/// Result of [`record_paid`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HandPayment {
+    /// The money counts as paid back.
     Recorded,
     /// So a request can be repeated.
     NothingOwed,
