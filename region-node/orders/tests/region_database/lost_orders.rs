@@ -17,7 +17,7 @@ const HOUR_MS: u64 = 3_600_000;
 const DATED: &str = "UPDATE concert SET starts_at = now() + '1 day'";
 
 fn keys() -> KeyRing {
-    let mut keys = MasterKeys::new(&[7; _]).unwrap();
+    let mut keys = MasterKeys::new(&[1, 2, 3, 4, 5].map(|byte| [byte; 32])).unwrap();
     keys.add_region(&east());
     keys.rings().remove(&east()).unwrap()
 }
