@@ -180,9 +180,9 @@ fn check_is_repetition(
         return Ok(());
     }
     Err(CommandFailure::Usage(format!(
-        "nothing was saved: {name} exists with other settings. Choose another name, or run \
-         `cargo ops concert change {name}` with the flags that should change. This command differs \
-         in:\n  {changes}"
+        "nothing was saved: {name} has other settings, and a name stays taken, also if its concert \
+         is deleted or archived. Choose another name, or run `cargo ops concert change {name}` \
+         with the flags that should change. This command differs in:\n  {changes}"
     )))
 }
 
