@@ -182,6 +182,10 @@ fn all_statements_on_large_tables_are_declared() {
         for name in ["expire_unpaid", "restarted_hold_end", "move_hold_ends"] {
             text = text.replace(&format!("\nmacro_rules! {name} {{\n"), "\nstatements! {\n");
         }
+        // These select the data of a person, for its export and its erasure.
+        for name in ["addressed", "received_tickets"] {
+            text = text.replace(&format!("\nmacro_rules! {name} {{\n"), "\nstatements! {\n");
+        }
         let declared = text.split("\nstatements! {\n").enumerate();
         // Only the text after the end of a declaration is outside of it.
         let outside = declared
