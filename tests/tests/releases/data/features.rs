@@ -95,7 +95,7 @@ const WRITE_HALL: &str = r"
         for seat in $(seq 10); do echo Stalls,$row,$seat,Stalls,$seat,$row; done
     done >> hall.csv
     printf 'section,row,seat,companions\nStalls,10,1,2\n' > access.csv";
-const IMPORT_HALL: &str = "seats import hall.csv --access access.csv";
+const IMPORT_HALL: &str = "seats import hall.csv --access access.csv --yes";
 const SHOW_SEATS: &str = "seats show play --rows";
 
 /// Orders with seats and invoices.

@@ -121,12 +121,12 @@ async fn the_backup_restores(cluster: &mut StoredCluster, orders: &SavedOrders) 
     if let Some(programme) = &orders.programme {
         programme.check_definitions(cluster).await;
     }
-    if let Some(office) = &orders.office {
-        office.check_arbiter(cluster).await;
-    }
     let arbiter = cluster.servers.operator().unwrap();
     wait_until("both regions have registered again", async || {
         arbiter.get::<arbiter_api::ClusterView>("/v1/cluster").await.unwrap().awaited.is_none()
     })
     .await;
+    if let Some(office) = &orders.office {
+        office.check_arbiter(cluster).await;
+    }
 }
