@@ -30,6 +30,17 @@ macro_rules! hold_time {
     };
 }
 
+/// SQL: when the day or trip of the hold `r` can no longer be sold, or NULL. `c` is its concert.
+#[macro_export]
+macro_rules! product_sale_end {
+    () => {
+        "(SELECT min(least(t.admits_until, t.cancelled_at,
+                          CASE WHEN c.settings ? 'stop_times' THEN t.starts_at END))
+         FROM tier t
+         WHERE t.concert_id = r.concert_id AND t.tier = ANY (coalesce(r.pools, ARRAY[r.tier])))"
+    };
+}
+
 statements! {
     READ_CLOCK finds ["reservation_hold_end(hold_expires_at)"] = "
 SELECT now(), running_at, (

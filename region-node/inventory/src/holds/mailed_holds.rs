@@ -34,11 +34,9 @@ macro_rules! restarted_hold_end {
         concat!(
             "(
     SELECT least(greatest(now(), r.pay_opens_at) + h.length, c.ends_at,
-        CASE WHEN e.is_offer THEN c.sale_closes_at END,
-        (SELECT min(least(t.admits_until, t.cancelled_at,
-                          CASE WHEN c.settings ? 'stop_times' THEN t.starts_at END))
-         FROM tier t
-         WHERE t.concert_id = r.concert_id AND t.tier = ANY (coalesce(r.pools, ARRAY[r.tier]))))
+        CASE WHEN e.is_offer THEN c.sale_closes_at END, ",
+            store::product_sale_end!(),
+            ")
     FROM (
         SELECT min(created_at) FILTER (WHERE state = 'waiting'
             AND event IN ('tickets.held', 'card.refused', 'access.requested')

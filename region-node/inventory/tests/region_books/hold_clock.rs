@@ -57,6 +57,16 @@ async fn an_outage_ends_no_hold_and_gives_each_its_time_back_once() {
 }
 
 #[tokio::test]
+async fn no_hold_is_moved_beyond_the_end_of_its_day() {
+    let region = region_with_holds(&["8 min"]).await;
+    stop_for(&region, "1 h").await;
+    let day = "UPDATE tier SET admits_from = now(), admits_until = now() + interval '2 min'";
+    region.exec(day).await;
+    HoldClock::default().round(&region.services.db, true).await.unwrap();
+    assert_eq!(minutes_left(&region).await, [2]);
+}
+
+#[tokio::test]
 async fn a_node_that_starts_beside_a_working_one_moves_no_hold() {
     let region = region_with_holds(&["1 min"]).await;
     stop_for(&region, "3 min").await;

@@ -6,6 +6,7 @@
 use crate::db::statements::statements;
 use crate::db::{Db, DbError, seconds, to_u64};
 use crate::limits::{HOLD_OUTAGE_MIN, HOLD_RENEWAL_MAX, HOLDS_KEPT_AHEAD, HOLDS_MOVED_MAX};
+use crate::product_sale_end;
 use std::time::SystemTime;
 use tokio_postgres::types::ToSql;
 
@@ -16,8 +17,8 @@ statements! {
     ///
     /// Buyers need time to notice the end, so at least the outage's length remains, up to the
     /// concert's time to pay and `$6` seconds. A silent provider is often noticed only at the end
-    /// of a hold, which is then `expiring`.
-    MOVE_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = "
+    /// of a hold, which is then `expiring`. Nobody is asked to pay for a day that is over.
+    MOVE_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = concat!("
 WITH found AS MATERIALIZED (
     SELECT ctid FROM reservation
     WHERE state IN ('held', 'expiring') AND hold_expires_at < coalesce($3::timestamptz, 'infinity')
@@ -27,13 +28,14 @@ WITH found AS MATERIALIZED (
         AND (amount > 0 OR NOT $4) AND coalesce(concert_id = ANY ($5::integer[]), true)
     ORDER BY hold_expires_at LIMIT $7 FOR NO KEY UPDATE SKIP LOCKED
 )
-UPDATE reservation r SET state = 'held', changed_at = now(), hold_expires_at = greatest(
-    hold_expires_at,
-    hold_expires_at + make_interval(
-        secs => date_part('epoch', now() - greatest($1, changed_at, pay_opens_at))),
-    now() + least(now() - greatest($1, held_at), make_interval(secs => $6),
-        (SELECT hold_ms * interval '1 ms' FROM concert c WHERE c.concert_id = r.concert_id)))
-WHERE ctid = ANY (ARRAY(SELECT ctid FROM found))";
+UPDATE reservation r SET state = 'held', changed_at = now(), hold_expires_at = (
+    SELECT greatest(r.hold_expires_at, least(", product_sale_end!(), ", greatest(
+        r.hold_expires_at + make_interval(
+            secs => date_part('epoch', now() - greatest($1, r.changed_at, r.pay_opens_at))),
+        now() + least(now() - greatest($1, r.held_at), make_interval(secs => $6),
+            c.hold_ms * interval '1 ms'))))
+    FROM concert c WHERE c.concert_id = r.concert_id)
+WHERE ctid = ANY (ARRAY(SELECT ctid FROM found))");
 }
 
 /// The holds that cannot be paid.
