@@ -36,6 +36,8 @@ const ENTRY_MS: u64 = 3_600_000;
 /// A cluster with the concert `demo`, whose beacon is withheld.
 struct DrawCluster {
     servers: TestCluster,
+    /// As the regions have it while the entry is open.
+    definition: Value,
 }
 
 fn now() -> Timestamp {
@@ -45,6 +47,11 @@ fn now() -> Timestamp {
 impl DrawCluster {
     /// The entry is open from now on. Each of three tiers has `total` tickets.
     async fn start(total: u64, wait_ms: u64) -> Self {
+        Self::start_postponed(total, wait_ms, 0).await
+    }
+
+    /// The same, but for the arbiters the entry opens later, so that they still accept other times.
+    async fn start_postponed(total: u64, wait_ms: u64, later_ms: u64) -> Self {
         let servers = start_cluster(TestClusterSpec { arbiters: 1, ..Default::default() }).await;
         servers.withhold_beacon(true).await.unwrap();
         let (opens_at, price) = (now(), json!({"amount": 1000, "currency": "EUR"}));
@@ -54,15 +61,24 @@ impl DrawCluster {
             "draw": {"entry_opens_at": opens_at, "entry_closes_at": opens_at.plus_ms(ENTRY_MS),
                 "wait_ms": wait_ms},
         });
-        servers.create_concert("demo", definition).await.unwrap();
+        let mut postponed = definition.clone();
+        postponed["sale_opens_at"] = json!(opens_at.plus_ms(later_ms));
+        postponed["draw"]["entry_opens_at"] = json!(opens_at.plus_ms(later_ms));
+        servers.create_concert("demo", postponed).await.unwrap();
 
         // A region may show the concert before it is registered, and runs no draw until then.
         for at in ALL {
             let sql = servers.sql(at).await.unwrap();
-            let is_stocked = async || count(&sql, "draw, quota WHERE granted > 0").await == 3;
-            wait_until("the region runs the draw and has tickets", is_stocked).await;
+            let is_stocked = async || count(&sql, "quota WHERE granted > 0").await == 3;
+            wait_until("the region has tickets", is_stocked).await;
+            let open = "UPDATE concert SET draw = draw || $1::jsonb, version = version + 1,
+                            sale_opens_at = ($1::jsonb ->> 'entry_opens_at')::timestamptz";
+            sql.execute(open, &[&json!({"entry_opens_at": opens_at})]).await.unwrap();
+            wait_until("the region runs the draw", async || count(&sql, "draw").await == 1).await;
         }
-        Self { servers }
+        let draw = Self { servers, definition };
+        draw.wait_until_shown("entry_opens_at", json!(opens_at)).await;
+        draw
     }
 
     /// Waits until the regions have stored so many entries together.
@@ -93,15 +109,31 @@ impl DrawCluster {
         at
     }
 
+    /// Closes the entry of a postponed draw at the arbiters too, which skip no region before that.
+    async fn close_entry_everywhere(&self) {
+        // The arbiters refuse a close in the past.
+        let at = now().plus_ms(5_000);
+        let mut definition = self.definition.clone();
+        definition["draw"]["entry_closes_at"] = json!(at);
+        definition["draw"]["draw_at"] = json!(at.plus_ms(1_000));
+        self.servers.create_concert("demo", definition.clone()).await.unwrap();
+        // A region may be cut off.
+        self.move_times(definition["draw"].take()).await;
+    }
+
     /// Simulated buyers stay away until the time of the draw that the shop shows.
     async fn show_draw_as_due(&self) {
         let draw_at = json!(now());
         self.move_times(json!({"draw_at": draw_at})).await;
+        self.wait_until_shown("draw_at", draw_at).await;
+    }
+
+    async fn wait_until_shown(&self, field: &str, time: Value) {
         for region in &self.servers.regions {
             let url = format!("http://{}/v1/concerts/demo", region.node.public);
             wait_until("the shop shows the time", async || {
                 let concert: Value = fetch_json(self.servers.http().get(&url)).await.unwrap();
-                concert["draw"]["draw_at"] == draw_at
+                concert["draw"][field] == time
             })
             .await;
         }
@@ -387,7 +419,7 @@ async fn archive_keeps_the_draw(draw: &DrawCluster, files: BTreeSet<String>) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_draw_waits_for_a_cut_region_until_it_is_skipped_and_that_region_follows() {
     let (entrants, wait_ms) = (crowd_size(60) as u64, 2_000);
-    let draw = DrawCluster::start((entrants / 10).max(6), wait_ms).await;
+    let draw = DrawCluster::start_postponed((entrants / 10).max(6), wait_ms, ENTRY_MS / 2).await;
     draw.show_draw_as_due().await;
     draw.cut_off_south();
     let options = buyers("demo", entrants, Duration::from_millis(1_000 + 2 * entrants));
@@ -395,7 +427,7 @@ async fn a_draw_waits_for_a_cut_region_until_it_is_skipped_and_that_region_follo
     let crowd = start_buyers(&draw.servers, &options);
     draw.wait_for_entries(entrants).await;
     draw.assert_books_are_correct().await;
-    draw.close_entry().await;
+    draw.close_entry_everywhere().await;
 
     let mut round = 0;
     for (at, lists) in [(EAST, 2), (WEST, 2), (SOUTH, 1)] {
@@ -437,13 +469,13 @@ async fn a_draw_waits_for_a_cut_region_until_it_is_skipped_and_that_region_follo
 /// South has all winners, and the other regions have most of their tickets.
 #[tokio::test(flavor = "multi_thread")]
 async fn tickets_are_kept_for_the_winners_of_a_silent_region_until_it_is_skipped() {
-    let draw = DrawCluster::start(6, 1_000).await;
+    let draw = DrawCluster::start_postponed(6, 1_000, ENTRY_MS / 2).await;
     let mut entrants = Vec::new();
     for _ in 0..3 {
         entrants.push(join(&draw.servers, SOUTH, "demo", "A", 2).await);
     }
     draw.wait_for_entries(3).await;
-    draw.close_entry().await;
+    draw.close_entry_everywhere().await;
     let is_due = |it: &DrawStatus| it.seals.len() == 3 && it.as_of >= time_of_round(it.round);
     let sealed = join_all(ALL.map(|at| draw.wait_for(at, "all lists", is_due))).await;
     draw.cut_off_south();
