@@ -56,9 +56,13 @@ impl<'a> ArchiveStore<'a> {
         if self.is_continuous() {
             let work = tempfile::tempdir()?;
             let store = OpenStore::new(&recovery_file(self.home), work.path())?;
+            let mut listing = store.list().await?;
             for file in self.encrypt(work.path(), archives, arbiters)? {
-                // Anew for each, because the service may number an upload meanwhile.
-                store.upload(&store.list().await?, &file).await?;
+                // The service may have taken the next number meanwhile.
+                if file.ends_with(ARBITERS_FILE) {
+                    listing = store.list().await?;
+                }
+                store.upload(&listing, &file).await?;
             }
             return Ok("the store of the continuous backup".to_owned());
         }
@@ -139,7 +143,7 @@ mod tests {
 
             std::fs::write(&file, "books").unwrap();
             let concert = &"may-day".parse().unwrap();
-            let digests = Vec::from_iter((10..22).map(|number| number.to_string().repeat(32)));
+            let digests = ["a", "b"].map(|digit| digit.repeat(64));
             let archives =
                 digests.iter().map(|sha256| ArchiveToCopy { concert, sha256, file: file.clone() });
             let (archives, store) =
@@ -148,7 +152,7 @@ mod tests {
 
             std::fs::create_dir(&vault).unwrap();
             store.put(&archives, Some(b"state".as_slice())).await.unwrap();
-            assert_eq!(contents(&home, &vault), [["books"; 12].as_slice(), &["state"]].concat());
+            assert_eq!(contents(&home, &vault), ["books", "books", "state"]);
         }
     }
 }

@@ -275,6 +275,8 @@ impl StoredConcert {
         if !cluster.arbiters.is_empty() {
             let path = format!("/v1/concerts/{name}");
             let order: ConcertOrder = ArbiterClient::of(cluster)?.get(&path).await?;
+            // Its definition has no tiers any more, and the arbiters would name that instead.
+            anyhow::ensure!(order.archived_at.is_none(), "{name} is archived, and cannot change");
             let (is_sale_over, is_cancelled) =
                 (order.has_ended(now()), order.cancelled_at.is_some());
             return Ok(Self { definition: order.definition, is_sale_over, is_cancelled });
