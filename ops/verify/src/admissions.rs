@@ -83,7 +83,7 @@ fn count_admitted(
             let pool = pools.entry(id).or_default();
             pool.own += found.own;
             pool.inherited.extend(found.inherited);
-            pool.defined = pool.defined.max(tier.total.into());
+            pool.defined = pool.defined.max(tier.total);
         }
     }
     pools
