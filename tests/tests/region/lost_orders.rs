@@ -180,7 +180,7 @@ async fn lost_orders_with_an_address_get_their_codes_again_until_the_doors_open(
     restart_after(&mut region, &["CREATE DATABASE older TEMPLATE boxoffice OWNER boxoffice"]).await;
 
     let mut kept = Vec::new();
-    for (concert, product) in [("fair", "B"), ("fair", "AB"), ("train", "x-0-2")] {
+    for (concert, product) in [("fair", "B"), ("fair", "AB"), ("train", "x-1-3")] {
         let email = format!("{}@example.org", kept.len());
         let order = PaidPair::buy(&region, concert, product, &email).await;
         kept.push((order.tickets().await, order));
