@@ -110,6 +110,14 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V47__hold_clock_compatible",
         include_str!("../../../migrations/V47__hold_clock_compatible.sql"),
     ),
+    (
+        "V48__skipped_regions_compatible",
+        include_str!("../../../migrations/V48__skipped_regions_compatible.sql"),
+    ),
+    (
+        "V49__account_holders_compatible",
+        include_str!("../../../migrations/V49__account_holders_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -27,8 +27,8 @@ impl ReadinessFacts<'_> {
             .map(|(method, days)| format!("{method} ({days} days)"));
         let too_short = BTreeSet::from_iter(too_short);
 
-        let fix = "If you cancel late, you have to pay these buyers back by bank transfer. To avoid \
-                   that, have your engineer remove the methods from payments.methods.";
+        let fix = "If you cancel late, you have to pay these buyers back by bank transfer. To \
+                   avoid that, have your engineer remove the methods from payments.methods.";
         (!too_short.is_empty()).then(|| {
             let methods = list_text(too_short);
             failed(format!("The time for refunds ends before the concert: {methods}"), fix, None)

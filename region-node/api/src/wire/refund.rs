@@ -150,7 +150,8 @@ pub struct CancellationAccount {
     pub open_payments: u64,
     /// Refunds that were not done before the cancellation, by currency.
     pub refunds: Vec<RefundTotals>,
-    /// Orders of the box office that staff still have to pay back. Listed once `tickets_voided` is true.
+    /// Orders of the box office that staff still have to pay back. Listed once
+    /// `tickets_voided` is true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub by_hand: Vec<HandRefund>,
 }

@@ -186,6 +186,7 @@ impl Checked for RefundPaidRequest {
 /// Answer to an operator's request about a failed refund or a payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct RefundActionAnswer {
-    /// False if no such refund waits for an operator here, or this region does not answer for the payment.
+    /// False if no such refund waits for an operator here, or this region does not answer for the
+    /// payment.
     pub applied: bool,
 }

@@ -14,11 +14,18 @@ statements! {
 SELECT count(*) FROM (
     SELECT FROM waitlist WHERE concert_id = $1 AND tier = tiers[1] ORDER BY arrival_ms
 ) w";
-}
 
-const WAITING_AMONG_OTHERS: &str = "
-SELECT count(*) FROM waitlist w JOIN draw_place p USING (concert_id, entry, tier)
-WHERE concert_id = $1 AND p.region = (SELECT region FROM region)";
+    WAITING_AMONG_OTHERS finds [
+        "waitlist_arrival(concert_id)", "draw_place_entry(concert_id, region, entry)",
+    ] = "
+SELECT count(*) FROM (
+    SELECT entry, tier FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
+    ORDER BY arrival_ms OFFSET 0
+) w CROSS JOIN LATERAL (
+    SELECT tier FROM draw_place p
+    WHERE p.concert_id = $1 AND p.region = (SELECT region FROM region) AND p.entry = w.entry LIMIT 1
+) p WHERE p.tier = w.tier";
+}
 
 /// Draws whose entry has opened, and one of whose sales is not closed. Those with work come first;
 /// `$1` leaves out the others. `OFFSET 0` keeps PostgreSQL from reading all open sales.
@@ -88,7 +95,7 @@ pub(super) async fn find_running(
 pub(super) async fn count_waiting_winners(db: &Db, draw: &StoredDraw) -> Result<u64, DbError> {
     let count = match draw.state {
         Some(DrawState::Drawn) => WAITING.sql,
-        Some(DrawState::Done) if !draw.skipped.is_empty() => WAITING_AMONG_OTHERS,
+        Some(DrawState::Done) if !draw.skipped.is_empty() => WAITING_AMONG_OTHERS.sql,
         _ => return Ok(0),
     };
     let mut waiting = 0;

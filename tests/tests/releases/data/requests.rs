@@ -6,7 +6,8 @@
 //! `backup continuous`, `alerts`, and `region continue` with its writing routes.
 //!
 //! They leave out what gives no JSON: `concert demo`, `concert export`, `codes export`,
-//! `invoice export`, `invoice xml`, `completions`, and the routes that take or give a file or a page.
+//! `invoice export`, `invoice xml`, `completions`, and the routes that take or give a file or a
+//! page.
 //!
 //! Also missing are the routes that only servers or `doctor` call,
 //! `POST /v1/concerts/{concert}/archive`, an order's `undo`, a standalone node's routes for
