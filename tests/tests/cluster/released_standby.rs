@@ -7,6 +7,21 @@ use region_api::wire::NodeStatus;
 use serde_json::{Value, json};
 use tests::wait_until;
 
+/// Leaves out the other regions, which would need most of a core.
+async fn start_east() -> FullCluster {
+    let mut cluster = FullCluster::new(RunMode::Processes).await.unwrap();
+    // An arbiter is ready only with the others.
+    for server in ["sandbox", "arbiter-"].map(|part| cluster.names_with(part)).concat() {
+        cluster.start(&server).await.unwrap();
+    }
+    cluster.wait_until_ready("arbiter-1").await.unwrap();
+    for server in cluster.names_with("east-") {
+        cluster.start(&server).await.unwrap();
+        cluster.wait_until_ready(&server).await.unwrap();
+    }
+    cluster
+}
+
 async fn list_released(cluster: &FullCluster) -> Value {
     let listed = cluster.run_as_operator("cargo ops region list --json 2>/dev/null").await.unwrap();
     serde_json::from_str::<Value>(&listed).unwrap()["regions"][0]["released_standbys"].take()
@@ -14,8 +29,7 @@ async fn list_released(cluster: &FullCluster) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_released_standby_is_promoted_only_as_an_older_copy() {
-    let mut cluster = FullCluster::new(RunMode::Processes).await.unwrap();
-    cluster.start_missing().await.unwrap();
+    let mut cluster = start_east().await;
     for (change, released) in [
         ("redis release --yes", json!(["redis"])),
         ("postgres release --yes", json!(["postgres", "redis"])),
