@@ -98,7 +98,7 @@ async fn a_backup_removes_no_version_and_is_restored_after_its_deletion() {
     }
     let current = bucket.as_owner("rclone lsf -R --files-only owner:vault");
     let versions = bucket.as_owner("rclone lsf -R --files-only --s3-versions owner:vault");
-    for removed in ["-postgres-0000000001-", "-home.tar.age-0000000001"] {
+    for removed in ["-postgres-0000000001-", ".age-0000000001"] {
         assert!(!current.contains(removed) && versions.contains(removed), "{removed}: {current}");
     }
     commit(&sql, 1).await;
