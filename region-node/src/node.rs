@@ -3,6 +3,7 @@
 //!
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
+mod database_start;
 mod draw_vitals;
 mod hold_outages;
 mod office_changes;
@@ -12,11 +13,14 @@ mod relayed_calls;
 mod start_and_stop;
 mod vitals;
 
+pub(crate) use database_start::migrate;
+
 use anyhow::Context;
 use common::http_server::{admin_connections, serve};
 use common::open_files::raise_open_files_limit;
 use common::server::install_crypto_provider;
 use common::tls::AdminTls;
+use database_start::{db_config, wait_for_database};
 use futures::future::BoxFuture;
 use inventory::catalog::status_reader::StatusReader;
 use inventory::catalog::{self, ConcertCatalog, revocations};
@@ -48,8 +52,8 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::Duration;
+use store::db::Db;
 use store::db::EnabledChannels;
-use store::db::{Db, DbConfig};
 use store::holder;
 use store::holder::arbiter_lease::ArbiterLease;
 use store::storage_checks::{DatabaseChecker, refuse_shared_sessions};
@@ -57,7 +61,6 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio_util::sync::{CancellationToken, DropGuard};
-use zeroize::Zeroizing;
 
 use crate::app::AppState;
 use crate::app::open_streams::EventStreams;
@@ -208,60 +211,6 @@ async fn supervise_tasks(
                 result = Err(error).context("a background task panicked");
             }
         }
-    }
-}
-
-/// Waits until the database answers: after a failure of the whole region, the node may start first.
-/// Returns `false` if the node is stopped meanwhile. A wrong password is an error at once.
-pub async fn wait_for_database(
-    config: &Config,
-    shutdown: &CancellationToken,
-) -> anyhow::Result<bool> {
-    let settings = db_config(config, &config.read_secrets()?);
-    loop {
-        match Db::connect(&settings).await {
-            Ok(_) => return Ok(true),
-            Err(error) if error.is_server_unreachable() => {
-                tracing::warn!(%error, "node.waits_for_database");
-            }
-            Err(error) if error.is_refused_by_pooler() => {
-                return Err(error).context(
-                    "postgres: a pooler refuses the node's session settings. Connect directly, or \
-                     use pool_mode = session with ignore_startup_parameters = options, and give \
-                     the role these settings with ALTER ROLE",
-                );
-            }
-            Err(error) => return Err(error).context(config.postgres.with_advice()),
-        }
-        tokio::select! {
-            () = tokio::time::sleep(limits::DATABASE_RETRY) => {}
-            () = shutdown.cancelled() => return Ok(false),
-        }
-    }
-}
-
-/// Migrates the database. Opens no port, and does not wait for a database that is away.
-pub(crate) async fn migrate(config: &Config) -> anyhow::Result<()> {
-    let settings = db_config(config, &config.read_secrets()?);
-    let db = Db::connect(&settings).await.context(config.postgres.with_advice())?;
-    refuse_shared_sessions(&db).await.context("postgres")?;
-    db.migrate(&config.region).await.context("postgres")?;
-    tracing::info!("database.schema_ready");
-    Ok(())
-}
-
-fn db_config(config: &Config, secrets: &NodeSecrets) -> DbConfig {
-    let password = secrets.postgres_password.as_ref();
-    DbConfig {
-        host: config.postgres.host.clone(),
-        standby_hosts: config.postgres.standby_hosts.clone(),
-        port: config.postgres.port,
-        user: config.postgres.user.clone(),
-        database: config.postgres.database.clone(),
-        password: password.map(|password| Zeroizing::new(password.reveal().to_owned())),
-        authority: secrets.postgres_authority.clone(),
-        // A change of queue generations needs two connections at once.
-        pool_size: config.postgres.pool_size.saturating_sub(limits::URGENT_CONNECTIONS).max(2),
     }
 }
 

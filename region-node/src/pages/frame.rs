@@ -1,5 +1,6 @@
 //! Common parts of all pages: language, links, title and refresh.
 
+pub(crate) use super::contact_state::ContactForm;
 pub(super) use super::response::build_response;
 pub(crate) use super::response::{page_headers, private_page, redirect, redirect_with, render};
 pub(super) use region_api::venue_zone::venue_time;
@@ -37,39 +38,6 @@ use crate::requests::hold_link::{hold_key_in, takes_hold_key};
 /// Shortest reload interval without scripts, while nothing urgent happens. A reload takes away the
 /// reader's place on the page.
 const RELOAD_MIN_S: u64 = 20;
-
-/// The form for name and e-mail address on a reservation's page.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ContactForm {
-    /// The buyer can fill it in.
-    Open,
-    /// It contains text that was sent, but not stored.
-    Draft,
-    /// The buyer has sent it, and can change the address.
-    Given,
-    /// This region sends no mails.
-    NoMail,
-}
-
-impl ContactForm {
-    pub(crate) fn is_given(self) -> bool {
-        self == Self::Given
-    }
-
-    /// `None` on other pages than a reservation's. The result of the last answer is in the address:
-    /// pages of the queue are shown without a query.
-    fn of(app: &AppState, parts: &Parts) -> Option<Self> {
-        parts.uri.path().starts_with("/r/").then(|| {
-            let draft = parts.extensions.get::<ContactDraft>();
-            match query_value(parts, "contact").as_deref() {
-                _ if app.mailer.is_none() => Self::NoMail,
-                _ if draft.is_some_and(|it| !it.is_empty() || it.problem.is_some()) => Self::Draft,
-                Some("given") => Self::Given,
-                _ => Self::Open,
-            }
-        })
-    }
-}
 
 /// What a page says about signing in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

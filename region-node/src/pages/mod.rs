@@ -7,6 +7,7 @@
 pub(crate) mod assets;
 pub(crate) mod billing_form;
 pub(crate) mod contact_form;
+mod contact_state;
 pub(crate) mod frame;
 mod language_links;
 pub(crate) mod mailbox_wait;
