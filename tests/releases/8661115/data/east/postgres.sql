@@ -1,0 +1,3451 @@
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+CREATE TYPE public.ledger_kind AS ENUM (
+    'grant',
+    'return',
+    'hold',
+    'release',
+    'sell',
+    'refund',
+    'unseat',
+    'reseat'
+);
+CREATE TYPE public.reservation_state AS ENUM (
+    'held',
+    'expiring',
+    'sold',
+    'rejected',
+    'expired',
+    'cancelled',
+    'voided',
+    'refunded',
+    'alias'
+);
+CREATE FUNCTION public.advance_codes_mails() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    UPDATE codes_mail_due SET due_at = now() WHERE concert_id = NEW.concert_id AND due_at > now();
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.append_only() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    RAISE EXCEPTION '% is append-only', TG_TABLE_NAME USING ERRCODE = 'restrict_violation';
+END $$;
+CREATE FUNCTION public.code_limit(settings jsonb, max_per_order smallint) RETURNS smallint
+    LANGUAGE sql IMMUTABLE
+    AS $$
+    SELECT CASE WHEN settings ? 'personal_codes'
+        THEN coalesce((settings ->> 'max_per_code')::smallint, max_per_order) END
+$$;
+CREATE FUNCTION public.cursor_only_grows() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF NEW.cursor_seq < OLD.cursor_seq OR NEW.tail_seq < OLD.tail_seq THEN
+        RAISE EXCEPTION 'queue of concert % shard % generation %: cursor or tail would decrease',
+            OLD.concert_id, OLD.shard, OLD.generation USING ERRCODE = 'check_violation';
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.database_identity() RETURNS text
+    LANGUAGE plpgsql STABLE
+    AS $$
+BEGIN
+    RETURN (
+        SELECT c.system_identifier || ':'
+               || ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint
+               || ':' || replace(r.copy_id::text, '-', '')
+        FROM region r, pg_control_system() c);
+END $$;
+CREATE FUNCTION public.delete_order_words() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    DELETE FROM order_word
+    WHERE concert_id = OLD.concert_id AND entry = OLD.entry AND user_hash = OLD.user_hash;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.deleted_only_if_archived() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF EXISTS (
+        SELECT FROM deleted d
+        WHERE (SELECT archived_at FROM concert c WHERE c.concert_id = d.concert_id) IS NULL
+    ) THEN
+        RAISE EXCEPTION '% is append-only', TG_TABLE_NAME USING ERRCODE = 'restrict_violation';
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.delivery_rank(channel text, event text) RETURNS integer
+    LANGUAGE sql IMMUTABLE
+    AS $$
+    SELECT CASE WHEN event = 'access.requested' THEN -1
+                WHEN channel <> 'mail' OR event IN ('tickets.held', 'card.refused') THEN 0
+                WHEN event IN ('order.paid', 'link.requested', 'owner.received') THEN 1 ELSE 2 END
+$$;
+CREATE FUNCTION public.end_order_access() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    NEW.access_code_until := NULL;
+    NEW.access_mails_until := NULL;
+    NEW.access_grants := NULL;
+    RETURN NEW;
+END $$;
+SET default_tablespace = '';
+SET default_table_access_method = heap;
+CREATE TABLE public.ticket (
+    ticket_id uuid NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    number smallint NOT NULL,
+    tier smallint NOT NULL,
+    holder_hash uuid NOT NULL,
+    status text NOT NULL,
+    issued_at timestamp with time zone DEFAULT now() NOT NULL,
+    used_at timestamp with time zone,
+    refund_id uuid,
+    changed_in bigint DEFAULT ((pg_current_xact_id())::text)::bigint NOT NULL,
+    owner_hash uuid,
+    transfers integer,
+    offer_key uuid,
+    transferred_at timestamp with time zone,
+    seat integer,
+    refund_reason text,
+    voided_at timestamp with time zone,
+    former_seats jsonb,
+    has_google_pass boolean,
+    link_digest uuid,
+    CONSTRAINT ticket_check CHECK (((status <> 'used'::text) OR (used_at IS NOT NULL))),
+    CONSTRAINT ticket_number_check CHECK ((number >= 1)),
+    CONSTRAINT ticket_status_check CHECK ((status = ANY (ARRAY['valid'::text, 'void'::text, 'used'::text])))
+);
+CREATE FUNCTION public.gets_message(t public.ticket, order_reason text, is_for_tier boolean) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $$
+    SELECT t.status <> 'void' OR coalesce(t.refund_reason, order_reason) = 'concert_cancelled'
+        OR is_for_tier AND t.refund_reason = 'day_cancelled'
+$$;
+CREATE FUNCTION public.has_invoice(of_concert integer, of_entry bigint, buyer uuid) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT user_hash = buyer AND lines -> 0 ? 'vat_rate' AND state IN ('sold', 'refunded')
+        AND amount > 0
+    FROM reservation WHERE concert_id = of_concert AND entry = of_entry
+$$;
+CREATE FUNCTION public.has_more_parts(line jsonb, other jsonb) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $$
+    SELECT coalesce(jsonb_array_length(line -> 'refunds'), 0)
+        > coalesce(jsonb_array_length(other -> 'refunds'), 0)
+$$;
+CREATE FUNCTION public.hash_email(email text) RETURNS bytea
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT sha256(convert_to('invoice recipient ' || lower(email), 'UTF8'))
+$$;
+CREATE FUNCTION public.keep_cancelled() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    NEW.cancelled_at := OLD.cancelled_at;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.keep_former_limits() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM FROM region FOR SHARE;
+    PERFORM FROM concert_lock WHERE concert_id = OLD.concert_id FOR NO KEY UPDATE;
+    INSERT INTO former_limits
+        (concert_id, replaced_at, max_per_order, max_per_person, max_per_identity)
+    VALUES (OLD.concert_id, clock_timestamp(), OLD.max_per_order, OLD.max_per_person,
+        coalesce(OLD.max_per_identity, code_limit(OLD.settings, OLD.max_per_order)));
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.keep_previous_start() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF OLD.settings -> 'draft' IS DISTINCT FROM 'true'
+        AND ((OLD.settings ->> 'announce_at')::timestamptz > now()) IS NOT TRUE
+    THEN
+        NEW.previous_starts_at := coalesce(OLD.starts_at, OLD.previous_starts_at);
+    END IF;
+    NEW.previous_starts_at := nullif(NEW.previous_starts_at, NEW.starts_at);
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.keep_void() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    NEW.status := 'void';
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.longest_run(seats int4multirange) RETURNS integer
+    LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE
+    AS $$
+BEGIN
+    RETURN (SELECT coalesce(max(upper(run) - lower(run)), 0) FROM (SELECT unnest(seats) AS run) runs);
+END $$;
+CREATE FUNCTION public.mail_message_to_owners() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+    products smallint[] := tier_products(NEW.concert_id, NEW.audience ->> 'tier');
+BEGIN
+    IF NEW.audience = '"waiting_list"' THEN
+        RETURN NULL;
+    END IF;
+    INSERT INTO notification
+        (notification_id, channel, event, message_id, concert_id, entry, ticket_id, transfers)
+    SELECT DISTINCT ON (lower(o.email)) gen_random_uuid(), 'mail', 'owner.message', NEW.message_id,
+        t.concert_id, t.entry, t.ticket_id, t.transfers
+    FROM ticket t CROSS JOIN LATERAL (
+        SELECT email FROM owner_contact o
+        WHERE o.ticket_id = t.ticket_id AND o.transfers = t.transfers LIMIT 1
+    ) o
+    WHERE t.concert_id = NEW.concert_id AND t.transfers > 0
+        AND coalesce(t.tier = ANY (products), true)
+        AND (NOT NEW.is_reminder OR product_starts_at(t.concert_id, t.tier) = NEW.at)
+        AND gets_message(t, (
+            SELECT reason FROM reservation r WHERE r.concert_id = t.concert_id AND r.entry = t.entry
+        ), products IS NOT NULL)
+        AND (SELECT bool_or((SELECT bool_or(m.message_id = NEW.message_id) FROM message_recipient m
+                             WHERE m.concert_id = k.concert_id AND m.entry = k.entry))
+             FROM contact k WHERE lower(k.email) = lower(o.email)) IS NOT TRUE;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.mail_owner(t public.ticket, event text) RETURNS void
+    LANGUAGE sql
+    AS $$
+    INSERT INTO notification (notification_id, channel, event, concert_id, entry, ticket_id, transfers)
+    SELECT gen_random_uuid(), 'mail', event, t.concert_id, t.entry, t.ticket_id, t.transfers
+    FROM owner_contact o WHERE o.ticket_id = t.ticket_id AND o.transfers = t.transfers
+$$;
+CREATE FUNCTION public.mail_owner_of_void_ticket() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM mail_owner(NEW, 'owner.voided');
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.mail_owners_of_moved_concert() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM mail_owner(t, 'owner.moved') FROM ticket t
+    WHERE t.concert_id = NEW.concert_id AND t.transfers > 0
+        AND tstzrange(OLD.moved_at, NEW.moved_at, '(]') @> product_moved_at(t.concert_id, t.tier);
+    RETURN NULL;
+END $$;
+CREATE TABLE public.tier (
+    concert_id integer NOT NULL,
+    tier smallint NOT NULL,
+    name text NOT NULL,
+    title text NOT NULL,
+    price_amount bigint NOT NULL,
+    price_currency text NOT NULL,
+    fee bigint,
+    prices jsonb,
+    hidden boolean,
+    seats text,
+    wheelchair boolean,
+    takes smallint[],
+    admits_from timestamp with time zone,
+    admits_until timestamp with time zone,
+    cancelled_at timestamp with time zone,
+    own_times jsonb,
+    starts_at timestamp with time zone,
+    former_windows jsonb,
+    moved_at timestamp with time zone,
+    former_starts_at timestamp with time zone,
+    CONSTRAINT tier_name_check CHECK (((name ~ '^(code-limit[.])?[A-Za-z0-9][A-Za-z0-9_-]*$'::text) AND (length(name) <= 16))),
+    CONSTRAINT tier_price_amount_check CHECK ((price_amount >= 0)),
+    CONSTRAINT tier_price_currency_check CHECK ((price_currency ~ '^[A-Z]{3}$'::text)),
+    CONSTRAINT tier_tier_check CHECK (((tier >= 0) AND ((tier < 64) = (takes IS NULL))))
+);
+CREATE FUNCTION public.moving_tiers(t public.tier) RETURNS smallint[]
+    LANGUAGE sql IMMUTABLE
+    AS $$
+    SELECT CASE WHEN t.own_times ? 'trip' OR t.takes IS NULL THEN ARRAY[t.tier] ELSE t.takes END
+$$;
+CREATE FUNCTION public.note_cancelled_day() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    UPDATE concert SET days_voided_to_entry = -1, voiding_due_at = now()
+    WHERE concert_id = NEW.concert_id;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_concert_move() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+    has_new_place boolean := plain_place(OLD.venue) <> plain_place(NEW.venue)
+        OR plain_place(nullif(OLD.address, '')) <> plain_place(nullif(NEW.address, ''));
+    has_new_zone boolean :=
+        venue_clock(NEW.starts_at, OLD.time_zone) <> venue_clock(NEW.starts_at, NEW.time_zone);
+    has_new_time boolean := OLD.starts_at IS DISTINCT FROM NEW.starts_at
+        OR OLD.ends_at <> NEW.ends_at OR OLD.doors_open_at <> NEW.doors_open_at;
+    marked concert;
+BEGIN
+    IF (has_new_place OR has_new_zone OR has_new_time) IS NOT TRUE THEN
+        RETURN NEW;
+    END IF;
+    marked := with_move_mails(OLD);
+    NEW.moved_at := marked.moved_at;
+    NEW.mailed_moves_at := marked.mailed_moves_at;
+    NEW.mailed_to_entry := marked.mailed_to_entry;
+    NEW.former_starts_at := marked.former_starts_at;
+    NEW.former_time_zone := marked.former_time_zone;
+    NEW.former_venue := coalesce(marked.former_venue, CASE WHEN has_new_place
+        THEN concat_ws(', ', nullif(OLD.venue, ''), nullif(OLD.address, '')) END);
+    IF has_new_place THEN
+        NEW.place_moved_at := NEW.moved_at;
+    END IF;
+    IF has_new_zone THEN
+        NEW.zone_moved_at := NEW.moved_at;
+    END IF;
+    IF has_new_time THEN
+        NEW.times_moved_at := NEW.moved_at;
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.note_concert_summaries() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    INSERT INTO summary_due (concert_id, scope)
+    VALUES (NEW.concert_id, 'later'), (NEW.concert_id, 'inherited');
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_copied_summaries() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF (SELECT write_offs <> '{}' FROM region) THEN
+        PERFORM note_summary_due(
+            (SELECT concert_id FROM concert c WHERE c.concert = t.concert), entry, user_hash)
+        FROM copied t JOIN copied_write_off w USING (region)
+        WHERE t.issued_at <= w.written_off_at GROUP BY concert, entry, user_hash;
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_global_rise() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM note_list_due(NEW.concert_id, ARRAY[NEW.tier], least(OLD.unsold_at_most, OLD.longest_run));
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_google_pass() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    UPDATE google_pass SET due_at = now() WHERE ticket_id = OLD.ticket_id AND concert_version IS NULL;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_inheritance() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM note_inherited_summaries();
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_inherited_summaries() RETURNS void
+    LANGUAGE sql
+    AS $$
+    INSERT INTO summary_due (concert_id, scope)
+    SELECT concert_id, 'inherited' FROM concert c
+    WHERE (SELECT write_offs <> '{}' FROM region) AND archived_at IS NULL AND (
+        (SELECT true FROM ticket_copy t WHERE t.concert = c.concert AND refund_owed IS NULL LIMIT 1)
+        OR (SELECT true FROM ticket_copy t WHERE t.concert = c.concert AND status <> 'valid' LIMIT 1))
+$$;
+CREATE FUNCTION public.note_list_due(id integer, due_tiers smallint[], open_at_most bigint) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF (SELECT settings ? 'waiting_list_hold_ms' AND cancelled_at IS NULL
+               AND coalesce(sale_closes_at > now(), true)
+        FROM concert WHERE concert_id = id)
+    THEN
+        -- Callers lock the rows of a concert in different orders. The first number is arbitrary.
+        PERFORM pg_advisory_xact_lock(1818850164, id);
+        INSERT INTO list_due AS d (concert_id, tier, open_tickets)
+        SELECT DISTINCT id, pool, open_at_most
+        FROM unnest(due_tiers) product, unnest(coalesce(
+            (SELECT takes FROM tier t WHERE t.concert_id = id AND t.tier = product), ARRAY[product])) pool
+        ON CONFLICT (concert_id, tier) DO UPDATE
+        SET open_tickets = least(d.open_tickets, excluded.open_tickets), version = d.version + 1;
+    END IF;
+END $$;
+CREATE FUNCTION public.note_new_link() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    UPDATE ticket t SET link_digest = NULL
+    WHERE t.concert_id = NEW.concert_id AND t.entry = NEW.entry AND NEW.user_hash = (
+        SELECT user_hash FROM reservation r WHERE r.concert_id = t.concert_id AND r.entry = t.entry);
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_order_due() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    INSERT INTO invoice_due (concert_id, entry) VALUES (NEW.concert_id, NEW.entry);
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_order_summary() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM note_summary_due(NEW.concert_id, NEW.entry, NULL);
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_other_names() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    UPDATE google_pass SET due_at = now() WHERE concert_version IS NULL AND ticket_id = ANY (ARRAY(
+        SELECT ticket_id FROM ticket WHERE concert_id = NEW.concert_id AND entry = NEW.entry
+            AND has_google_pass AND NEW.names[number] IS DISTINCT FROM OLD.names[number]));
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_paid_by() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    NEW.paid_by := order_paid_by(NEW.concert_id, NEW.entry);
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.note_payment_due() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    WITH paid AS MATERIALIZED (
+        SELECT concert_id, entry, state, lines FROM reservation WHERE intent = NEW.intent
+    )
+    INSERT INTO invoice_due (concert_id, entry)
+    SELECT concert_id, entry FROM paid
+    WHERE lines -> 0 ? 'vat_rate' AND state IN ('sold', 'refunded');
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_payment_summary() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM note_summary_due(concert_id, entry, NULL) FROM reservation WHERE intent = NEW.intent;
+    IF NOT FOUND THEN
+        PERFORM note_summary_due(NEW.concert_id, entry, user_hash)
+        FROM ticket_copy WHERE intent = NEW.intent LIMIT 1;
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_picture() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    INSERT INTO picture (picture) VALUES (NEW.settings ->> 'picture') ON CONFLICT DO NOTHING;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_quota_rise() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+    largest_order bigint;                      -- that this region could serve before the rise
+BEGIN
+    IF (SELECT settings ? 'waiting_list_hold_ms' FROM concert WHERE concert_id = NEW.concert_id) IS NOT TRUE THEN
+        RETURN NULL;
+    END IF;
+    SELECT least(OLD.granted + OLD.refunded - OLD.returned - s.sold,
+                 CASE WHEN OLD.held_in = OLD.released + s.sold THEN OLD.longest_free_run END) INTO largest_order
+    FROM (SELECT NEW.sold + coalesce(sum(tickets), 0) AS sold FROM sale_to_roll_up
+          WHERE concert_id = NEW.concert_id AND tier = NEW.tier) s;
+    largest_order := greatest(largest_order, 0);
+    IF (SELECT mode = 'standalone' FROM region) THEN
+        IF EXISTS (SELECT FROM list_entry WHERE concert_id = NEW.concert_id AND state = 'waiting' AND min_quantity > 0) THEN
+            PERFORM note_list_due(NEW.concert_id, ARRAY[NEW.tier], largest_order);
+        END IF;
+    -- A grant of the arbiters only moves tickets.
+    ELSIF NEW.refunded > OLD.refunded THEN
+        PERFORM note_list_due(NEW.concert_id, ARRAY[NEW.tier], greatest(largest_order, (
+            SELECT least(unsold_at_most, longest_run) FROM global_stock
+            WHERE concert_id = NEW.concert_id AND tier = NEW.tier)));
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_resumed_list() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    PERFORM note_list_due(NEW.concert_id, ARRAY(
+        SELECT DISTINCT unnest(tiers) FROM list_entry
+        WHERE concert_id = NEW.concert_id AND state IN ('waiting', 'offered')), 0);
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_sold_summaries() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    INSERT INTO summary_due (concert_id, entry)
+    SELECT concert_id, entry FROM issued WHERE number = 1;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.note_summary_due(of_concert integer, of_entry bigint, of_copied_user uuid) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    INSERT INTO summary_due (concert_id, entry, copied_user)
+    SELECT concert_id, of_entry, of_copied_user FROM concert
+    WHERE concert_id = of_concert AND archived_at IS NULL;
+END $$;
+CREATE FUNCTION public.note_ticket_change() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    NEW.changed_in := pg_current_xact_id()::text::bigint;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.note_tier_move() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+    is_mail_pending boolean := (
+        SELECT mailed_to_entry IS NOT NULL AND OLD.moved_at > coalesce(mailed_moves_at, '-infinity')
+        FROM concert WHERE concert_id = OLD.concert_id);
+BEGIN
+    IF OLD.admits_from IS NOT NULL
+        AND (OLD.admits_from, OLD.admits_until) IS DISTINCT FROM (NEW.admits_from, NEW.admits_until)
+    THEN
+        NEW.former_windows := coalesce(OLD.former_windows, '[]') || jsonb_build_object(
+            'tier', OLD.tier, 'from', OLD.admits_from, 'until', OLD.admits_until,
+            'replaced_at', date_trunc('milliseconds', clock_timestamp()));
+    END IF;
+    IF NEW.own_times ? 'trip' AND (OLD.own_times ? 'trip') IS NOT TRUE THEN
+        -- Until now, its owners had the times of the whole train.
+        SELECT times_moved_at, former_starts_at INTO NEW.moved_at, NEW.former_starts_at
+        FROM concert WHERE concert_id = OLD.concert_id;
+    ELSIF OLD.own_times #> '{trip,times}' <> NEW.own_times #> '{trip,times}'
+        OR NEW.admits_from IS NOT NULL AND OLD.admits_from IS DISTINCT FROM NEW.admits_from
+        OR NEW.admits_until < OLD.admits_until
+    THEN
+        NEW.moved_at := clock_timestamp();
+        IF is_mail_pending IS NOT TRUE THEN
+            NEW.former_starts_at := nullif(OLD.starts_at, NEW.starts_at);
+        END IF;
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.note_waiting_entry() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+    wish  text := format(' %s%s', NEW.concert_id, NEW.tiers);
+    noted text := coalesce(current_setting('boxoffice.noted_wishes', true), '');
+BEGIN
+    IF strpos(noted, wish) = 0 THEN
+        PERFORM note_list_due(NEW.concert_id, NEW.tiers, NULL);
+        PERFORM set_config('boxoffice.noted_wishes', noted || wish, true);
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.order_paid_by(of_concert integer, of_entry bigint) RETURNS text
+    LANGUAGE plpgsql STABLE
+    AS $$
+BEGIN
+    RETURN coalesce(
+        (SELECT coalesce(paid_by, 'provider') FROM reservation
+         WHERE concert_id = of_concert AND entry = of_entry),
+        (SELECT min(paid_by) FROM invoice WHERE concert_id = of_concert AND entry = of_entry));
+END $$;
+CREATE FUNCTION public.packed_seats(seats int4multirange) RETURNS bigint[]
+    LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE
+    AS $$
+BEGIN
+    RETURN ARRAY(SELECT lower(run)::bigint << 32 | upper(run) FROM (SELECT unnest(seats) AS run) runs);
+END $$;
+CREATE FUNCTION public.payment_check_now() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    WITH locked AS MATERIALIZED (
+        SELECT ctid, status FROM payment WHERE concert_id = NEW.concert_id AND entry = NEW.entry FOR NO KEY UPDATE
+    )
+    UPDATE payment SET check_after = now() WHERE ctid = ANY (ARRAY(SELECT ctid FROM locked WHERE status = 'open'));
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.plain_place(place text) RETURNS text
+    LANGUAGE sql IMMUTABLE
+    AS $$
+    SELECT regexp_replace(
+        regexp_replace(lower(place),
+            '[-\s.,;:!/()"''\u00a0\u060c\u2010-\u201f\u3000-\u3002\uff08\uff09\uff0c]+', ' ', 'g'),
+        '(?<![0-9]) | (?![0-9])', '', 'g')
+$$;
+CREATE FUNCTION public.plan_card_charges() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    INSERT INTO card_charge (concert_id, entry, draw, user_hash, state)
+    SELECT p.concert_id, p.entry, p.draw, e.user_hash,
+           CASE WHEN t.price_amount * p.tickets <= (k.consent ->> t.price_currency)::bigint
+               THEN 'waiting' ELSE 'above_consent' END
+    FROM placed p
+    CROSS JOIN LATERAL (
+        SELECT user_hash FROM draw_entry e WHERE e.concert_id = p.concert_id AND e.entry = p.entry LIMIT 1
+    ) e
+    CROSS JOIN LATERAL (SELECT * FROM draw_card k WHERE k.draw = p.draw AND k.user_hash = e.user_hash LIMIT 1) k
+    CROSS JOIN LATERAL (SELECT * FROM tier t WHERE t.concert_id = p.concert_id AND t.tier = p.tier LIMIT 1) t
+    WHERE p.tier IS NOT NULL AND p.region = (SELECT region FROM region)
+      AND k.payment_method IS NOT NULL AND t.price_amount > 0
+    ON CONFLICT DO NOTHING;
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.position_after(of_series text, own integer) RETURNS integer
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT coalesce(
+        (SELECT min(position) FROM invoice WHERE series = of_series AND position > own),
+        (SELECT last_position + 1 FROM invoice_series WHERE series = of_series), 0)
+$$;
+CREATE FUNCTION public.position_before(of_series text, own integer) RETURNS integer
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT coalesce(max(position), 0) FROM invoice WHERE series = of_series AND position < own
+$$;
+CREATE FUNCTION public.product_moved_at(id integer, product smallint) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT greatest(c.zone_moved_at,
+        CASE WHEN t.own_times @> '{"trip": {"is_first_stop": false}}' THEN NULL
+             WHEN (t.own_times #>> '{windows,-1,until}')::timestamptz < c.place_moved_at THEN NULL
+             ELSE c.place_moved_at END,
+        CASE WHEN t.own_times IS NULL THEN c.times_moved_at ELSE (
+            SELECT max(p.moved_at) FROM tier p
+            WHERE p.concert_id = id AND p.tier = ANY (moving_tiers(t))
+        ) END)
+    FROM concert c, tier t WHERE c.concert_id = id AND t.concert_id = id AND t.tier = product
+$$;
+CREATE FUNCTION public.product_starts_at(id integer, product smallint) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT coalesce(t.starts_at, c.starts_at)
+    FROM concert c, tier t WHERE c.concert_id = id AND t.concert_id = id AND t.tier = product
+$$;
+CREATE FUNCTION public.quota_only_grows() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF NEW.granted < OLD.granted OR NEW.returned < OLD.returned OR NEW.held_in < OLD.held_in
+        OR NEW.released < OLD.released OR NEW.sold < OLD.sold OR NEW.refunded < OLD.refunded
+    THEN
+        RAISE EXCEPTION 'quota of concert % tier %: a counter would decrease', OLD.concert_id, OLD.tier
+            USING ERRCODE = 'check_violation';
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.refunded_parts(line jsonb, of_day text DEFAULT NULL::text) RETURNS bigint
+    LANGUAGE plpgsql IMMUTABLE
+    AS $$
+BEGIN
+    IF line -> 'refunds' IS NULL THEN
+        RETURN 0;
+    END IF;
+    RETURN (SELECT coalesce(sum(amount), 0)
+            FROM jsonb_to_recordset(line -> 'refunds') part (amount bigint, day text)
+            WHERE of_day IS NULL OR day = of_day);
+END $$;
+CREATE FUNCTION public.refuse_older_sender() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    RAISE 'this message is not for all buyers, and is left to a newer node';
+END $$;
+CREATE FUNCTION public.refuse_replaced_invoice() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF NEW.document -> 'corrects' <> (
+        SELECT document -> 'number' FROM invoice
+        WHERE concert_id = NEW.concert_id AND entry = NEW.entry AND ordinal < NEW.ordinal
+            AND document @> '{"is_correction": true, "kind": "invoice"}'
+        ORDER BY ordinal DESC LIMIT 1
+    ) THEN
+        RAISE EXCEPTION 'a correction has replaced this invoice: upgrade the node';
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.reversals_of(payment text) RETURNS json
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT coalesce(json_agg(r), '[]') FROM (SELECT * FROM reversal WHERE intent = payment ORDER BY id) r
+$$;
+CREATE FUNCTION public.revise_concert() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    -- Calendars count revisions in seconds.
+    NEW.revised_at := greatest(now(), OLD.revised_at + interval '1 second');
+    IF (NEW.title, NEW.venue) <> (OLD.title, OLD.venue) AND NEW.search_text = OLD.search_text THEN
+        NEW.search_text := NULL;
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.revise_concert_of_tier() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    UPDATE concert SET revised_at = greatest(now(), revised_at + interval '1 second')
+    WHERE concert_id = NEW.concert_id
+        AND current_setting('boxoffice.revised', true) IS DISTINCT FROM concert_id::text;
+    PERFORM set_config('boxoffice.revised', NEW.concert_id::text, true);
+    UPDATE concert c
+    SET (moved_at, mailed_moves_at, mailed_to_entry, former_starts_at, former_time_zone, former_venue) = (
+        SELECT moved_at, mailed_moves_at, mailed_to_entry, former_starts_at, former_time_zone, former_venue
+        FROM with_move_mails(c))
+    WHERE concert_id = NEW.concert_id AND NEW.moved_at > coalesce(moved_at, '-infinity');
+    RETURN NULL;
+END $$;
+CREATE FUNCTION public.seat_count(seats int4multirange) RETURNS bigint
+    LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE
+    AS $$
+BEGIN
+    RETURN (SELECT coalesce(sum(upper(run) - lower(run)), 0) FROM (SELECT unnest(seats) AS run) runs);
+END $$;
+CREATE FUNCTION public.seat_run(first_seat integer, seats integer) RETURNS int4range
+    LANGUAGE sql IMMUTABLE PARALLEL SAFE
+    AS $$
+    SELECT CASE WHEN first_seat IS NOT NULL THEN int4range(first_seat, first_seat + seats) END
+$$;
+CREATE FUNCTION public.series_origin() RETURNS text
+    LANGUAGE sql STABLE
+    AS $$
+    SELECT concat_ws(' ', database_identity(), registered_incarnation, epoch,
+        extract(epoch FROM pg_postmaster_start_time()), 'invoice_series'::regclass::oid)
+    FROM region
+$$;
+CREATE FUNCTION public.set_waiting_since() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    NEW.waiting_since := now();
+    RETURN NEW;
+END $$;
+CREATE FUNCTION public.skip_compared_refund() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF EXISTS (SELECT FROM reversal WHERE intent = OLD.intent)
+        OR EXISTS (SELECT FROM refund WHERE intent = OLD.intent AND open_amount IS NOT NULL)
+    THEN
+        RETURN NULL;
+    END IF;
+    RETURN NEW;
+END
+$$;
+CREATE FUNCTION public.sold_as(id integer, wished smallint) RETURNS smallint
+    LANGUAGE sql STABLE
+    AS $_$
+    SELECT coalesce((
+        SELECT ('x' || lpad(substring(name FROM '^code-limit[.].+-([0-9a-f]+)$'), 2, '0'))::bit(8)::integer
+        FROM tier WHERE concert_id = id AND tier = wished), wished)::smallint
+$_$;
+CREATE FUNCTION public.tier_products(id integer, tier_name text) RETURNS smallint[]
+    LANGUAGE sql STABLE STRICT
+    AS $$
+    SELECT ARRAY(
+        SELECT p.tier FROM tier named, tier p
+        WHERE named.concert_id = id AND named.name = tier_name AND p.concert_id = id
+            AND (named.tier = ANY (p.takes) OR named.tier = sold_as(id, p.tier)
+                OR p.name = CASE WHEN length(tier_name) <= 10 THEN 'house-' || tier_name
+                    ELSE 'house-' || left(tier_name, 5) || '-' || left(
+                        encode(sha256(convert_to('house-' || tier_name, 'UTF8')), 'hex'), 4) END))
+$$;
+CREATE FUNCTION public.venue_clock(instant timestamp with time zone, venue_zone text) RETURNS text
+    LANGUAGE plpgsql STABLE STRICT
+    AS $$
+BEGIN
+    -- As a text, an offset would count westwards.
+    IF venue_zone ~ '^[+-]' THEN
+        RETURN instant AT TIME ZONE venue_zone::interval;
+    END IF;
+    RETURN instant AT TIME ZONE venue_zone;
+EXCEPTION WHEN data_exception THEN
+    RETURN venue_zone;
+END $$;
+CREATE FUNCTION public.void_cancelled_copy() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+    id integer;
+    is_cancelled boolean;
+    has_cancelled_day boolean;
+BEGIN
+    SELECT concert_id, cancelled_at IS NOT NULL, days_voided_to_entry IS NOT NULL
+    INTO id, is_cancelled, has_cancelled_day FROM concert c WHERE c.concert = NEW.concert;
+    IF has_cancelled_day AND NOT is_cancelled THEN
+        SELECT cancelled_at IS NOT NULL INTO is_cancelled
+        FROM tier t WHERE t.concert_id = id AND t.name = NEW.tier;
+    END IF;
+    IF is_cancelled THEN
+        NEW.status := 'void';
+        NEW.refund_owed := coalesce(NEW.refund_owed, true);
+    END IF;
+    IF TG_OP = 'INSERT' AND has_cancelled_day OR has_more_parts(NEW.line, OLD.line) THEN
+        NEW.parts_due := true;
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE TABLE public.concert (
+    concert_id integer NOT NULL,
+    concert text NOT NULL,
+    title text NOT NULL,
+    venue text NOT NULL,
+    starts_at timestamp with time zone,
+    sale_opens_at timestamp with time zone NOT NULL,
+    sale_closes_at timestamp with time zone,
+    closed_at timestamp with time zone,
+    cancelled_at timestamp with time zone,
+    voiding_due_at timestamp with time zone,
+    voided_to_entry bigint DEFAULT '-1'::integer NOT NULL,
+    notice text,
+    refundable boolean DEFAULT false NOT NULL,
+    sale_paused boolean DEFAULT false NOT NULL,
+    settling_since timestamp with time zone,
+    settled_at timestamp with time zone,
+    archived_at timestamp with time zone,
+    archive_sha256 text,
+    tickets_sold bigint,
+    tickets_refunded bigint,
+    deleted_at timestamp with time zone,
+    hold_ms bigint NOT NULL,
+    max_per_order smallint NOT NULL,
+    max_per_person smallint NOT NULL,
+    max_per_identity smallint,
+    guests boolean DEFAULT true NOT NULL,
+    challenge boolean DEFAULT false NOT NULL,
+    waitlist_factor double precision,
+    shards smallint NOT NULL,
+    hash_key smallint DEFAULT 1 NOT NULL,
+    has_queue boolean DEFAULT false NOT NULL,
+    version bigint DEFAULT 1 NOT NULL,
+    time_zone text,
+    ends_at timestamp with time zone,
+    doors_open_at timestamp with time zone,
+    search_text text,
+    revised_at timestamp with time zone DEFAULT now() NOT NULL,
+    moved_at timestamp with time zone,
+    mailed_to_entry bigint,
+    former_starts_at timestamp with time zone,
+    former_time_zone text,
+    former_venue text,
+    draw jsonb,
+    draw_name text,
+    draw_totals bigint[],
+    gate jsonb,
+    gate_capacity bigint,
+    description text,
+    address text,
+    picture_url text,
+    vat_rate numeric,
+    public_opens_at timestamp with time zone,
+    codes jsonb,
+    transferable boolean,
+    refundable_until timestamp with time zone,
+    refundable_if_wanted boolean,
+    seat_map text,
+    settings jsonb,
+    days_voided_to_entry bigint,
+    times_moved_at timestamp with time zone,
+    place_moved_at timestamp with time zone,
+    zone_moved_at timestamp with time zone,
+    mailed_moves_at timestamp with time zone,
+    mailed_to_user uuid,
+    previous_starts_at timestamp with time zone,
+    CONSTRAINT concert_check CHECK (((gate IS NULL) = (gate_capacity IS NULL))),
+    CONSTRAINT concert_concert_check CHECK (((concert ~ '^[a-z0-9][a-z0-9-]*$'::text) AND (length(concert) <= 32))),
+    CONSTRAINT concert_hash_key_check CHECK (((hash_key >= 1) AND (hash_key <= 255))),
+    CONSTRAINT concert_hold_ms_check CHECK (((hold_ms >= 1000) AND (hold_ms <= 86400000))),
+    CONSTRAINT concert_max_per_identity_check CHECK (((max_per_identity >= 1) AND (max_per_identity <= 1000))),
+    CONSTRAINT concert_max_per_order_check CHECK (((max_per_order >= 1) AND (max_per_order <= 100))),
+    CONSTRAINT concert_max_per_person_check CHECK (((max_per_person >= 1) AND (max_per_person <= 1000))),
+    CONSTRAINT concert_shards_check CHECK (((shards >= 1) AND (shards <= 1024))),
+    CONSTRAINT concert_waitlist_factor_check CHECK ((waitlist_factor >= (1)::double precision))
+);
+CREATE FUNCTION public.with_move_mails(c public.concert) RETURNS public.concert
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+    IF c.mailed_to_entry IS NULL THEN
+        c.mailed_moves_at := c.moved_at;
+        c.former_starts_at := c.starts_at;
+        c.former_time_zone := c.time_zone;
+        c.former_venue := NULL;
+    END IF;
+    c.moved_at := greatest(clock_timestamp(), c.moved_at + interval '1 us');
+    c.mailed_to_entry := coalesce(
+        (SELECT -1 FROM contact WHERE concert_id = c.concert_id LIMIT 1),
+        (SELECT -1 FROM list_entry WHERE concert_id = c.concert_id LIMIT 1));
+    RETURN c;
+END $$;
+CREATE TABLE public.accepted_conditions (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    hash text NOT NULL,
+    language text,
+    at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.archived_payment (
+    intent text NOT NULL,
+    concert_id integer NOT NULL,
+    region text NOT NULL,
+    entry bigint NOT NULL,
+    amount bigint NOT NULL,
+    currency text NOT NULL,
+    status text NOT NULL,
+    late_events jsonb DEFAULT '[]'::jsonb NOT NULL,
+    archived_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.billing_address (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    address jsonb NOT NULL
+);
+CREATE TABLE public.box_office_revenue (
+    concert_id integer NOT NULL,
+    paid_by text NOT NULL,
+    shares jsonb NOT NULL
+);
+CREATE TABLE public.buyer_question (
+    concert text NOT NULL,
+    buyer uuid NOT NULL,
+    region text NOT NULL
+);
+CREATE TABLE public.card_charge (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    draw text NOT NULL,
+    user_hash uuid NOT NULL,
+    state text NOT NULL,
+    intent text,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    attempts integer DEFAULT 0 NOT NULL,
+    try_after timestamp with time zone DEFAULT now() NOT NULL,
+    CONSTRAINT card_charge_state_check CHECK ((state = ANY (ARRAY['waiting'::text, 'refused'::text, 'above_consent'::text, 'ended'::text])))
+);
+CREATE TABLE public.codes_mail_due (
+    ticket_id uuid NOT NULL,
+    transfers integer NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    due_at timestamp with time zone NOT NULL
+);
+ALTER TABLE public.concert ALTER COLUMN concert_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.concert_concert_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.concert_lock (
+    concert_id integer NOT NULL,
+    commit_seq bigint DEFAULT 0 NOT NULL,
+    halt_reason text,
+    epoch bigint,
+    registered_identity text,
+    halted_identity text,
+    CONSTRAINT concert_lock_commit_seq_check CHECK ((commit_seq >= 0))
+)
+WITH (fillfactor='50');
+CREATE TABLE public.contact (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    signed_id text NOT NULL,
+    name text NOT NULL,
+    email text NOT NULL,
+    language text NOT NULL,
+    times_given smallint DEFAULT 1 NOT NULL,
+    links_used_until timestamp with time zone,
+    access_code text,
+    access_code_until timestamp with time zone,
+    access_tries_left smallint,
+    access_mails_until timestamp with time zone,
+    access_grants jsonb,
+    changes jsonb,
+    names text[]
+);
+CREATE TABLE public.contact_word (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    word text NOT NULL COLLATE pg_catalog."C",
+    all_words text NOT NULL COLLATE pg_catalog."C",
+    sold_at timestamp with time zone NOT NULL
+);
+CREATE TABLE public.copied_region (
+    region text NOT NULL,
+    database text NOT NULL,
+    change bigint NOT NULL,
+    copied_since timestamp with time zone DEFAULT now() NOT NULL,
+    is_replaced boolean DEFAULT false NOT NULL,
+    changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    last_invoice jsonb
+);
+CREATE TABLE public.region (
+    only_row boolean DEFAULT true NOT NULL,
+    region text NOT NULL,
+    copy_id uuid NOT NULL,
+    mode text DEFAULT 'standalone'::text NOT NULL,
+    incarnation bigint DEFAULT 0 NOT NULL,
+    registered_incarnation bigint,
+    epoch bigint,
+    write_offs jsonb DEFAULT '{}'::jsonb NOT NULL,
+    registered_identity text,
+    halt_reason jsonb,
+    halt_text text,
+    halted_identity text,
+    last_contact_at timestamp with time zone,
+    stock_confirmed_at timestamp with time zone,
+    concerts_incarnation bigint DEFAULT 0 NOT NULL,
+    concerts_version bigint DEFAULT 0 NOT NULL,
+    draining boolean DEFAULT false NOT NULL,
+    backup_regions jsonb DEFAULT '{}'::jsonb NOT NULL,
+    CONSTRAINT halt_is_complete CHECK ((num_nulls(halt_reason, halt_text, halted_identity) = ANY (ARRAY[0, 3]))),
+    CONSTRAINT region_mode_check CHECK ((mode = ANY (ARRAY['standalone'::text, 'arbiters'::text]))),
+    CONSTRAINT region_only_row_check CHECK (only_row),
+    CONSTRAINT registration_is_complete CHECK ((num_nulls(registered_incarnation, epoch, registered_identity) = ANY (ARRAY[0, 3])))
+)
+WITH (autovacuum_analyze_threshold='100000');
+CREATE VIEW public.copied_write_off AS
+ SELECT w.key AS region,
+        CASE
+            WHEN (w.value ? 'heir'::text) THEN '-infinity'::timestamp with time zone
+            ELSE c.copied_since
+        END AS copied_since,
+    ((w.value ->> 'at'::text))::timestamp with time zone AS written_off_at
+   FROM (jsonb_each(( SELECT region.write_offs
+           FROM public.region)) w(key, value)
+     LEFT JOIN LATERAL ( SELECT c_1.region,
+            c_1.database,
+            c_1.change,
+            c_1.copied_since,
+            c_1.is_replaced,
+            c_1.changed_at
+           FROM public.copied_region c_1
+          WHERE (c_1.region = w.key)
+         LIMIT 1) c ON (true))
+  WHERE COALESCE(((w.value ->> 'heir'::text) = ( SELECT region.region
+           FROM public.region)), (NOT c.is_replaced))
+ OFFSET 0;
+CREATE TABLE public.door_event (
+    ticket_id uuid NOT NULL,
+    kind text NOT NULL,
+    admitted_at timestamp with time zone NOT NULL,
+    at timestamp with time zone DEFAULT now() NOT NULL,
+    concert text NOT NULL,
+    scan_id uuid,
+    report_to text,
+    holder_hash uuid,
+    CONSTRAINT door_event_kind_check CHECK ((kind = ANY (ARRAY['admitted'::text, 'mistake'::text, 'exit'::text, 'admitted_twice'::text, 'admitted_void'::text])))
+);
+CREATE TABLE public.draw (
+    draw text NOT NULL,
+    state text DEFAULT 'open'::text NOT NULL,
+    entries bigint DEFAULT 0 NOT NULL,
+    terms text,
+    beacon text,
+    waiting_since timestamp with time zone,
+    missing text[] DEFAULT '{}'::text[] NOT NULL,
+    winners bigint,
+    winners_root text,
+    persons bigint,
+    last_number text,
+    number_samples bytea,
+    mailed_to bigint[],
+    changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    had_contact boolean,
+    CONSTRAINT draw_check CHECK (((state = ANY (ARRAY['sealed'::text, 'drawn'::text, 'done'::text])) = (terms IS NOT NULL))),
+    CONSTRAINT draw_check1 CHECK (((state <> ALL (ARRAY['drawn'::text, 'done'::text])) OR (num_nulls(beacon, winners, winners_root, persons) = 0))),
+    CONSTRAINT draw_state_check CHECK ((state = ANY (ARRAY['open'::text, 'closed'::text, 'sealed'::text, 'drawn'::text, 'done'::text])))
+)
+WITH (fillfactor='20');
+CREATE TABLE public.draw_block (
+    draw text NOT NULL,
+    region text NOT NULL,
+    first_line text NOT NULL COLLATE pg_catalog."C",
+    block integer NOT NULL,
+    lines text NOT NULL
+);
+ALTER TABLE ONLY public.draw_block ALTER COLUMN lines SET STORAGE EXTERNAL;
+CREATE TABLE public.draw_card (
+    draw text NOT NULL,
+    user_hash uuid NOT NULL,
+    card_hash uuid,
+    saved_at timestamp with time zone,
+    consent jsonb DEFAULT '{}'::jsonb NOT NULL,
+    consented_at timestamp with time zone DEFAULT now() NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    closes_at timestamp with time zone DEFAULT now() NOT NULL,
+    customer text,
+    payment_method text,
+    session text,
+    checkout_url text,
+    session_at timestamp with time zone,
+    check_after timestamp with time zone DEFAULT now() NOT NULL,
+    CONSTRAINT draw_card_check CHECK (((card_hash IS NULL) = (saved_at IS NULL))),
+    CONSTRAINT draw_card_check1 CHECK ((num_nulls(session, checkout_url, session_at) = ANY (ARRAY[0, 3])))
+);
+CREATE TABLE public.draw_entry (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    request_id uuid,
+    identity_hash uuid,
+    arrival_ms bigint NOT NULL,
+    quantity smallint NOT NULL,
+    any_quantity boolean NOT NULL,
+    tiers smallint[] NOT NULL,
+    CONSTRAINT draw_entry_quantity_check CHECK ((quantity >= 1))
+);
+CREATE TABLE public.draw_list (
+    draw text NOT NULL,
+    region text NOT NULL,
+    entries bigint NOT NULL,
+    root text NOT NULL,
+    sealed_at timestamp with time zone NOT NULL,
+    signed text NOT NULL,
+    block_roots bytea NOT NULL
+);
+CREATE TABLE public.draw_place (
+    draw text NOT NULL,
+    person uuid NOT NULL,
+    place integer NOT NULL,
+    region text NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    tier smallint,
+    tickets smallint,
+    won_seat integer,
+    substitute_tier smallint,
+    substitute_tickets smallint,
+    CONSTRAINT draw_place_check CHECK (((tier IS NULL) = (tickets IS NULL)))
+);
+CREATE TABLE public.draw_wish (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    ranks smallint[] NOT NULL,
+    CONSTRAINT draw_wish_ranks_check CHECK (((1 <= ALL (ranks)) AND (99 >= ALL (ranks))))
+);
+CREATE TABLE public.former_limits (
+    concert_id integer NOT NULL,
+    replaced_at timestamp with time zone NOT NULL,
+    max_per_order smallint NOT NULL,
+    max_per_person smallint NOT NULL,
+    max_per_identity smallint
+);
+CREATE TABLE public.global_stock (
+    concert_id integer NOT NULL,
+    tier smallint NOT NULL,
+    unsold_at_most bigint NOT NULL,
+    sold_out boolean NOT NULL,
+    longest_run integer,
+    is_recovering boolean DEFAULT false NOT NULL,
+    CONSTRAINT global_stock_unsold_at_most_check CHECK ((unsold_at_most >= 0))
+)
+WITH (fillfactor='20');
+CREATE TABLE public.google_pass (
+    id text NOT NULL,
+    concert_id integer NOT NULL,
+    ticket_id uuid NOT NULL,
+    holder_hash uuid,
+    language text NOT NULL,
+    concert_version bigint,
+    digest bytea,
+    due_at timestamp with time zone
+);
+CREATE UNLOGGED TABLE public.hold_intent (
+    concert_id integer NOT NULL,
+    buyer uuid NOT NULL,
+    batch uuid NOT NULL,
+    expires_at timestamp with time zone NOT NULL,
+    lease integer
+);
+CREATE TABLE public.inherited_region (
+    region text NOT NULL,
+    database text NOT NULL,
+    change bigint NOT NULL,
+    is_complete boolean NOT NULL
+);
+CREATE TABLE public.invoice (
+    series text NOT NULL,
+    "position" integer NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    ordinal integer NOT NULL,
+    user_hash uuid,
+    document jsonb NOT NULL,
+    paid_by text,
+    CONSTRAINT invoice_ordinal_check CHECK ((ordinal >= 1)),
+    CONSTRAINT invoice_position_check CHECK (("position" >= 1))
+);
+ALTER TABLE ONLY public.invoice ALTER COLUMN document SET STATISTICS 0;
+CREATE TABLE public.invoice_copy (
+    region text NOT NULL,
+    series text NOT NULL,
+    "position" integer NOT NULL,
+    content jsonb NOT NULL
+);
+ALTER TABLE ONLY public.invoice_copy ALTER COLUMN content SET STATISTICS 0;
+CREATE TABLE public.invoice_due (
+    concert_id integer NOT NULL,
+    due_id bigint NOT NULL,
+    entry bigint NOT NULL,
+    noted_at timestamp with time zone DEFAULT now() NOT NULL,
+    mailed_documents integer
+);
+ALTER TABLE public.invoice_due ALTER COLUMN due_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.invoice_due_due_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.invoice_recipient (
+    signed_id text NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    email_hash bytea NOT NULL,
+    email text,
+    link_key text
+);
+CREATE TABLE public.invoice_series (
+    series text NOT NULL,
+    origin text NOT NULL,
+    last_position integer DEFAULT 0 NOT NULL,
+    began_at timestamp with time zone DEFAULT now() NOT NULL,
+    ended_at timestamp with time zone
+)
+WITH (fillfactor='50');
+CREATE TABLE public.join_discount (
+    concert_id integer NOT NULL,
+    user_hash uuid NOT NULL,
+    category text NOT NULL
+);
+CREATE TABLE public.join_prices (
+    concert_id integer NOT NULL,
+    user_hash uuid NOT NULL,
+    categories text[] NOT NULL
+);
+CREATE TABLE public.ledger (
+    ledger_id bigint NOT NULL,
+    concert_id integer NOT NULL,
+    commit_seq bigint,
+    kind public.ledger_kind NOT NULL,
+    tier smallint NOT NULL,
+    entry bigint,
+    tickets integer NOT NULL,
+    at timestamp with time zone DEFAULT now() NOT NULL,
+    granted_by jsonb,
+    seats int4multirange,
+    CONSTRAINT ledger_check CHECK (((kind = 'sell'::public.ledger_kind) = (commit_seq IS NULL))),
+    CONSTRAINT ledger_check1 CHECK (((kind = ANY (ARRAY['grant'::public.ledger_kind, 'return'::public.ledger_kind])) = (entry IS NULL))),
+    CONSTRAINT ledger_tickets_check CHECK ((tickets > 0))
+);
+ALTER TABLE public.ledger ALTER COLUMN ledger_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.ledger_ledger_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.list_due (
+    concert_id integer NOT NULL,
+    tier smallint NOT NULL,
+    open_tickets bigint,
+    version bigint DEFAULT 1 NOT NULL,
+    CONSTRAINT list_due_open_tickets_check CHECK ((open_tickets >= 0))
+)
+WITH (fillfactor='50');
+CREATE TABLE public.list_entry (
+    concert_id integer NOT NULL,
+    user_hash uuid NOT NULL,
+    identity_hash uuid,
+    quantity smallint NOT NULL,
+    any_quantity boolean NOT NULL,
+    min_quantity smallint GENERATED ALWAYS AS (
+CASE
+    WHEN any_quantity THEN 1
+    ELSE (quantity)::integer
+END) STORED NOT NULL,
+    tiers smallint[] NOT NULL,
+    name text NOT NULL,
+    email text NOT NULL,
+    language text NOT NULL,
+    place_ms bigint NOT NULL,
+    state text NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    request_id uuid,
+    called_at timestamp with time zone,
+    call_tier smallint,
+    call_quantity smallint,
+    call_supply bigint,
+    entry bigint,
+    arrival_ms bigint,
+    signed_id text,
+    missed_supply jsonb DEFAULT '{}'::jsonb NOT NULL,
+    skipped_until timestamp with time zone,
+    waiting_since timestamp with time zone,
+    link_key uuid DEFAULT gen_random_uuid() NOT NULL,
+    mail_id uuid,
+    on_sale_until timestamp with time zone,
+    mailed_at timestamp with time zone DEFAULT now() NOT NULL,
+    codes text[] DEFAULT '{*}'::text[] NOT NULL,
+    reason text,
+    CONSTRAINT list_entry_quantity_check CHECK ((quantity >= 1)),
+    CONSTRAINT list_entry_state_check CHECK ((state = ANY (ARRAY['unconfirmed'::text, 'waiting'::text, 'offered'::text, 'ended'::text])))
+);
+CREATE TABLE public.list_mail_limit (
+    subject bytea NOT NULL,
+    used_until timestamp with time zone NOT NULL
+);
+CREATE TABLE public.message (
+    message_id bigint NOT NULL,
+    concert_id integer NOT NULL,
+    is_reminder boolean NOT NULL,
+    at timestamp with time zone NOT NULL,
+    subject text DEFAULT ''::text NOT NULL,
+    text text DEFAULT ''::text NOT NULL,
+    listed_to_entry bigint DEFAULT '-1'::integer,
+    mailed_to uuid DEFAULT '00000000-0000-0000-0000-000000000000'::uuid,
+    answered_at timestamp with time zone DEFAULT now() NOT NULL,
+    audience jsonb,
+    without_address bigint,
+    listed_to_user uuid DEFAULT '00000000-0000-0000-0000-000000000000'::uuid NOT NULL,
+    steps integer DEFAULT 0 NOT NULL
+);
+ALTER TABLE public.message ALTER COLUMN message_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.message_message_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.message_recipient (
+    message_id bigint NOT NULL,
+    mail_id uuid NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid,
+    list_user uuid
+);
+CREATE TABLE public.notification (
+    notification_id uuid NOT NULL,
+    channel text NOT NULL,
+    event text NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    refund_id uuid,
+    ticket_id uuid,
+    state text DEFAULT 'waiting'::text NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    attempts integer DEFAULT 0 NOT NULL,
+    try_after timestamp with time zone DEFAULT now() NOT NULL,
+    last_result text,
+    message_id bigint,
+    transfers integer,
+    CONSTRAINT notification_channel_check CHECK ((channel = ANY (ARRAY['mail'::text, 'webhook'::text]))),
+    CONSTRAINT notification_state_check CHECK ((state = ANY (ARRAY['waiting'::text, 'delivered'::text, 'obsolete'::text, 'failed'::text])))
+);
+CREATE TABLE public.operator_action (
+    action_id bigint NOT NULL,
+    at timestamp with time zone DEFAULT now() NOT NULL,
+    operator text NOT NULL,
+    action text NOT NULL,
+    details jsonb NOT NULL,
+    arbiter_number bigint
+);
+ALTER TABLE public.operator_action ALTER COLUMN action_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.operator_action_action_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.order_code (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    code text NOT NULL
+);
+CREATE TABLE public.order_summary (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    region text NOT NULL COLLATE pg_catalog."C",
+    sold_at timestamp with time zone NOT NULL,
+    copied_user uuid,
+    number text NOT NULL,
+    tier text NOT NULL,
+    currency text NOT NULL,
+    paid_by text NOT NULL,
+    tickets integer NOT NULL,
+    refunded_tickets integer NOT NULL,
+    paid bigint NOT NULL,
+    refunded bigint NOT NULL,
+    owed bigint NOT NULL,
+    disputed bigint NOT NULL,
+    code text DEFAULT ''::text NOT NULL,
+    shares jsonb NOT NULL,
+    has_words boolean DEFAULT false NOT NULL
+);
+ALTER TABLE ONLY public.order_summary ALTER COLUMN shares SET STATISTICS 0;
+CREATE TABLE public.order_word (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    word text NOT NULL COLLATE pg_catalog."C",
+    all_words text NOT NULL COLLATE pg_catalog."C",
+    sold_at timestamp with time zone NOT NULL
+);
+CREATE TABLE public.outbox (
+    outbox_id bigint NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    state public.reservation_state NOT NULL
+);
+ALTER TABLE public.outbox ALTER COLUMN outbox_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.outbox_outbox_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.owner_contact (
+    ticket_id uuid NOT NULL,
+    transfers integer NOT NULL,
+    concert_id integer NOT NULL,
+    owner_hash uuid NOT NULL,
+    email text NOT NULL,
+    language text NOT NULL
+);
+CREATE TABLE public.payer_search (
+    concert_id integer NOT NULL,
+    begun_at timestamp with time zone DEFAULT now() NOT NULL,
+    "position" text,
+    listed bigint DEFAULT 0 NOT NULL,
+    failure text,
+    try_after timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.payment (
+    intent text NOT NULL,
+    provider text NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    amount bigint NOT NULL,
+    currency text NOT NULL,
+    status text NOT NULL,
+    disputed boolean DEFAULT false NOT NULL,
+    client_secret text NOT NULL,
+    checkout_url text,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    check_after timestamp with time zone DEFAULT now() NOT NULL,
+    payer_read boolean,
+    payer uuid,
+    mailbox uuid,
+    CONSTRAINT payment_status_check CHECK ((status = ANY (ARRAY['open'::text, 'succeeded'::text, 'cancelled'::text, 'refunded'::text])))
+);
+CREATE TABLE public.payment_search (
+    region text NOT NULL,
+    written_off_at timestamp with time zone NOT NULL,
+    opened_after timestamp with time zone NOT NULL,
+    "position" text,
+    try_after timestamp with time zone DEFAULT now() NOT NULL,
+    first_opened_after timestamp with time zone
+);
+CREATE TABLE public.person_salt (
+    user_hash uuid NOT NULL,
+    salt uuid NOT NULL
+);
+CREATE TABLE public.picture (
+    picture text NOT NULL,
+    jpeg bytea,
+    small_jpeg bytea,
+    used_at timestamp with time zone DEFAULT now() NOT NULL,
+    fetch_at timestamp with time zone DEFAULT now() NOT NULL,
+    attempts integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE public.provider_limit (
+    only_row boolean DEFAULT true NOT NULL,
+    payments_per_s double precision NOT NULL,
+    follow_ups_per_s double precision NOT NULL,
+    reserved_per_s double precision NOT NULL,
+    opened_until timestamp with time zone DEFAULT now() NOT NULL,
+    used_until timestamp with time zone DEFAULT now() NOT NULL,
+    endpoint_per_s double precision,
+    CONSTRAINT provider_limit_endpoint_per_s_check CHECK ((endpoint_per_s > (0)::double precision)),
+    CONSTRAINT provider_limit_follow_ups_per_s_check CHECK ((follow_ups_per_s > (0)::double precision)),
+    CONSTRAINT provider_limit_only_row_check CHECK (only_row),
+    CONSTRAINT provider_limit_payments_per_s_check CHECK ((payments_per_s > (0)::double precision)),
+    CONSTRAINT provider_limit_reserved_per_s_check CHECK ((reserved_per_s > (0)::double precision))
+);
+CREATE TABLE public.queue_generation (
+    concert_id integer NOT NULL,
+    shard smallint NOT NULL,
+    generation smallint NOT NULL,
+    cursor_seq bigint DEFAULT 0 NOT NULL,
+    tail_seq bigint DEFAULT 0 NOT NULL,
+    lost_at timestamp with time zone,
+    survived_seq bigint,
+    CONSTRAINT queue_generation_check CHECK (((cursor_seq >= 0) AND (cursor_seq <= tail_seq))),
+    CONSTRAINT queue_generation_check1 CHECK (((lost_at IS NULL) = (survived_seq IS NULL))),
+    CONSTRAINT queue_generation_generation_check CHECK (((generation >= 1) AND (generation <= 4095)))
+)
+WITH (fillfactor='20');
+CREATE TABLE public.quota (
+    concert_id integer NOT NULL,
+    tier smallint NOT NULL,
+    granted bigint DEFAULT 0 NOT NULL,
+    returned bigint DEFAULT 0 NOT NULL,
+    held_in bigint DEFAULT 0 NOT NULL,
+    released bigint DEFAULT 0 NOT NULL,
+    sold bigint DEFAULT 0 NOT NULL,
+    refunded bigint DEFAULT 0 NOT NULL,
+    seeded bigint DEFAULT 0 NOT NULL,
+    last_served_arrival_ms bigint DEFAULT 0 NOT NULL,
+    admitted_until timestamp with time zone,
+    return_up_to bigint,
+    owned_seats int4multirange,
+    free_seats int4multirange,
+    returning_seats int4multirange,
+    owned_count bigint GENERATED ALWAYS AS (public.seat_count(owned_seats)) STORED,
+    free_count bigint GENERATED ALWAYS AS (public.seat_count(free_seats)) STORED,
+    longest_free_run integer GENERATED ALWAYS AS (public.longest_run(free_seats)) STORED,
+    seat_sets_agree boolean GENERATED ALWAYS AS ((((owned_seats IS NULL) = (free_seats IS NULL)) AND (free_seats <@ owned_seats) AND (NOT (returning_seats && owned_seats)))) STORED,
+    CONSTRAINT available_not_negative CHECK ((((((granted - returned) - held_in) + released) + refunded) >= 0)),
+    CONSTRAINT held_not_negative CHECK ((((held_in - released) - sold) >= 0)),
+    CONSTRAINT quota_check CHECK (((seeded >= 0) AND (seeded <= sold))),
+    CONSTRAINT quota_granted_check CHECK ((granted >= 0)),
+    CONSTRAINT quota_held_in_check CHECK ((held_in >= 0)),
+    CONSTRAINT quota_refunded_check CHECK ((refunded >= 0)),
+    CONSTRAINT quota_released_check CHECK ((released >= 0)),
+    CONSTRAINT quota_returned_check CHECK ((returned >= 0)),
+    CONSTRAINT quota_sold_check CHECK ((sold >= 0)),
+    CONSTRAINT refunded_at_most_sold CHECK ((refunded <= sold)),
+    CONSTRAINT seats_match_counters CHECK ((seat_sets_agree AND (owned_count = (granted - returned)) AND (free_count = ((((granted - returned) - held_in) + released) + refunded))))
+)
+WITH (fillfactor='50');
+ALTER TABLE ONLY public.quota ALTER COLUMN owned_seats SET STORAGE EXTERNAL;
+ALTER TABLE ONLY public.quota ALTER COLUMN free_seats SET STORAGE EXTERNAL;
+CREATE TABLE public.range_decision (
+    concert_id integer NOT NULL,
+    shard smallint NOT NULL,
+    generation smallint NOT NULL,
+    commit_seq bigint NOT NULL,
+    from_seq bigint NOT NULL,
+    waitlist_full boolean NOT NULL,
+    first_seq bigint NOT NULL,
+    last_seq bigint NOT NULL
+);
+CREATE TABLE public.refinery_schema_history (
+    version integer NOT NULL,
+    name character varying(255),
+    applied_on character varying(255),
+    checksum character varying(255)
+);
+CREATE TABLE public.refund (
+    refund_id uuid NOT NULL,
+    intent text NOT NULL,
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    amount bigint NOT NULL,
+    currency text NOT NULL,
+    is_last boolean DEFAULT true NOT NULL,
+    reason text NOT NULL,
+    provider_refund text,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    done_at timestamp with time zone,
+    disputed boolean DEFAULT false NOT NULL,
+    attempts integer DEFAULT 0 NOT NULL,
+    try_after timestamp with time zone DEFAULT now() NOT NULL,
+    status text DEFAULT 'unsent'::text NOT NULL,
+    open_amount bigint,
+    pending_amount bigint DEFAULT 0 NOT NULL,
+    sent_amount bigint,
+    paid_otherwise bigint DEFAULT 0 NOT NULL,
+    failure text,
+    spent_keys integer DEFAULT 0 NOT NULL,
+    claimed_at timestamp with time zone,
+    promised_total bigint,
+    lost_order text,
+    CONSTRAINT refund_amount_check CHECK ((amount > 0)),
+    CONSTRAINT refund_status_check CHECK ((status = ANY (ARRAY['unsent'::text, 'pending'::text, 'disputed'::text, 'failed'::text])))
+);
+CREATE TABLE public.rejected_range (
+    concert_id integer NOT NULL,
+    shard smallint NOT NULL,
+    generation smallint NOT NULL,
+    from_seq bigint NOT NULL,
+    to_seq bigint NOT NULL,
+    reason text NOT NULL,
+    unsold smallint[],
+    commit_seq bigint NOT NULL,
+    at timestamp with time zone DEFAULT now() NOT NULL,
+    CONSTRAINT rejected_range_check CHECK ((to_seq >= from_seq)),
+    CONSTRAINT rejected_range_reason_check CHECK ((reason = ANY (ARRAY['sold_out'::text, 'sale_closed'::text])))
+);
+CREATE TABLE public.reservation (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    request_id uuid,
+    identity_hash uuid,
+    arrival_ms bigint NOT NULL,
+    state public.reservation_state NOT NULL,
+    reason text,
+    tier smallint,
+    quantity smallint NOT NULL,
+    refunded_tickets smallint DEFAULT 0 NOT NULL,
+    amount bigint,
+    held_at timestamp with time zone,
+    pay_opens_at timestamp with time zone,
+    hold_expires_at timestamp with time zone,
+    extended boolean DEFAULT false NOT NULL,
+    more_time boolean DEFAULT false NOT NULL,
+    revived boolean DEFAULT false NOT NULL,
+    intent text,
+    last_payment text,
+    last_payment_at timestamp with time zone,
+    signed_id text,
+    alias_of bigint,
+    commit_seq bigint,
+    changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    lines jsonb,
+    full_price bigint,
+    prices_id uuid,
+    opened_prices text[],
+    paid_by text,
+    first_seat integer,
+    refusal jsonb,
+    exchanges smallint,
+    wishes smallint,
+    wished_seat integer,
+    wish_until timestamp with time zone,
+    pools smallint[],
+    changed_seats integer[],
+    wished_seats int4multirange,
+    refunded_above smallint,
+    CONSTRAINT reservation_check CHECK (((refunded_tickets >= 0) AND (refunded_tickets <= quantity))),
+    CONSTRAINT reservation_check1 CHECK (((state <> ALL (ARRAY['held'::public.reservation_state, 'expiring'::public.reservation_state, 'sold'::public.reservation_state, 'refunded'::public.reservation_state, 'expired'::public.reservation_state])) OR (num_nulls(tier, amount, held_at, hold_expires_at, commit_seq) = 0))),
+    CONSTRAINT reservation_check2 CHECK (((state = 'alias'::public.reservation_state) = (alias_of IS NOT NULL))),
+    CONSTRAINT reservation_entry_check CHECK ((entry >= 0)),
+    CONSTRAINT reservation_last_payment_check CHECK ((last_payment = ANY (ARRAY['refused'::text, 'processing'::text]))),
+    CONSTRAINT reservation_quantity_check CHECK ((quantity >= 1))
+);
+CREATE TABLE public.restore_search (
+    only_row boolean DEFAULT true NOT NULL,
+    accepted_at timestamp with time zone DEFAULT now() NOT NULL,
+    opened_after timestamp with time zone NOT NULL,
+    "position" text,
+    try_after timestamp with time zone DEFAULT now() NOT NULL,
+    CONSTRAINT restore_search_only_row_check CHECK (only_row)
+);
+CREATE TABLE public.revenue (
+    concert_id integer NOT NULL,
+    day text NOT NULL,
+    tier text NOT NULL,
+    category text NOT NULL,
+    code text NOT NULL,
+    currency text NOT NULL,
+    orders bigint NOT NULL,
+    tickets bigint NOT NULL,
+    refunded_tickets bigint NOT NULL,
+    paid bigint NOT NULL,
+    refunded bigint NOT NULL,
+    tax bigint NOT NULL,
+    tax_refunded bigint NOT NULL,
+    fees bigint NOT NULL,
+    owed bigint NOT NULL,
+    disputed bigint NOT NULL,
+    at_provider bigint NOT NULL
+)
+WITH (fillfactor='70');
+CREATE TABLE public.reversal (
+    intent text NOT NULL,
+    id text NOT NULL,
+    concert_id integer NOT NULL,
+    amount bigint NOT NULL,
+    status text NOT NULL,
+    refund_id uuid,
+    failure text,
+    read_at timestamp with time zone NOT NULL,
+    changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    CONSTRAINT reversal_amount_check CHECK ((amount >= 0)),
+    CONSTRAINT reversal_status_check CHECK ((status = ANY (ARRAY['pending'::text, 'succeeded'::text, 'failed'::text, 'cancelled'::text, 'disputed'::text, 'dispute_won'::text, 'dispute_lost'::text])))
+);
+CREATE TABLE public.revocation (
+    revocation_id bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    signed_in_ms bigint NOT NULL,
+    all_until boolean NOT NULL,
+    revoked_at timestamp with time zone DEFAULT now() NOT NULL,
+    expires_at timestamp with time zone NOT NULL
+);
+ALTER TABLE public.revocation ALTER COLUMN revocation_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.revocation_revocation_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.revocation_to_send (
+    region text NOT NULL,
+    revocation_id bigint NOT NULL
+);
+CREATE TABLE public.sale_to_roll_up (
+    ledger_id bigint NOT NULL,
+    concert_id integer NOT NULL,
+    tier smallint NOT NULL,
+    tickets integer NOT NULL,
+    CONSTRAINT sale_to_roll_up_tickets_check CHECK ((tickets > 0))
+);
+CREATE TABLE public.sales_rollup (
+    ledger_id bigint NOT NULL,
+    concert_id integer NOT NULL,
+    commit_seq bigint NOT NULL
+);
+CREATE TABLE public.seat_map (
+    seat_map text NOT NULL,
+    json text NOT NULL,
+    stored_at timestamp with time zone DEFAULT now() NOT NULL,
+    name text DEFAULT ''::text NOT NULL,
+    CONSTRAINT seat_map_seat_map_check CHECK ((seat_map ~ '^[0-9a-f]{64}$'::text))
+);
+CREATE TABLE public.shop_settings (
+    only_row boolean DEFAULT true NOT NULL,
+    settings jsonb NOT NULL,
+    CONSTRAINT shop_settings_only_row_check CHECK (only_row)
+);
+CREATE VIEW public.sold_ticket AS
+ SELECT t.ticket_id,
+    t.changed_in,
+    c.concert,
+    n.name AS tier,
+    t.tier AS tier_no,
+    t.number,
+    t.status,
+    t.issued_at,
+    t.used_at,
+    t.entry,
+    r.arrival_ms,
+    r.user_hash,
+    r.quantity,
+    r.identity_hash,
+    r.signed_id,
+    r.amount,
+    n.price_currency,
+    r.intent,
+    t.refund_id
+   FROM (((public.ticket t
+     CROSS JOIN LATERAL ( SELECT r_1.concert_id,
+            r_1.entry,
+            r_1.user_hash,
+            r_1.request_id,
+            r_1.identity_hash,
+            r_1.arrival_ms,
+            r_1.state,
+            r_1.reason,
+            r_1.tier,
+            r_1.quantity,
+            r_1.refunded_tickets,
+            r_1.amount,
+            r_1.held_at,
+            r_1.pay_opens_at,
+            r_1.hold_expires_at,
+            r_1.extended,
+            r_1.more_time,
+            r_1.revived,
+            r_1.intent,
+            r_1.last_payment,
+            r_1.last_payment_at,
+            r_1.signed_id,
+            r_1.alias_of,
+            r_1.commit_seq,
+            r_1.changed_at
+           FROM public.reservation r_1
+          WHERE ((r_1.concert_id = t.concert_id) AND (r_1.entry = t.entry))
+         LIMIT 1) r)
+     CROSS JOIN LATERAL ( SELECT c_1.concert_id,
+            c_1.concert,
+            c_1.title,
+            c_1.venue,
+            c_1.starts_at,
+            c_1.sale_opens_at,
+            c_1.sale_closes_at,
+            c_1.closed_at,
+            c_1.cancelled_at,
+            c_1.voiding_due_at,
+            c_1.voided_to_entry,
+            c_1.notice,
+            c_1.refundable,
+            c_1.sale_paused,
+            c_1.settling_since,
+            c_1.settled_at,
+            c_1.archived_at,
+            c_1.archive_sha256,
+            c_1.tickets_sold,
+            c_1.tickets_refunded,
+            c_1.deleted_at,
+            c_1.hold_ms,
+            c_1.max_per_order,
+            c_1.max_per_person,
+            c_1.max_per_identity,
+            c_1.guests,
+            c_1.challenge,
+            c_1.waitlist_factor,
+            c_1.shards,
+            c_1.hash_key,
+            c_1.has_queue,
+            c_1.version
+           FROM public.concert c_1
+          WHERE (c_1.concert_id = t.concert_id)
+         LIMIT 1) c)
+     CROSS JOIN LATERAL ( SELECT n_1.concert_id,
+            n_1.tier,
+            n_1.name,
+            n_1.title,
+            n_1.price_amount,
+            n_1.price_currency
+           FROM public.tier n_1
+          WHERE ((n_1.concert_id = t.concert_id) AND (n_1.tier = t.tier))
+         LIMIT 1) n);
+CREATE TABLE public.staff_demand (
+    concert_id integer NOT NULL,
+    request_id uuid NOT NULL,
+    tier smallint NOT NULL,
+    quantity smallint NOT NULL,
+    expires_at timestamp with time zone NOT NULL
+);
+CREATE TABLE public.summary_due (
+    concert_id integer NOT NULL,
+    due_id bigint NOT NULL,
+    scope text DEFAULT 'order'::text NOT NULL,
+    entry bigint DEFAULT '-1'::integer NOT NULL,
+    copied_user uuid,
+    retry_at timestamp with time zone
+);
+ALTER TABLE public.summary_due ALTER COLUMN due_id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.summary_due_due_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.team_copy (
+    only_row boolean DEFAULT true NOT NULL,
+    team jsonb NOT NULL,
+    CONSTRAINT team_copy_only_row_check CHECK (only_row)
+);
+CREATE TABLE public.ticket_copy (
+    ticket_id uuid NOT NULL,
+    region text NOT NULL,
+    concert text NOT NULL,
+    tier text NOT NULL,
+    entry bigint NOT NULL,
+    number smallint NOT NULL,
+    quantity smallint NOT NULL,
+    user_hash uuid NOT NULL,
+    identity_hash uuid,
+    reservation text NOT NULL,
+    code text NOT NULL,
+    amount bigint NOT NULL,
+    currency text NOT NULL,
+    intent text,
+    status text NOT NULL,
+    issued_at timestamp with time zone NOT NULL,
+    used_at timestamp with time zone,
+    refunded boolean DEFAULT false NOT NULL,
+    refund_id uuid,
+    refund_owed boolean,
+    use_to_report boolean,
+    refund_checked boolean,
+    changed_in bigint,
+    line jsonb,
+    paid_by text,
+    owner_hash uuid,
+    transfers integer,
+    holder_hash uuid,
+    seat integer,
+    voided_at timestamp with time zone,
+    parts_due boolean,
+    former_seats jsonb,
+    has_google_pass boolean,
+    link_digest uuid,
+    CONSTRAINT ticket_copy_status_check CHECK ((status = ANY (ARRAY['valid'::text, 'void'::text, 'used'::text])))
+);
+CREATE VIEW public.ticket_with_order AS
+ SELECT t.ticket_id,
+    t.changed_in,
+    c.concert,
+    n.name AS tier,
+    t.tier AS tier_no,
+    t.number,
+    t.status,
+    t.issued_at,
+    t.used_at,
+    t.entry,
+    r.arrival_ms,
+    r.user_hash,
+    r.quantity,
+    r.identity_hash,
+    r.signed_id,
+    r.amount,
+    n.price_currency,
+    r.intent,
+    t.refund_id,
+    (r.lines -> (t.number - 1)) AS line,
+    r.paid_by,
+    t.owner_hash,
+    t.transfers,
+        CASE
+            WHEN (t.owner_hash IS NOT NULL) THEN t.holder_hash
+            ELSE NULL::uuid
+        END AS holder_hash
+   FROM (((public.ticket t
+     CROSS JOIN LATERAL ( SELECT r_1.concert_id,
+            r_1.entry,
+            r_1.user_hash,
+            r_1.request_id,
+            r_1.identity_hash,
+            r_1.arrival_ms,
+            r_1.state,
+            r_1.reason,
+            r_1.tier,
+            r_1.quantity,
+            r_1.refunded_tickets,
+            r_1.amount,
+            r_1.held_at,
+            r_1.pay_opens_at,
+            r_1.hold_expires_at,
+            r_1.extended,
+            r_1.more_time,
+            r_1.revived,
+            r_1.intent,
+            r_1.last_payment,
+            r_1.last_payment_at,
+            r_1.signed_id,
+            r_1.alias_of,
+            r_1.commit_seq,
+            r_1.changed_at,
+            r_1.lines,
+            r_1.full_price,
+            r_1.prices_id,
+            r_1.opened_prices,
+            r_1.paid_by
+           FROM public.reservation r_1
+          WHERE ((r_1.concert_id = t.concert_id) AND (r_1.entry = t.entry))
+         LIMIT 1) r)
+     CROSS JOIN LATERAL ( SELECT c_1.concert_id,
+            c_1.concert,
+            c_1.title,
+            c_1.venue,
+            c_1.starts_at,
+            c_1.sale_opens_at,
+            c_1.sale_closes_at,
+            c_1.closed_at,
+            c_1.cancelled_at,
+            c_1.voiding_due_at,
+            c_1.voided_to_entry,
+            c_1.notice,
+            c_1.refundable,
+            c_1.sale_paused,
+            c_1.settling_since,
+            c_1.settled_at,
+            c_1.archived_at,
+            c_1.archive_sha256,
+            c_1.tickets_sold,
+            c_1.tickets_refunded,
+            c_1.deleted_at,
+            c_1.hold_ms,
+            c_1.max_per_order,
+            c_1.max_per_person,
+            c_1.max_per_identity,
+            c_1.guests,
+            c_1.challenge,
+            c_1.waitlist_factor,
+            c_1.shards,
+            c_1.hash_key,
+            c_1.has_queue,
+            c_1.version,
+            c_1.time_zone,
+            c_1.ends_at,
+            c_1.doors_open_at,
+            c_1.search_text,
+            c_1.revised_at,
+            c_1.moved_at,
+            c_1.mailed_to_entry,
+            c_1.former_starts_at,
+            c_1.former_time_zone,
+            c_1.former_venue,
+            c_1.draw,
+            c_1.draw_name,
+            c_1.draw_totals,
+            c_1.gate,
+            c_1.gate_capacity,
+            c_1.description,
+            c_1.address,
+            c_1.picture_url,
+            c_1.vat_rate,
+            c_1.public_opens_at,
+            c_1.codes,
+            c_1.transferable,
+            c_1.refundable_until,
+            c_1.refundable_if_wanted
+           FROM public.concert c_1
+          WHERE (c_1.concert_id = t.concert_id)
+         LIMIT 1) c)
+     CROSS JOIN LATERAL ( SELECT n_1.concert_id,
+            n_1.tier,
+            n_1.name,
+            n_1.title,
+            n_1.price_amount,
+            n_1.price_currency,
+            n_1.fee,
+            n_1.prices,
+            n_1.hidden
+           FROM public.tier n_1
+          WHERE ((n_1.concert_id = t.concert_id) AND (n_1.tier = t.tier))
+         LIMIT 1) n);
+CREATE VIEW public.ticket_with_seat AS
+ SELECT t.ticket_id,
+    t.changed_in,
+    c.concert,
+    n.name AS tier,
+    t.tier AS tier_no,
+    t.number,
+    t.status,
+    t.issued_at,
+    t.used_at,
+    t.entry,
+    r.arrival_ms,
+    r.user_hash,
+    r.quantity,
+    r.identity_hash,
+    r.signed_id,
+    r.amount,
+    n.price_currency,
+    r.intent,
+    t.refund_id,
+    (r.lines -> (t.number - 1)) AS line,
+    r.paid_by,
+    t.owner_hash,
+    t.transfers,
+        CASE
+            WHEN (t.owner_hash IS NOT NULL) THEN t.holder_hash
+            ELSE NULL::uuid
+        END AS holder_hash,
+    t.seat
+   FROM (((public.ticket t
+     CROSS JOIN LATERAL ( SELECT r_1.concert_id,
+            r_1.entry,
+            r_1.user_hash,
+            r_1.request_id,
+            r_1.identity_hash,
+            r_1.arrival_ms,
+            r_1.state,
+            r_1.reason,
+            r_1.tier,
+            r_1.quantity,
+            r_1.refunded_tickets,
+            r_1.amount,
+            r_1.held_at,
+            r_1.pay_opens_at,
+            r_1.hold_expires_at,
+            r_1.extended,
+            r_1.more_time,
+            r_1.revived,
+            r_1.intent,
+            r_1.last_payment,
+            r_1.last_payment_at,
+            r_1.signed_id,
+            r_1.alias_of,
+            r_1.commit_seq,
+            r_1.changed_at,
+            r_1.lines,
+            r_1.full_price,
+            r_1.prices_id,
+            r_1.opened_prices,
+            r_1.paid_by,
+            r_1.first_seat
+           FROM public.reservation r_1
+          WHERE ((r_1.concert_id = t.concert_id) AND (r_1.entry = t.entry))
+         LIMIT 1) r)
+     CROSS JOIN LATERAL ( SELECT c_1.concert_id,
+            c_1.concert,
+            c_1.title,
+            c_1.venue,
+            c_1.starts_at,
+            c_1.sale_opens_at,
+            c_1.sale_closes_at,
+            c_1.closed_at,
+            c_1.cancelled_at,
+            c_1.voiding_due_at,
+            c_1.voided_to_entry,
+            c_1.notice,
+            c_1.refundable,
+            c_1.sale_paused,
+            c_1.settling_since,
+            c_1.settled_at,
+            c_1.archived_at,
+            c_1.archive_sha256,
+            c_1.tickets_sold,
+            c_1.tickets_refunded,
+            c_1.deleted_at,
+            c_1.hold_ms,
+            c_1.max_per_order,
+            c_1.max_per_person,
+            c_1.max_per_identity,
+            c_1.guests,
+            c_1.challenge,
+            c_1.waitlist_factor,
+            c_1.shards,
+            c_1.hash_key,
+            c_1.has_queue,
+            c_1.version,
+            c_1.time_zone,
+            c_1.ends_at,
+            c_1.doors_open_at,
+            c_1.search_text,
+            c_1.revised_at,
+            c_1.moved_at,
+            c_1.mailed_to_entry,
+            c_1.former_starts_at,
+            c_1.former_time_zone,
+            c_1.former_venue,
+            c_1.draw,
+            c_1.draw_name,
+            c_1.draw_totals,
+            c_1.gate,
+            c_1.gate_capacity,
+            c_1.description,
+            c_1.address,
+            c_1.picture_url,
+            c_1.vat_rate,
+            c_1.public_opens_at,
+            c_1.codes,
+            c_1.transferable,
+            c_1.refundable_until,
+            c_1.refundable_if_wanted,
+            c_1.seat_map
+           FROM public.concert c_1
+          WHERE (c_1.concert_id = t.concert_id)
+         LIMIT 1) c)
+     CROSS JOIN LATERAL ( SELECT n_1.concert_id,
+            n_1.tier,
+            n_1.name,
+            n_1.title,
+            n_1.price_amount,
+            n_1.price_currency,
+            n_1.fee,
+            n_1.prices,
+            n_1.hidden,
+            n_1.seats,
+            n_1.wheelchair
+           FROM public.tier n_1
+          WHERE ((n_1.concert_id = t.concert_id) AND (n_1.tier = t.tier))
+         LIMIT 1) n);
+CREATE TABLE public.trace (
+    concert text NOT NULL,
+    entry bigint NOT NULL,
+    arrival_ms bigint NOT NULL,
+    signed_id text NOT NULL,
+    traceparent text NOT NULL,
+    request_id text NOT NULL,
+    exported bigint[] DEFAULT '{}'::bigint[] NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    read_after timestamp with time zone DEFAULT now()
+);
+CREATE TABLE public.unchecked_region (
+    region text NOT NULL,
+    began_at timestamp with time zone DEFAULT now() NOT NULL,
+    ended_at timestamp with time zone,
+    skipped_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.waitlist (
+    concert_id integer NOT NULL,
+    entry bigint NOT NULL,
+    tier smallint NOT NULL,
+    min_quantity smallint NOT NULL,
+    arrival_ms bigint NOT NULL,
+    user_hash uuid NOT NULL,
+    request_id uuid,
+    identity_hash uuid,
+    quantity smallint NOT NULL,
+    any_quantity boolean NOT NULL,
+    tiers smallint[] NOT NULL,
+    joined_ms bigint,
+    CONSTRAINT waitlist_min_quantity_check CHECK ((min_quantity >= 1))
+);
+CREATE TABLE public.webhook_event (
+    event_id text NOT NULL,
+    kind text NOT NULL,
+    payload jsonb NOT NULL,
+    received_at timestamp with time zone DEFAULT now() NOT NULL,
+    processed_at timestamp with time zone,
+    attempts integer DEFAULT 0 NOT NULL,
+    try_after timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE VIEW public.written_off_ticket AS
+ SELECT c.concert_id,
+    t.ticket_id,
+    t.region,
+    t.concert,
+    t.tier,
+    t.entry,
+    t.number,
+    t.quantity,
+    t.user_hash,
+    t.identity_hash,
+    t.reservation,
+    t.code,
+    t.amount,
+    t.currency,
+    t.intent,
+    t.status,
+    t.issued_at,
+    t.used_at,
+    t.refunded,
+    t.refund_id,
+    t.refund_owed,
+    t.use_to_report,
+    t.refund_checked,
+    t.changed_in,
+    t.line,
+    t.paid_by,
+    t.owner_hash,
+    t.transfers,
+    t.holder_hash,
+    t.seat
+   FROM ((public.concert c
+     CROSS JOIN public.copied_write_off w)
+     CROSS JOIN LATERAL ( SELECT t_1.ticket_id,
+            t_1.region,
+            t_1.concert,
+            t_1.tier,
+            t_1.entry,
+            t_1.number,
+            t_1.quantity,
+            t_1.user_hash,
+            t_1.identity_hash,
+            t_1.reservation,
+            t_1.code,
+            t_1.amount,
+            t_1.currency,
+            t_1.intent,
+            t_1.status,
+            t_1.issued_at,
+            t_1.used_at,
+            t_1.refunded,
+            t_1.refund_id,
+            t_1.refund_owed,
+            t_1.use_to_report,
+            t_1.refund_checked,
+            t_1.changed_in,
+            t_1.line,
+            t_1.paid_by,
+            t_1.owner_hash,
+            t_1.transfers,
+            t_1.holder_hash,
+            t_1.seat
+           FROM ( SELECT ticket_copy.ticket_id,
+                    ticket_copy.region,
+                    ticket_copy.concert,
+                    ticket_copy.tier,
+                    ticket_copy.entry,
+                    ticket_copy.number,
+                    ticket_copy.quantity,
+                    ticket_copy.user_hash,
+                    ticket_copy.identity_hash,
+                    ticket_copy.reservation,
+                    ticket_copy.code,
+                    ticket_copy.amount,
+                    ticket_copy.currency,
+                    ticket_copy.intent,
+                    ticket_copy.status,
+                    ticket_copy.issued_at,
+                    ticket_copy.used_at,
+                    ticket_copy.refunded,
+                    ticket_copy.refund_id,
+                    ticket_copy.refund_owed,
+                    ticket_copy.use_to_report,
+                    ticket_copy.refund_checked,
+                    ticket_copy.changed_in,
+                    ticket_copy.line,
+                    ticket_copy.paid_by,
+                    ticket_copy.owner_hash,
+                    ticket_copy.transfers,
+                    ticket_copy.holder_hash,
+                    ticket_copy.seat
+                   FROM public.ticket_copy
+                  WHERE ((ticket_copy.concert = c.concert) AND (ticket_copy.refund_owed IS NULL))
+                UNION ALL
+                 SELECT ticket_copy.ticket_id,
+                    ticket_copy.region,
+                    ticket_copy.concert,
+                    ticket_copy.tier,
+                    ticket_copy.entry,
+                    ticket_copy.number,
+                    ticket_copy.quantity,
+                    ticket_copy.user_hash,
+                    ticket_copy.identity_hash,
+                    ticket_copy.reservation,
+                    ticket_copy.code,
+                    ticket_copy.amount,
+                    ticket_copy.currency,
+                    ticket_copy.intent,
+                    ticket_copy.status,
+                    ticket_copy.issued_at,
+                    ticket_copy.used_at,
+                    ticket_copy.refunded,
+                    ticket_copy.refund_id,
+                    ticket_copy.refund_owed,
+                    ticket_copy.use_to_report,
+                    ticket_copy.refund_checked,
+                    ticket_copy.changed_in,
+                    ticket_copy.line,
+                    ticket_copy.paid_by,
+                    ticket_copy.owner_hash,
+                    ticket_copy.transfers,
+                    ticket_copy.holder_hash,
+                    ticket_copy.seat
+                   FROM public.ticket_copy
+                  WHERE ((ticket_copy.concert = c.concert) AND (ticket_copy.status <> 'valid'::text) AND (ticket_copy.refund_owed IS NOT NULL))) t_1
+          WHERE (t_1.region = w.region)
+         OFFSET 0) t)
+  WHERE (t.issued_at <= w.written_off_at);
+INSERT INTO public.accepted_conditions VALUES (18, 1099511627777, 'c8a7592805b75a25bd41cad1b729eaaf4d3b8882abcd27e94063add45726c042', NULL, '2025-01-01 12:02:03.120522+00');
+INSERT INTO public.archived_payment VALUES ('pi_vqWWT3smUnJdLlXBiFqVRrY0', 3, 'east', 1099511627777, 2000, 'EUR', 'succeeded', '[]', '2025-01-01 12:00:43.664134+00');
+INSERT INTO public.billing_address VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', '{"name": "Ebb & Flow", "address": "Quay 1"}');
+INSERT INTO public.codes_mail_due VALUES ('019421be-8b63-706a-b221-47219b4a155c', 0, 18, 1099511627777, '2025-01-08 18:00:00+00');
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (2, 'summer', 'summer', '', NULL, '2025-01-01 12:00:24.581+00', NULL, NULL, NULL, NULL, -1, NULL, true, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'summer', '2025-01-01 12:00:24.777246+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (11, 'club', 'club', '', NULL, '2025-01-01 12:01:30.8+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 2, NULL, NULL, NULL, 'club', '2025-01-01 12:01:30.934947+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '2025-03-01 09:00:00+00', '[{"code": "RADIO", "limit": 4, "presale": true, "counted_in": "code-limit.1"}]', NULL, NULL, NULL, NULL, '{"passes": [{"tier": "code-limit.1-0", "price": {"amount": 1000, "currency": "EUR"}, "takes": ["A", "code-limit.1"], "title": "A", "hidden": true}], "max_per_code": 2, "personal_codes": [{"name": "fans", "count": 3, "secret": "4f8c68bf33ed1f35c4c591db2c1b2740ef9b02e8c8cffe7055d2306869b8650e", "presale": true, "revoked": "2"}]}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (3, 'past', 'past', '', NULL, '2025-01-01 12:00:26.623+00', '2025-01-01 12:00:36.231461+00', '2025-01-01 12:00:36.740786+00', NULL, NULL, -1, NULL, true, false, '2025-01-01 12:00:37.974592+00', '2025-01-01 12:00:40.04731+00', '2025-01-01 12:00:41.615875+00', '9b2e04480b365ecd8ed1a1b520a80caf82870f0cd38116af5704619d993f84c5', 2, 0, '2025-01-01 12:00:43.86677+00', 3600000, 4, 4, NULL, true, false, NULL, 1, 1, false, 6, NULL, NULL, NULL, 'past', '2025-01-01 12:00:26.826116+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (4, 'jubilee', 'Jubilee', 'Harbour Hall', '2025-06-12 18:00:00+00', '2025-03-01 09:00:00+00', '2025-06-12 16:00:00+00', NULL, NULL, NULL, -1, NULL, true, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 420000, 3, 6, 5, false, true, 2.5, 2, 1, false, 1, 'Europe/Berlin', '2025-06-12 21:00:00+00', '2025-06-12 17:00:00+00', 'jubilee harbour hall', '2025-01-01 12:00:54.113905+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 'Fifty years.
+
+With guests.', 'Example Pier 2', 'https://pictures.example/jubilee.jpg', 8.1, '2025-03-03 09:00:00+00', '[{"code": "FANS-31", "tiers": ["B"], "prices": ["child"], "presale": true}]', NULL, '2025-06-01 09:00:00+00', true, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (5, 'ballot', 'ballot', '', NULL, '2025-01-01 12:00:54+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'ballot', '2025-01-01 12:00:54.621386+00', NULL, NULL, NULL, NULL, NULL, '{"per": "user", "draw_at": "2025-01-01T13:01:04.000Z", "wait_ms": 120000, "save_card": false, "entry_opens_at": "2025-01-01T12:00:54.000Z", "entry_closes_at": "2025-01-01T13:00:54.000Z"}', 'ballot', '{2}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (7, 'play', 'play', '', NULL, '2025-01-01 12:00:56.494+00', NULL, NULL, NULL, NULL, -1, NULL, true, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'play', '2025-01-01 12:00:57.19507+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 19, NULL, NULL, true, NULL, NULL, 'd1297469cae50efc6b46c215af2ff321411bc7e6e9b41fe46e2b27fba5c2cc6c', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (13, 'opera', 'opera', '', NULL, '2025-01-01 12:01:37.913+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'opera', '2025-01-01 12:01:38.198283+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 19, NULL, NULL, NULL, NULL, NULL, 'd1297469cae50efc6b46c215af2ff321411bc7e6e9b41fe46e2b27fba5c2cc6c', '{"door_search": true, "seat_choice": "always"}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (15, 'meadow', 'meadow', '', NULL, '2025-01-01 12:01:43.263+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'meadow', '2025-01-01 12:01:43.372859+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"passes": [{"tier": "weekend", "price": {"amount": 15000, "currency": "EUR"}, "takes": ["fri", "sat"], "title": ""}]}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (6, 'gala', 'gala', '', NULL, '2025-01-01 12:00:54+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 5, NULL, NULL, NULL, 'gala', '2025-01-01 12:00:55.720335+00', NULL, NULL, NULL, NULL, NULL, '{"per": "user", "draw_at": "2025-01-01T12:01:14.000Z", "wait_ms": 120000, "save_card": false, "entry_opens_at": "2025-01-01T12:00:54.000Z", "entry_closes_at": "2025-01-01T12:01:04.000Z"}', 'gala', '{2}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (9, 'lobby', 'lobby', '', NULL, '2020-01-01 00:00:00+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 8, 1, true, 1, NULL, NULL, NULL, 'lobby', '2025-01-01 12:01:20.092382+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"shop_url": "https://shop.example/start?lang=en", "admit_per_min": 600}', 10, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (10, 'reunion', 'reunion', '', NULL, '2025-01-01 12:01:22.096+00', NULL, NULL, NULL, NULL, -1, NULL, true, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'reunion', '2025-01-01 12:01:22.156008+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"waiting_list_hold_ms": 7200000}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (16, 'express', 'express', '', NULL, '2025-01-01 12:01:47.376+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'express berlin halle erfurt bamberg munchen express ', '2025-01-01 12:01:47.544903+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"stops": ["Berlin", "Halle", "Erfurt", "Bamberg", "München"], "classes": [{"class": "cabin"}], "trip_prices": {"cabin-3-5": {"amount": 2000, "currency": "EUR"}}}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (17, 'premiere', 'premiere', '', '2025-06-12 18:00:00+00', '2025-01-01 12:01:51.772+00', '2025-06-12 18:00:00+00', NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'premiere auftakt premiere ', '2025-01-01 12:01:52.097205+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 0, NULL, NULL, NULL, NULL, NULL, NULL, '{"draft": true, "vat_id": "XX456", "picture": "3faa9ed1e68898c87b158ee9b16b57b4bf848075bc0c920684aca0119787da25", "unlisted": true, "announce_at": "2025-01-01T11:00:00.000Z", "translations": {"de": {"title": "Auftakt"}}, "vat_exemption": "Culture", "remind_before_ms": 86400000}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (18, 'finale', 'finale', '', '2025-01-10 18:00:00+00', '2025-01-01 12:01:55.638+00', '2025-01-10 18:00:00+00', NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'finale', '2025-01-01 12:01:56.321827+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"conditions": "Adults", "codes_before_ms": 172800000}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (19, 'sleeper', 'sleeper', '', '2025-01-01 22:40:00+00', '2025-01-01 12:01:55.695+00', '2025-01-01 23:55:00+00', NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, 'Europe/Berlin', '2025-01-02 01:03:00+00', NULL, 'sleeper berlin halle erfurt sleeper ', '2025-01-01 12:01:57.032297+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"stops": ["Berlin", "Halle", "Erfurt"], "classes": [{"class": "bed"}], "stop_times": ["2025-01-01T22:40:00.000Z", "2025-01-01T23:55:00.000Z", "2025-01-02T01:03:00.000Z"]}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (21, 'cabaret', 'cabaret', '', NULL, '2025-01-01 12:01:57.147+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 1, NULL, NULL, NULL, 'cabaret', '2025-01-01 12:01:59.162645+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 19, NULL, NULL, NULL, NULL, NULL, '42137b7fe0d0b976a57d04f15008fd93036e8c98549e077d7c7192eec5c13dd8', '{"named": true}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (20, 'fair', 'fair', '', NULL, '2025-01-01 12:01:55.691+00', NULL, NULL, NULL, NULL, -1, NULL, false, false, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 2, NULL, NULL, NULL, 'fair', '2025-01-01 12:02:07.994283+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"passes": [{"tier": "weekend", "price": {"amount": 10000, "currency": "EUR"}, "takes": ["fri", "sat"], "title": ""}]}', 1099511627778, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert OVERRIDING SYSTEM VALUE VALUES (1, 'spring', 'spring', '', NULL, '2025-01-01 12:00:22.159+00', NULL, NULL, NULL, NULL, -1, NULL, true, true, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 3600000, 4, 4, NULL, true, false, NULL, 1, 1, true, 2, NULL, NULL, NULL, 'spring', '2025-01-01 12:00:22.365685+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.concert_lock VALUES (2, 3, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (16, 4, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (17, 0, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (9, 4, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (10, 7, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (19, 5, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (4, 0, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (5, 1, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (18, 6, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (7, 3, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (11, 6, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (21, 5, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (6, 8, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (13, 5, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (20, 11, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (1, 10, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.concert_lock VALUES (15, 4, NULL, 1, '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL);
+INSERT INTO public.contact VALUES (1, 1099511627777, '6e5f9d34-6962-3591-a435-b53e95ab0296', 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAABAZQhvVeMbl-dNGliNZGkNbU-lasClgBCOdtGZs0LezutcqPvnZCH', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (1, 1099511627778, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAACAZQhvWrAtvsSzgbmmRD8V4EjQSpd3AD9Ys8E3znoGs5YAI7J5lil', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (1, 1099511627779, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAADAZQhvXIVunGD-7K9AebWZZxIKVCkKgD34R8dNB1s_kGc9F_JU3lh', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'EQEEAgRlYXN0BHBsYXkAAAEAAAAAAQGUIb2PKT4A0mRsOXJp-e3jHT_PlzwAdl4oUCVVjFx7CZML34sNiw', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', 'EQEEAgRlYXN0BGdhbGEAAAEAAAAAAQGUIb2GevyrOZF2IS7QkQZTY1dYvAIAJU_HLt1WcSMf6cKB_I83SQ', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (10, 1099511627777, 'a4697460-6879-f52f-d72a-71d687f7c5a0', 'EQEEAgRlYXN0B3JldW5pb24AAAEAAAAAAQGUIb3z9KRpdGBoefUv1ypx1of3xaAA-owZ9psbZa9h-ASbhFDDSw', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (10, 1099511627778, '99b366bb-bf9c-edaf-71c2-a6403b3a5d84', 'EQEEAgRlYXN0B3JldW5pb24AAAEAAAAAAgGUIb4GtpmzZru_nO2vccKmQDs6XYQAHmiwa6i3h7SXmJN3LkQRBg', '', 'ann@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (11, 1099511627777, 'b1b55336-c050-96e7-c338-2e46dbcf24b8', 'EQEGAgRlYXN0BGNsdWIAAAEAAAAAAQGUIb4VC7G1UzbAUJbnwzguRtvPJLgArZ1kFrsZ2WNvZGVzAAAAAfk83k9FC3WYvDt7agtgO9k', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'EQEEAgRlYXN0BGNsdWIAAAEAAAAAAgGUIb4eetWTvfI-WoTFoCKKcIKV1mZAjYnER9g86buhlgCStQ2l2Q', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', 'EQEEAgRlYXN0BW9wZXJhAAABAAAAAAEBlCG-K-vyNTmbESOK3iBBEtl3OYgiAMpFJfmswJ-3e5D4KlSpKXU', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (15, 1099511627777, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', 'EQEEAgRlYXN0Bm1lYWRvdwAAAQAAAAABAZQhvkM0EQoKRZ39a-G83CWv0EHssECv1-7k-XSIiHmgujbmdOyk', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (16, 1099511627777, '2e066c5a-da09-4848-d37d-a0001a4167f2', 'EQEIAgRlYXN0B2V4cHJlc3MAAAEAAAAAAQGUIb5PxS4GbFraCUhI032gABpBZ_KBgDACCc0CsFD8DU50ppwFtCY', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (20, 1099511627777, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'EQEEAgRlYXN0BGZhaXIAAAEAAAAAAQGUIb5-HppnaNWoPYN3tbA_Kmcpi1hAQCITKKjT2YwgJ3dVYb0H7w', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (19, 1099511627777, '0388b36a-0165-a611-5ce7-40f3f4838600', 'EQEEAgRlYXN0B3NsZWVwZXIAAAEAAAAAAQGUIb599AOIs2oBZaYRXOdA8_SDhgABo1T-ne5BKOKuo42tMRNJqg', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (18, 1099511627777, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'EQEEAgRlYXN0BmZpbmFsZQAAAQAAAAABAZQhvn48C0Qt4U07vHP4hy29RIf1LgCYm0S7bWbl7laU70EJ854J', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'EQEEAgRlYXN0B2NhYmFyZXQAAAEAAAAAAQGUIb6EdRcVj_fEoMU7cSzhZr9VXbQAi6p3TkbpA57geFEWH6oU4w', 'Test Buyer', 'buyer@example.org', 'en', 2, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"First Guest","Second Guest"}');
+INSERT INTO public.contact VALUES (20, 1099511627778, '13e32e95-8e34-f448-6639-2474bc973674', 'EQEEAgRlYXN0BGZhaXIAAAEAAAAAAgGUIb6I-BPjLpWONPRIZjkkdLyXNnQBYwuiYpExxxiJaq0k8bjtjg', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact VALUES (1, 1099511627780, '28aeb67c-b231-6027-6b07-ec4df9f0a5f2', 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAAEAZQhvqyqKK62fLIxYCdrB-xN-fCl8gBxfcebbvGysO4dFQx0JdNG', 'Test Buyer', 'buyer@example.org', 'en', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.contact_word VALUES (1, 1099511627777, '6e5f9d34-6962-3591-a435-b53e95ab0296', 'buyer', ' buyer test', '2025-01-01 12:00:45.706+00');
+INSERT INTO public.contact_word VALUES (1, 1099511627777, '6e5f9d34-6962-3591-a435-b53e95ab0296', 'test', ' buyer test', '2025-01-01 12:00:45.706+00');
+INSERT INTO public.contact_word VALUES (1, 1099511627778, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', 'buyer', ' buyer test', '2025-01-01 12:00:50.011+00');
+INSERT INTO public.contact_word VALUES (1, 1099511627778, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', 'test', ' buyer test', '2025-01-01 12:00:50.011+00');
+INSERT INTO public.contact_word VALUES (1, 1099511627779, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', 'buyer', ' buyer test', '2025-01-01 12:00:52.444+00');
+INSERT INTO public.contact_word VALUES (1, 1099511627779, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', 'test', ' buyer test', '2025-01-01 12:00:52.444+00');
+INSERT INTO public.contact_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'buyer', ' buyer test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.contact_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'test', ' buyer test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.contact_word VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', 'buyer', ' buyer test', '2025-01-01 12:01:17.321+00');
+INSERT INTO public.contact_word VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', 'test', ' buyer test', '2025-01-01 12:01:17.321+00');
+INSERT INTO public.contact_word VALUES (10, 1099511627777, 'a4697460-6879-f52f-d72a-71d687f7c5a0', 'buyer', ' buyer test', '2025-01-01 12:01:26.276+00');
+INSERT INTO public.contact_word VALUES (10, 1099511627777, 'a4697460-6879-f52f-d72a-71d687f7c5a0', 'test', ' buyer test', '2025-01-01 12:01:26.276+00');
+INSERT INTO public.contact_word VALUES (11, 1099511627777, 'b1b55336-c050-96e7-c338-2e46dbcf24b8', 'buyer', ' buyer test', '2025-01-01 12:01:34.181+00');
+INSERT INTO public.contact_word VALUES (11, 1099511627777, 'b1b55336-c050-96e7-c338-2e46dbcf24b8', 'test', ' buyer test', '2025-01-01 12:01:34.181+00');
+INSERT INTO public.contact_word VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'buyer', ' buyer test', '2025-01-01 12:01:36.649+00');
+INSERT INTO public.contact_word VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'test', ' buyer test', '2025-01-01 12:01:36.649+00');
+INSERT INTO public.contact_word VALUES (13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', 'buyer', ' buyer test', '2025-01-01 12:01:39.854+00');
+INSERT INTO public.contact_word VALUES (13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', 'test', ' buyer test', '2025-01-01 12:01:39.854+00');
+INSERT INTO public.contact_word VALUES (15, 1099511627777, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', 'buyer', ' buyer test', '2025-01-01 12:01:46.001+00');
+INSERT INTO public.contact_word VALUES (15, 1099511627777, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', 'test', ' buyer test', '2025-01-01 12:01:46.001+00');
+INSERT INTO public.contact_word VALUES (16, 1099511627777, '2e066c5a-da09-4848-d37d-a0001a4167f2', 'buyer', ' buyer test', '2025-01-01 12:01:50.441+00');
+INSERT INTO public.contact_word VALUES (16, 1099511627777, '2e066c5a-da09-4848-d37d-a0001a4167f2', 'test', ' buyer test', '2025-01-01 12:01:50.441+00');
+INSERT INTO public.contact_word VALUES (18, 1099511627777, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'buyer', ' buyer test', '2025-01-01 12:02:03.228+00');
+INSERT INTO public.contact_word VALUES (18, 1099511627777, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'test', ' buyer test', '2025-01-01 12:02:03.228+00');
+INSERT INTO public.contact_word VALUES (19, 1099511627777, '0388b36a-0165-a611-5ce7-40f3f4838600', 'buyer', ' buyer test', '2025-01-01 12:02:03.142+00');
+INSERT INTO public.contact_word VALUES (19, 1099511627777, '0388b36a-0165-a611-5ce7-40f3f4838600', 'test', ' buyer test', '2025-01-01 12:02:03.142+00');
+INSERT INTO public.contact_word VALUES (20, 1099511627778, '13e32e95-8e34-f448-6639-2474bc973674', 'buyer', ' buyer test', '2025-01-01 12:02:05.008+00');
+INSERT INTO public.contact_word VALUES (20, 1099511627778, '13e32e95-8e34-f448-6639-2474bc973674', 'test', ' buyer test', '2025-01-01 12:02:05.008+00');
+INSERT INTO public.contact_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'buyer', ' buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.contact_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'first', ' buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.contact_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'guest', ' buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.contact_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'gust', ' buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.contact_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'second', ' buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.contact_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'test', ' buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.contact_word VALUES (20, 1099511627777, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'buyer', ' buyer test', '2025-01-01 12:02:01.167+00');
+INSERT INTO public.contact_word VALUES (20, 1099511627777, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'test', ' buyer test', '2025-01-01 12:02:01.167+00');
+INSERT INTO public.copied_region VALUES ('west', '7454915645885467554:1:86c9d516860f46458e7bf88a00c98b57', 959, '2025-01-01 12:00:21.041619+00', false, '2025-01-01 12:01:05.044607+00', '{"series": "west-pwpwkk", "position": 2}');
+INSERT INTO public.draw VALUES ('ballot', 'open', 1, NULL, NULL, NULL, '{}', NULL, NULL, NULL, NULL, NULL, NULL, '2025-01-01 12:00:55.157321+00', NULL);
+INSERT INTO public.draw VALUES ('gala', 'done', 1, 'boxoffice-draw-1 gala 14309837 gala/A=2', 'b195f013b2c79297f6ba7523dce1b0ee4d39642250a2250c925f510f81806cec4c4327b81f9f29924c91df77130c3223', '2025-01-01 12:01:15.786846+00', '{}', 1, 'bb441638ab2b52a745d94675df04fa207911a17b2a38ca694c3d8f9a8c83cebb', 2, '6d837b60d0f3f93d457a7717d0cc1441f053c09066394e1a4a3b60924421c694', '\x6d837b60d0f3f93df1b851d280bc50ff', NULL, '2025-01-01 12:01:16.391773+00', true);
+INSERT INTO public.draw_block VALUES ('gala', 'east', '', 0, 'boxoffice-draw-1 gala 14309837 gala/A=2
+f16328c65791720da2072fdcab541266 gala 1099511627777 2 2 1:A
+');
+INSERT INTO public.draw_block VALUES ('gala', 'west', '', 0, 'boxoffice-draw-1 gala 14309837 gala/A=2
+385d2fd691cea90c0a69fc1e98e730ff gala 1099511627777 2 2 1:A
+');
+INSERT INTO public.draw_entry VALUES (5, 1099511627777, '64341e0d-5534-b2ce-9a27-61e3632d4d5a', 'c57bb8e8-1df8-43fe-af03-58a0321a5e3b', NULL, 1735732854725, 2, false, '{0}');
+INSERT INTO public.draw_entry VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', '3cce494b-aad0-4137-a7c9-ffe8b4bc1cf0', NULL, 1735732856442, 2, false, '{0}');
+INSERT INTO public.draw_list VALUES ('gala', 'east', 1, '33ccf122fd65a359a636336ffc95a27aad3994339c51a644c7330575e2aa8ccc', '2025-01-01 12:01:05.124+00', 'eyJhbGciOiJFZERTQSJ9.eyJkcmF3X3Rlcm1zIjoiYm94b2ZmaWNlLWRyYXctMSBnYWxhIDE0MzA5ODM3IGdhbGEvQT0yIiwicmVnaW9uIjoiZWFzdCIsImNvdW50IjoxLCJyb290IjoiMzNjY2YxMjJmZDY1YTM1OWE2MzYzMzZmZmM5NWEyN2FhZDM5OTQzMzljNTFhNjQ0YzczMzA1NzVlMmFhOGNjYyIsInNlYWxlZF9hdCI6IjIwMjUtMDEtMDFUMTI6MDE6MDUuMTI0WiJ9.i5pcNaGINakLw4V79I2YhuUqF0T07OLTfsK_JPU8Cc46tsgn16ov8ajpKNiT_RiRLM6BiTbpOtMc--hG9P0xDg', '\x33ccf122fd65a359a636336ffc95a27aad3994339c51a644c7330575e2aa8ccc');
+INSERT INTO public.draw_list VALUES ('gala', 'west', 1, '153e5011f70cc9ef3989a32c9d33a97174265dd10e99fdb19eff844236a64156', '2025-01-01 12:01:05.124+00', 'eyJhbGciOiJFZERTQSJ9.eyJkcmF3X3Rlcm1zIjoiYm94b2ZmaWNlLWRyYXctMSBnYWxhIDE0MzA5ODM3IGdhbGEvQT0yIiwicmVnaW9uIjoid2VzdCIsImNvdW50IjoxLCJyb290IjoiMTUzZTUwMTFmNzBjYzllZjM5ODlhMzJjOWQzM2E5NzE3NDI2NWRkMTBlOTlmZGIxOWVmZjg0NDIzNmE2NDE1NiIsInNlYWxlZF9hdCI6IjIwMjUtMDEtMDFUMTI6MDE6MDUuMTI0WiJ9.UP9-wPQc6xPwCoNMCa0-VYYR3vEJwgLngsMLg16Y482u0dqwx7qXyG5cfu1bndGVIy5FCTD1MW2jR8nlcI5_CA', '\x153e5011f70cc9ef3989a32c9d33a97174265dd10e99fdb19eff844236a64156');
+INSERT INTO public.draw_place VALUES ('gala', 'f16328c6-5791-720d-a207-2fdcab541266', 0, 'east', 6, 1099511627777, 0, 2, NULL, NULL, NULL);
+INSERT INTO public.draw_place VALUES ('gala', '385d2fd6-91ce-a90c-0a69-fc1e98e730ff', 1, 'west', 6, 1099511627777, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.global_stock VALUES (2, 0, 191, false, NULL, false);
+INSERT INTO public.global_stock VALUES (5, 0, 2, false, NULL, false);
+INSERT INTO public.global_stock VALUES (1, 0, 194, false, NULL, false);
+INSERT INTO public.global_stock VALUES (7, 0, 96, false, NULL, false);
+INSERT INTO public.global_stock VALUES (6, 0, 0, true, NULL, false);
+INSERT INTO public.global_stock VALUES (7, 1, 192, false, NULL, false);
+INSERT INTO public.global_stock VALUES (9, 0, 10, false, NULL, false);
+INSERT INTO public.global_stock VALUES (10, 0, 2, false, NULL, false);
+INSERT INTO public.global_stock VALUES (11, 0, 196, false, NULL, false);
+INSERT INTO public.global_stock VALUES (11, 1, 2, false, NULL, false);
+INSERT INTO public.global_stock VALUES (13, 0, 96, false, NULL, false);
+INSERT INTO public.global_stock VALUES (19, 0, 20, false, NULL, false);
+INSERT INTO public.global_stock VALUES (20, 0, 198, false, NULL, false);
+INSERT INTO public.global_stock VALUES (21, 0, 12, false, NULL, false);
+INSERT INTO public.global_stock VALUES (18, 0, 198, false, NULL, false);
+INSERT INTO public.global_stock VALUES (19, 1, 18, false, NULL, false);
+INSERT INTO public.global_stock VALUES (20, 1, 198, false, NULL, false);
+INSERT INTO public.global_stock VALUES (15, 0, 198, false, NULL, false);
+INSERT INTO public.global_stock VALUES (15, 1, 2, false, NULL, false);
+INSERT INTO public.global_stock VALUES (16, 2, 2, false, NULL, false);
+INSERT INTO public.global_stock VALUES (16, 3, 2, false, NULL, false);
+INSERT INTO public.global_stock VALUES (16, 0, 0, true, NULL, false);
+INSERT INTO public.global_stock VALUES (16, 1, 0, true, NULL, false);
+INSERT INTO public.invoice VALUES ('east-9qgvqc', 1, 7, 1099511627777, 1, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', '{"tax": 1884, "kind": "invoice", "buyer": {"name": "Ebb & Flow", "address": "Quay 1"}, "lines": [{"fee": 250, "tax": 942, "amount": 5900, "ticket": 1}, {"fee": 250, "tax": 942, "amount": 5900, "ticket": 2}], "order": "EAST-0-1-1-LXSV", "amount": 11800, "number": "east-9qgvqc-000001", "seller": {"name": "Tide Concerts", "vat_id": "XX123", "address": "Example Pier 2", "time_zone": "Etc/UTC"}, "concert": {"name": "play", "tier": "A", "title": "play", "venue": ""}, "paid_at": "2025-01-01T12:00:59.912Z", "currency": "EUR", "vat_rate": 19, "issued_at": "2025-01-01T12:01:00.706Z"}', 'provider');
+INSERT INTO public.invoice VALUES ('east-9qgvqc', 2, 13, 1099511627777, 1, NULL, '{"tax": 1884, "kind": "invoice", "lines": [{"tax": 942, "amount": 5900, "ticket": 1}, {"tax": 942, "amount": 5900, "ticket": 2}], "order": "EAST-0-1-1-KTDS", "amount": 11800, "number": "east-9qgvqc-000002", "seller": {"name": "Tide Concerts", "vat_id": "XX123", "address": "Example Pier 2", "time_zone": "Etc/UTC"}, "concert": {"name": "opera", "tier": "A", "title": "opera", "venue": ""}, "paid_at": "2025-01-01T12:01:39.854Z", "currency": "EUR", "vat_rate": 19, "issued_at": "2025-01-01T12:01:40.325Z"}', 'provider');
+INSERT INTO public.invoice VALUES ('east-9qgvqc', 3, 21, 1099511627777, 1, NULL, '{"tax": 1884, "kind": "invoice", "lines": [{"tax": 942, "amount": 5900, "ticket": 1}, {"tax": 942, "amount": 5900, "ticket": 2}], "order": "EAST-0-1-1-DLLW", "amount": 11800, "number": "east-9qgvqc-000003", "seller": {"name": "Tide Box Office", "vat_id": "XX123", "address": "Example Pier 2", "time_zone": "Etc/UTC"}, "concert": {"name": "cabaret", "tier": "A", "title": "cabaret", "venue": ""}, "paid_at": "2025-01-01T12:02:04.217Z", "currency": "EUR", "vat_rate": 19, "issued_at": "2025-01-01T12:02:05.106Z"}', 'provider');
+INSERT INTO public.invoice VALUES ('east-9qgvqc', 4, 21, 1099511627777, 2, NULL, '{"tax": 200, "kind": "credit_note", "lines": [{"tax": 200, "amount": 1250}], "order": "EAST-0-1-1-DLLW", "amount": 1250, "number": "east-9qgvqc-000004", "seller": {"name": "Tide Box Office", "vat_id": "XX123", "address": "Example Pier 2", "time_zone": "Etc/UTC"}, "concert": {"name": "cabaret", "tier": "A", "title": "cabaret", "venue": ""}, "paid_at": "2025-01-01T12:02:04.217Z", "corrects": "east-9qgvqc-000003", "currency": "EUR", "vat_rate": 19, "issued_at": "2025-01-01T12:02:08.173Z"}', 'provider');
+INSERT INTO public.invoice_copy VALUES ('west', 'west-pwpwkk', 1, '{"at": {"series": "west-pwpwkk", "position": 1}, "ordinal": 1, "document": {"tax": 1884, "kind": "invoice", "lines": [{"fee": 250, "tax": 942, "amount": 5900, "ticket": 1}, {"fee": 250, "tax": 942, "amount": 5900, "ticket": 2}], "order": "WEST-0-1-1-FQVS", "amount": 11800, "number": "west-pwpwkk-000001", "seller": {"name": "Tide Concerts", "vat_id": "XX123", "address": "Example Pier 2", "time_zone": "Etc/UTC"}, "concert": {"name": "play", "tier": "A", "title": "play", "venue": ""}, "paid_at": "2025-01-01T12:01:02.877Z", "currency": "EUR", "vat_rate": 19, "issued_at": "2025-01-01T12:01:03.259Z"}}');
+INSERT INTO public.invoice_copy VALUES ('west', 'west-pwpwkk', 2, '{"at": {"series": "west-pwpwkk", "position": 2}, "ordinal": 2, "document": {"tax": 1884, "kind": "credit_note", "lines": [{"fee": 250, "tax": 942, "amount": 5900, "ticket": 1}, {"fee": 250, "tax": 942, "amount": 5900, "ticket": 2}], "order": "WEST-0-1-1-FQVS", "amount": 11800, "number": "west-pwpwkk-000002", "seller": {"name": "Tide Concerts", "vat_id": "XX123", "address": "Example Pier 2", "time_zone": "Etc/UTC"}, "concert": {"name": "play", "tier": "A", "title": "play", "venue": ""}, "paid_at": "2025-01-01T12:01:02.877Z", "corrects": "west-pwpwkk-000001", "currency": "EUR", "vat_rate": 19, "issued_at": "2025-01-01T12:01:04.571Z"}}');
+INSERT INTO public.invoice_series VALUES ('east-9qgvqc', '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070 0 1 1735732807.671890 17102', 4, '2025-01-01 12:01:00.57051+00', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (1, 1, 1, 'grant', 0, NULL, 100, '2025-01-01 12:00:23.856526+00', '{"term": 2, "arbiter": 1, "log_index": 8}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (2, 2, 1, 'grant', 0, NULL, 100, '2025-01-01 12:00:25.412119+00', '{"term": 2, "arbiter": 1, "log_index": 12}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (4, 2, 2, 'hold', 0, 1099511627777, 3, '2025-01-01 12:00:28.443497+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (5, 2, NULL, 'sell', 0, 1099511627777, 3, '2025-01-01 12:00:29.59849+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (9, 1, 2, 'hold', 0, 1099511627777, 2, '2025-01-01 12:00:44.554292+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (10, 1, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:00:45.706524+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (11, 1, 4, 'hold', 0, 1099511627778, 2, '2025-01-01 12:00:49.440448+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (12, 1, NULL, 'sell', 0, 1099511627778, 2, '2025-01-01 12:00:50.011605+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (13, 1, 6, 'hold', 0, 1099511627779, 2, '2025-01-01 12:00:51.261706+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (14, 1, NULL, 'sell', 0, 1099511627779, 2, '2025-01-01 12:00:52.444066+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (15, 1, 8, 'refund', 0, 1099511627779, 2, '2025-01-01 12:00:53.659402+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (16, 7, 1, 'grant', 0, NULL, 20, '2025-01-01 12:00:58.065522+00', '{"term": 2, "arbiter": 1, "log_index": 45}', '{[0,10),[22,32)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (17, 7, 1, 'grant', 1, NULL, 100, '2025-01-01 12:00:58.065522+00', '{"term": 2, "arbiter": 1, "log_index": 45}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (18, 7, 2, 'hold', 0, 1099511627777, 2, '2025-01-01 12:00:58.753639+00', NULL, '{[4,6)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (19, 7, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:00:59.912718+00', NULL, '{[4,6)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (20, 6, 5, 'grant', 0, NULL, 2, '2025-01-01 12:01:15.937408+00', '{"term": 2, "arbiter": 1, "log_index": 52}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (21, 6, 6, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:16.101865+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (22, 6, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:01:17.321811+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (23, 9, 1, 'grant', 0, NULL, 5, '2025-01-01 12:01:20.320823+00', '{"term": 2, "arbiter": 1, "log_index": 59}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (24, 9, 2, 'return', 0, NULL, 2, '2025-01-01 12:01:21.817312+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (25, 9, 3, 'grant', 0, NULL, 1, '2025-01-01 12:01:22.968354+00', '{"term": 2, "arbiter": 1, "log_index": 68}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (26, 10, 2, 'grant', 0, NULL, 2, '2025-01-01 12:01:24.63532+00', '{"term": 2, "arbiter": 1, "log_index": 70}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (27, 10, 3, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:24.726983+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (28, 10, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:01:26.276174+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (29, 9, 4, 'grant', 0, NULL, 1, '2025-01-01 12:01:28.202257+00', '{"term": 2, "arbiter": 1, "log_index": 75}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (30, 10, 5, 'refund', 0, 1099511627777, 2, '2025-01-01 12:01:28.641601+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (31, 10, 7, 'hold', 0, 1099511627778, 2, '2025-01-01 12:01:29.429435+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (32, 11, 1, 'grant', 0, NULL, 100, '2025-01-01 12:01:31.249389+00', '{"term": 2, "arbiter": 1, "log_index": 79}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (33, 11, 1, 'grant', 1, NULL, 2, '2025-01-01 12:01:31.249389+00', '{"term": 2, "arbiter": 1, "log_index": 79}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (34, 11, 2, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:33.019387+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (35, 11, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:01:34.181346+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (36, 11, 4, 'hold', 0, 1099511627778, 2, '2025-01-01 12:01:35.409439+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (37, 11, 4, 'hold', 1, 1099511627778, 2, '2025-01-01 12:01:35.409439+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (38, 11, NULL, 'sell', 0, 1099511627778, 2, '2025-01-01 12:01:36.649116+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (39, 11, NULL, 'sell', 1, 1099511627778, 2, '2025-01-01 12:01:36.649116+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (40, 13, 1, 'grant', 0, NULL, 20, '2025-01-01 12:01:38.569854+00', '{"term": 2, "arbiter": 1, "log_index": 88}', '{[0,10),[22,32)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (41, 13, 2, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:38.868132+00', NULL, '{[4,6)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (42, 13, 3, 'grant', 0, NULL, 2, '2025-01-01 12:01:39.567088+00', '{"term": 2, "arbiter": 1, "log_index": 90}', '{[70,72)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (43, 13, 4, 'release', 0, 1099511627777, 2, '2025-01-01 12:01:39.621359+00', NULL, '{[4,6)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (44, 13, 4, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:39.621359+00', NULL, '{[70,72)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (45, 13, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:01:39.854677+00', NULL, '{[70,72)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (46, 15, 1, 'grant', 0, NULL, 100, '2025-01-01 12:01:43.624221+00', '{"term": 2, "arbiter": 1, "log_index": 95}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (47, 15, 1, 'grant', 1, NULL, 2, '2025-01-01 12:01:43.624221+00', '{"term": 2, "arbiter": 1, "log_index": 95}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (48, 15, 2, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:44.873241+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (49, 15, 2, 'hold', 1, 1099511627777, 2, '2025-01-01 12:01:44.873241+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (50, 15, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:01:46.001394+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (51, 15, NULL, 'sell', 1, 1099511627777, 2, '2025-01-01 12:01:46.001394+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (52, 16, 2, 'grant', 0, NULL, 2, '2025-01-01 12:01:49.0926+00', '{"term": 2, "arbiter": 1, "log_index": 100}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (53, 16, 2, 'grant', 1, NULL, 2, '2025-01-01 12:01:49.0926+00', '{"term": 2, "arbiter": 1, "log_index": 100}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (54, 16, 3, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:49.178658+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (55, 16, 3, 'hold', 1, 1099511627777, 2, '2025-01-01 12:01:49.178658+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (56, 16, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:01:50.441563+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (57, 16, NULL, 'sell', 1, 1099511627777, 2, '2025-01-01 12:01:50.441563+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (58, 19, 1, 'grant', 0, NULL, 10, '2025-01-01 12:01:58.605569+00', '{"term": 2, "arbiter": 1, "log_index": 115}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (59, 19, 1, 'grant', 1, NULL, 10, '2025-01-01 12:01:58.605569+00', '{"term": 2, "arbiter": 1, "log_index": 115}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (60, 20, 1, 'grant', 0, NULL, 100, '2025-01-01 12:01:58.726271+00', '{"term": 2, "arbiter": 1, "log_index": 115}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (61, 20, 1, 'grant', 1, NULL, 100, '2025-01-01 12:01:58.726271+00', '{"term": 2, "arbiter": 1, "log_index": 115}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (62, 18, 1, 'grant', 0, NULL, 100, '2025-01-01 12:01:58.861505+00', '{"term": 2, "arbiter": 1, "log_index": 115}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (63, 20, 2, 'hold', 0, 1099511627777, 2, '2025-01-01 12:01:59.999776+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (64, 20, 2, 'hold', 1, 1099511627777, 2, '2025-01-01 12:01:59.999776+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (65, 19, 2, 'return', 1, NULL, 8, '2025-01-01 12:02:00.242149+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (66, 20, 3, 'return', 0, NULL, 96, '2025-01-01 12:02:00.430155+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (67, 18, 2, 'return', 0, NULL, 98, '2025-01-01 12:02:00.653504+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (68, 20, 4, 'return', 1, NULL, 96, '2025-01-01 12:02:00.920586+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (69, 20, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:02:01.167082+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (70, 20, NULL, 'sell', 1, 1099511627777, 2, '2025-01-01 12:02:01.167082+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (71, 19, 3, 'hold', 1, 1099511627777, 2, '2025-01-01 12:02:01.44392+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (72, 18, 3, 'hold', 0, 1099511627777, 2, '2025-01-01 12:02:01.476221+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (73, 19, 4, 'grant', 1, NULL, 10, '2025-01-01 12:02:01.819099+00', '{"term": 2, "arbiter": 1, "log_index": 125}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (78, 20, 8, 'hold', 1, 1099511627778, 2, '2025-01-01 12:02:02.706183+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (74, 20, 6, 'grant', 0, NULL, 49, '2025-01-01 12:02:01.902475+00', '{"term": 2, "arbiter": 1, "log_index": 125}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (75, 18, 4, 'grant', 0, NULL, 198, '2025-01-01 12:02:02.260976+00', '{"term": 2, "arbiter": 1, "log_index": 128}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (76, 20, 7, 'grant', 1, NULL, 97, '2025-01-01 12:02:02.285299+00', '{"term": 2, "arbiter": 1, "log_index": 128}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (77, 21, 1, 'grant', 0, NULL, 14, '2025-01-01 12:02:02.612247+00', '{"term": 2, "arbiter": 1, "log_index": 129}', '{[0,14)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (80, 19, NULL, 'sell', 1, 1099511627777, 2, '2025-01-01 12:02:03.142119+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (81, 18, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:02:03.228727+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (87, 20, 10, 'refund', 1, 1099511627778, 2, '2025-01-01 12:02:08.566072+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (89, 1, 10, 'grant', 0, NULL, 98, '2025-01-01 12:02:13.00125+00', '{"term": 2, "arbiter": 1, "log_index": 141}', NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (79, 21, 2, 'hold', 0, 1099511627777, 2, '2025-01-01 12:02:02.8416+00', NULL, '{[0,2)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (88, 1, 9, 'hold', 0, 1099511627780, 2, '2025-01-01 12:02:12.657616+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (82, 21, NULL, 'sell', 0, 1099511627777, 2, '2025-01-01 12:02:04.217799+00', NULL, '{[0,2)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (83, 18, 6, 'return', 0, NULL, 99, '2025-01-01 12:02:04.850294+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (84, 20, NULL, 'sell', 1, 1099511627778, 2, '2025-01-01 12:02:05.008386+00', NULL, NULL);
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (85, 21, 4, 'unseat', 0, 1099511627777, 2, '2025-01-01 12:02:06.883583+00', NULL, '{[0,2)}');
+INSERT INTO public.ledger OVERRIDING SYSTEM VALUE VALUES (86, 21, 4, 'reseat', 0, 1099511627777, 2, '2025-01-01 12:02:06.883583+00', NULL, '{[4,6)}');
+INSERT INTO public.list_due VALUES (10, 0, 0, 3);
+INSERT INTO public.list_entry VALUES (10, '99b366bb-bf9c-edaf-71c2-a6403b3a5d84', NULL, 2, false, DEFAULT, '{0}', '', 'ann@example.org', 'en', 1735732887509, 'offered', '2025-01-01 12:01:27.544884+00', 'b2a82af3-275a-42c6-bb1f-ab145d67ffde', '2025-01-01 12:01:29.241941+00', 0, 2, 4, 1099511627778, 1735732889270, 'EQEEAgRlYXN0B3JldW5pb24AAAEAAAAAAgGUIb4GtpmzZru_nO2vccKmQDs6XYQAHmiwa6i3h7SXmJN3LkQRBg', '{}', NULL, '2025-01-01 12:01:28.179588+00', '680ed55d-14e5-4eb2-84ca-6ed3eded7880', '019421bd-ffe8-77ad-aa1d-0bcb25f0c64b', NULL, '2025-01-01 12:01:27.544884+00', '{}', NULL);
+INSERT INTO public.list_mail_limit VALUES ('\xa542e4f8a03a5ac615ee4e90438d5f7e242e390cd78188ad45aeafcb91dd4454', '2025-01-01 13:01:27.544884+00');
+INSERT INTO public.message OVERRIDING SYSTEM VALUE VALUES (1, 13, false, '2025-01-01 12:01:41.871+00', 'Rain', 'Hello', NULL, NULL, '2025-01-01 12:01:42.846987+00', NULL, 0, '00000000-0000-0000-0000-000000000000', 2);
+INSERT INTO public.message_recipient VALUES (1, '019421be-37ef-ac88-deff-1f0cb7004d4b', 13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', NULL);
+INSERT INTO public.notification VALUES ('019421bd-1dc3-763f-beb5-5f30e44a4069', 'webhook', 'order.paid', 2, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:00:29.59849+00', 1, '2025-01-01 12:00:30.408936+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-5ca1-75ba-8039-dc00c3b72fbb', 'webhook', 'order.paid', 1, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:00:45.706524+00', 1, '2025-01-01 12:00:46.132018+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-5ca1-75ba-8039-dbff13706670', 'mail', 'order.paid', 1, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:00:45.706524+00', 1, '2025-01-01 12:00:46.392338+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-6d70-73cc-b7ab-466dc74e81d0', 'webhook', 'order.paid', 1, 1099511627778, NULL, NULL, 'delivered', '2025-01-01 12:00:50.011605+00', 1, '2025-01-01 12:00:50.579885+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-6d70-73cc-b7ab-466caa88965e', 'mail', 'order.paid', 1, 1099511627778, NULL, NULL, 'delivered', '2025-01-01 12:00:50.011605+00', 1, '2025-01-01 12:00:50.7719+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-7204-7697-8439-98558e92aeeb', 'webhook', 'ticket.checked_in', 1, 1099511627778, NULL, '019421bd-6d70-73cc-b7ab-466a06d6e207', 'delivered', '2025-01-01 12:00:51.204952+00', 1, '2025-01-01 12:00:51.512459+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-76e6-7081-80e7-3e586e70e4b8', 'webhook', 'order.paid', 1, 1099511627779, NULL, NULL, 'delivered', '2025-01-01 12:00:52.444066+00', 1, '2025-01-01 12:00:52.590998+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-76e6-7081-80e7-3e57ab85ebea', 'mail', 'order.paid', 1, 1099511627779, NULL, NULL, 'delivered', '2025-01-01 12:00:52.444066+00', 1, '2025-01-01 12:00:52.649109+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-7c1c-719f-84ff-aba429876c12', 'webhook', 'order.refunded', 1, 1099511627779, '019421bd-7bbf-751e-8fd7-4231c066882d', NULL, 'delivered', '2025-01-01 12:00:53.659402+00', 1, '2025-01-01 12:00:54.038137+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-7c1c-719f-84ff-aba39a4d6dd4', 'mail', 'order.refunded', 1, 1099511627779, '019421bd-7bbf-751e-8fd7-4231c066882d', NULL, 'delivered', '2025-01-01 12:00:53.659402+00', 1, '2025-01-01 12:00:54.207334+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-9435-73fe-8e65-80e98c925656', 'webhook', 'order.paid', 7, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:00:59.912718+00', 1, '2025-01-01 12:01:00.682421+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('6596359a-81a1-47a2-b319-c58e3ba3612e', 'mail', 'ticket.given', 7, 1099511627777, NULL, '019421bd-942c-74c0-9197-542df7a8aea1', 'delivered', '2025-01-01 12:01:01.237727+00', 1, '2025-01-01 12:01:01.600186+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-942c-74c0-9197-542f39a09ed4', 'mail', 'order.paid', 7, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:00:59.912718+00', 1, '2025-01-01 12:01:02.009123+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-d81c-71b7-acb6-1c7d02f75166', 'webhook', 'order.paid', 6, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:17.321811+00', 1, '2025-01-01 12:01:17.54527+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-d81c-71b7-acb6-1c7cb8110e65', 'mail', 'order.paid', 6, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:17.321811+00', 1, '2025-01-01 12:01:17.610955+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-fb14-70c0-9f48-d4a8ff32225f', 'webhook', 'order.paid', 10, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:26.276174+00', 1, '2025-01-01 12:01:26.573765+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-fb14-70c0-9f48-d4a72f63adf0', 'mail', 'order.paid', 10, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:26.276174+00', 1, '2025-01-01 12:01:26.697033+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421bd-ffe8-77ad-aa1d-0bcb25f0c64b', 'mail', 'list.entered', 10, -1, NULL, NULL, 'delivered', '2025-01-01 12:01:27.544884+00', 1, '2025-01-01 12:01:28.070378+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-0493-74d6-bfeb-4aa97ec8390e', 'webhook', 'order.refunded', 10, 1099511627777, '019421be-0449-7513-9c80-0f7ade504c1f', NULL, 'delivered', '2025-01-01 12:01:28.641601+00', 1, '2025-01-01 12:01:29.109688+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-0493-74d6-bfeb-4aa8e2e067c5', 'mail', 'order.refunded', 10, 1099511627777, '019421be-0449-7513-9c80-0f7ade504c1f', NULL, 'delivered', '2025-01-01 12:01:28.641601+00', 1, '2025-01-01 12:01:29.176105+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-09d5-704e-8530-dd8f77ef077b', 'mail', 'tickets.held', 10, 1099511627778, NULL, NULL, 'delivered', '2025-01-01 12:01:30.079094+00', 1, '2025-01-01 12:01:30.576009+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-19f2-76bb-ae87-1e7fdceeba76', 'webhook', 'order.paid', 11, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:34.181346+00', 1, '2025-01-01 12:01:34.579395+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-19f2-76bb-ae87-1e7ecd4c4f83', 'mail', 'order.paid', 11, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:34.181346+00', 1, '2025-01-01 12:01:34.668116+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-23b5-7574-b6e3-dba81465b22c', 'webhook', 'order.paid', 11, 1099511627778, NULL, NULL, 'delivered', '2025-01-01 12:01:36.649116+00', 1, '2025-01-01 12:01:37.043569+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-23b5-7574-b6e3-dba7702ce007', 'mail', 'order.paid', 11, 1099511627778, NULL, NULL, 'delivered', '2025-01-01 12:01:36.649116+00', 1, '2025-01-01 12:01:37.124094+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-302e-71f6-b3d2-4113767dbc95', 'webhook', 'order.paid', 13, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:39.854677+00', 1, '2025-01-01 12:01:40.161979+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-302e-71f6-b3d2-4112a533b516', 'mail', 'order.paid', 13, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:39.854677+00', 1, '2025-01-01 12:01:41.62096+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-37ef-ac88-deff-1f0cb7004d4b', 'mail', 'concert.message', 13, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:42.846987+00', 1, '2025-01-01 12:01:43.106506+00', NULL, 1, NULL);
+INSERT INTO public.notification VALUES ('019421be-481d-75a6-84fa-7d6a0f45c1ac', 'webhook', 'order.paid', 15, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:46.001394+00', 1, '2025-01-01 12:01:46.559079+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-481d-75a6-84fa-7d690e03d84e', 'mail', 'order.paid', 15, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:46.001394+00', 1, '2025-01-01 12:01:46.708917+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-4cc6-73d4-bc21-5ff4f594d851', 'webhook', 'ticket.checked_in', 15, 1099511627777, NULL, '019421be-481d-75a6-84fa-7d678aa10b36', 'delivered', '2025-01-01 12:01:47.217455+00', 1, '2025-01-01 12:01:47.548147+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-597e-7654-9417-4c84cdfc6d6b', 'webhook', 'order.paid', 16, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:50.441563+00', 1, '2025-01-01 12:01:50.576121+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-597e-7654-9417-4c83bb2385be', 'mail', 'order.paid', 16, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:01:50.441563+00', 1, '2025-01-01 12:01:50.690298+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-83ff-75d8-8cdd-bf903acc5d8a', 'webhook', 'order.paid', 20, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:01.167082+00', 1, '2025-01-01 12:02:01.764482+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-83ff-75d8-8cdd-bf8feadaa5ff', 'mail', 'order.paid', 20, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:01.167082+00', 1, '2025-01-01 12:02:02.234574+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-8b63-706a-b221-4724654822d0', 'webhook', 'order.paid', 18, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:03.228727+00', 1, '2025-01-01 12:02:03.555351+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-8b24-7532-8b8f-35b0ca04d5ed', 'webhook', 'order.paid', 19, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:03.142119+00', 1, '2025-01-01 12:02:03.586216+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-8b63-706a-b221-4723a5b4eb73', 'mail', 'order.paid', 18, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:03.228727+00', 1, '2025-01-01 12:02:03.660306+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-8b24-7532-8b8f-35af44ff75b7', 'mail', 'order.paid', 19, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:03.142119+00', 1, '2025-01-01 12:02:03.729594+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-8f3c-7103-9c7b-446ae21fdb28', 'webhook', 'order.paid', 21, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:04.217799+00', 1, '2025-01-01 12:02:04.818084+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-8f3c-7103-9c7b-4469011552c5', 'mail', 'order.paid', 21, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:04.217799+00', 1, '2025-01-01 12:02:05.463476+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-92b3-75dc-83dc-e9e487043e85', 'webhook', 'order.paid', 20, 1099511627778, NULL, NULL, 'delivered', '2025-01-01 12:02:05.008386+00', 1, '2025-01-01 12:02:05.570757+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-92b3-75dc-83dc-e9e3e3da34eb', 'mail', 'order.paid', 20, 1099511627778, NULL, NULL, 'delivered', '2025-01-01 12:02:05.008386+00', 1, '2025-01-01 12:02:06.64859+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-9a61-7135-a340-bdf13798d67e', 'webhook', 'tickets.reseated', 21, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:06.883583+00', 1, '2025-01-01 12:02:07.669844+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-9a61-7135-a340-bdf0f5de5a34', 'mail', 'tickets.reseated', 21, 1099511627777, NULL, NULL, 'delivered', '2025-01-01 12:02:06.883583+00', 1, '2025-01-01 12:02:07.92793+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-9dda-750e-b85e-ada2a15a989c', 'webhook', 'amount.refunded', 21, 1099511627777, '52c2888c-c2bc-8596-b189-5ca785b6e48d', NULL, 'delivered', '2025-01-01 12:02:07.848763+00', 1, '2025-01-01 12:02:08.289877+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-a107-7761-b804-90cbb1e89f28', 'webhook', 'amount.refunded', 20, 1099511627777, '804df7f8-3f3a-8ab5-9e4d-4847617794ef', NULL, 'delivered', '2025-01-01 12:02:08.566072+00', 1, '2025-01-01 12:02:09.06551+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-a0ea-716a-89de-cb2285608009', 'webhook', 'order.refunded', 20, 1099511627778, '019421be-a0a8-71de-ab29-3e0c56e19eaf', NULL, 'delivered', '2025-01-01 12:02:08.566072+00', 1, '2025-01-01 12:02:09.096966+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-a0ea-716a-89de-cb2149bf4bed', 'mail', 'order.refunded', 20, 1099511627778, '019421be-a0a8-71de-ab29-3e0c56e19eaf', NULL, 'delivered', '2025-01-01 12:02:08.566072+00', 1, '2025-01-01 12:02:09.191679+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-a107-7761-b804-90cacc9c7969', 'mail', 'amount.refunded', 20, 1099511627777, '804df7f8-3f3a-8ab5-9e4d-4847617794ef', NULL, 'delivered', '2025-01-01 12:02:08.566072+00', 1, '2025-01-01 12:02:09.494027+00', NULL, NULL, NULL);
+INSERT INTO public.notification VALUES ('019421be-9dda-750e-b85e-ada1008276ba', 'mail', 'amount.refunded', 21, 1099511627777, '52c2888c-c2bc-8596-b189-5ca785b6e48d', NULL, 'delivered', '2025-01-01 12:02:07.848763+00', 1, '2025-01-01 12:02:09.533053+00', NULL, NULL, NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (1, '2025-01-01 12:00:22.365685+00', 'arbiters', 'put concert', '{"concert": "spring"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (2, '2025-01-01 12:00:22.273+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"spring\"}}", "concerts": ["spring"]}', 1);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (3, '2025-01-01 12:00:24.777246+00', 'arbiters', 'put concert', '{"concert": "summer"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (4, '2025-01-01 12:00:24.725+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"summer\"}}", "concerts": ["summer"]}', 2);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (5, '2025-01-01 12:00:26.826116+00', 'arbiters', 'put concert', '{"concert": "past"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (6, '2025-01-01 12:00:26.728+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"past\"}}", "concerts": ["past"]}', 3);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (7, '2025-01-01 12:00:36.231461+00', 'arbiters', 'close', '{"concert": "past"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (8, '2025-01-01 12:00:35.857+00', 'test', 'arbiter command', '{"command": "{\"close_concert\":{\"concert\":\"past\"}}", "concerts": ["past"]}', 4);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (9, '2025-01-01 12:00:37.974592+00', 'arbiters', 'begin settlement', '{"concert": "past"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (10, '2025-01-01 12:00:37.879+00', 'test', 'arbiter command', '{"command": "{\"advance_settlement\":{\"concerts\":[\"past\"],\"stage\":\"settling\"}}", "concerts": ["past"]}', 5);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (11, '2025-01-01 12:00:40.04731+00', 'arbiters', 'settle concert', '{"concert": "past"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (12, '2025-01-01 12:00:39.74+00', 'test', 'arbiter command', '{"command": "{\"advance_settlement\":{\"concerts\":[\"past\"],\"stage\":\"settled\"}}", "concerts": ["past"]}', 6);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (13, '2025-01-01 12:00:41.615875+00', 'arbiters', 'archive concert', '{"concert": "past"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (14, '2025-01-01 12:00:41.581+00', 'test', 'arbiter command', '{"command": "{\"advance_settlement\":{\"concerts\":[\"past\"],\"stage\":\"archived\"}}", "concerts": ["past"]}', 7);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (15, '2025-01-01 12:00:54.113905+00', 'arbiters', 'put concert', '{"concert": "jubilee"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (16, '2025-01-01 12:00:54.028+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"jubilee\"}}", "concerts": ["jubilee"]}', 8);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (17, '2025-01-01 12:00:54.621386+00', 'arbiters', 'put concert', '{"concert": "ballot"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (18, '2025-01-01 12:00:54.537+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"ballot\"}}", "concerts": ["ballot"]}', 9);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (19, '2025-01-01 12:00:55.720335+00', 'arbiters', 'put concert', '{"concert": "gala"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (20, '2025-01-01 12:00:54.936+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"gala\"}}", "concerts": ["gala"]}', 10);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (21, '2025-01-01 12:00:57.19507+00', 'arbiters', 'put concert', '{"concert": "play"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (22, '2025-01-01 12:00:56.981+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"play\"}}", "concerts": ["play"]}', 12);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (23, '2025-01-01 12:01:19.826+00', 'test', 'arbiter command', '{"command": "{\"set_channel\":{\"channel\":\"agency\",\"pool\":\"play/S\",\"request\":{\"given\":10,\"limit\":20,\"returned\":2}}}", "concerts": ["play"]}', 13);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (24, '2025-01-01 12:01:20.092382+00', 'arbiters', 'put concert', '{"concert": "lobby"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (25, '2025-01-01 12:01:20.047+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"lobby\"}}", "concerts": ["lobby"]}', 14);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (26, '2025-01-01 12:01:22.156008+00', 'arbiters', 'put concert', '{"concert": "reunion"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (27, '2025-01-01 12:01:22.14+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"reunion\"}}", "concerts": ["reunion"]}', 15);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (28, '2025-01-01 12:01:30.934947+00', 'arbiters', 'put concert', '{"concert": "club"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (29, '2025-01-01 12:01:30.893+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"club\"}}", "concerts": ["club"]}', 16);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (30, '2025-01-01 12:01:32.498097+00', 'arbiters', 'put concert', '{"concert": "club"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (31, '2025-01-01 12:01:32.439+00', 'test', 'arbiter command', '{"command": "{\"change_concert\":{\"concert\":\"club\"}}", "concerts": ["club"]}', 17);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (32, '2025-01-01 12:01:38.198283+00', 'arbiters', 'put concert', '{"concert": "opera"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (33, '2025-01-01 12:01:38.157+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"opera\"}}", "concerts": ["opera"]}', 18);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (34, '2025-01-01 12:01:41.871+00', 'test', 'arbiter command', '{"command": "{\"send_message\":{\"concert\":\"opera\",\"mail\":{\"subject\":\"Rain\",\"text\":\"Hello\"}}}", "concerts": ["opera"]}', 19);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (35, '2025-01-01 12:01:43.372859+00', 'arbiters', 'put concert', '{"concert": "meadow"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (36, '2025-01-01 12:01:43.35+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"meadow\"}}", "concerts": ["meadow"]}', 20);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (37, '2025-01-01 12:01:47.544903+00', 'arbiters', 'put concert', '{"concert": "express"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (38, '2025-01-01 12:01:47.475+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"express\"}}", "concerts": ["express"]}', 21);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (39, '2025-01-01 12:01:51.869688+00', 'operator', 'upload picture', '{"bytes": 1847, "width": 58, "height": 58, "picture": "3faa9ed1e68898c87b158ee9b16b57b4bf848075bc0c920684aca0119787da25"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (40, '2025-01-01 12:01:52.097205+00', 'arbiters', 'put concert', '{"concert": "premiere"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (41, '2025-01-01 12:01:52.057+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"premiere\"}}", "concerts": ["premiere"]}', 22);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (42, '2025-01-01 12:01:53.854282+00', 'operator', 'upload picture', '{"bytes": 1847, "width": 58, "height": 58, "picture": "3faa9ed1e68898c87b158ee9b16b57b4bf848075bc0c920684aca0119787da25"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (43, '2025-01-01 12:01:56.321827+00', 'arbiters', 'put concert', '{"concert": "finale"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (44, '2025-01-01 12:01:56.198+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"finale\"}}", "concerts": ["finale"]}', 28);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (45, '2025-01-01 12:01:57.032297+00', 'arbiters', 'put concert', '{"concert": "sleeper"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (46, '2025-01-01 12:01:57.032297+00', 'arbiters', 'put concert', '{"concert": "fair"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (47, '2025-01-01 12:01:56.306+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"sleeper\"}}", "concerts": ["sleeper"]}', 29);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (48, '2025-01-01 12:01:56.48+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"fair\"}}", "concerts": ["fair"]}', 31);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (49, '2025-01-01 12:01:59.162645+00', 'arbiters', 'put concert', '{"concert": "cabaret"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (50, '2025-01-01 12:01:58.559+00', 'test', 'arbiter command', '{"command": "{\"put_concert\":{\"concert\":\"cabaret\"}}", "concerts": ["cabaret"]}', 32);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (51, '2025-01-01 12:02:06.883583+00', 'operator', 'change seats', '{"entry": 1099511627777, "change": {"to": "row A, seat 5; row A, seat 6", "from": "row A, seat 1; row A, seat 2"}, "tickets": ["019421be-8f3c-7103-9c7b-446787252115", "019421be-8f3c-7103-9c7b-4468a602a80d"], "concert_id": 21, "request_id": "24079030-9c12-49f9-8b32-2eb5dc6f1b48"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (52, '2025-01-01 12:02:07.848763+00', 'operator', 'refund amount', '{"entry": 1099511627777, "amount": {"amount": 1250, "currency": "EUR"}, "reason": "test", "refund": "52c2888c-c2bc-8596-b189-5ca785b6e48d", "concert_id": 21}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (53, '2025-01-01 12:02:07.994283+00', 'arbiters', 'put concert', '{"concert": "fair"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (54, '2025-01-01 12:02:07.92+00', 'test', 'arbiter command', '{"command": "{\"cancel_tier\":{\"concert\":\"fair\",\"tier\":\"sat\"}}", "concerts": ["fair"]}', 33);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (55, '2025-01-01 12:02:13.858739+00', 'arbiters', 'pause sale', '{"concert": "spring"}', NULL);
+INSERT INTO public.operator_action OVERRIDING SYSTEM VALUE VALUES (56, '2025-01-01 12:02:13.816+00', 'test', 'arbiter command', '{"command": "{\"pause_concert\":{\"concert\":\"spring\",\"paused\":true}}", "concerts": ["spring"]}', 34);
+INSERT INTO public.order_code VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'radio');
+INSERT INTO public.order_summary VALUES (2, 1099511627777, 'east', '2025-01-01 12:00:29.598+00', NULL, 'EAST-0-1-1-PJCV', 'A', 'EUR', 'provider', 3, 0, 3000, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 3000, "tier": "A", "orders": 1, "tickets": 3, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 3000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (1, 1099511627777, 'east', '2025-01-01 12:00:45.706+00', NULL, 'EAST-0-1-1-FFJD', 'A', 'EUR', 'provider', 2, 0, 2000, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 2000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (1, 1099511627778, 'east', '2025-01-01 12:00:50.011+00', NULL, 'EAST-0-1-2-TSTW', 'A', 'EUR', 'provider', 2, 0, 2000, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 2000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (1, 1099511627779, 'east', '2025-01-01 12:00:52.444+00', NULL, 'EAST-0-1-3-QXDD', 'A', 'EUR', 'provider', 2, 2, 2000, 2000, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 2000, "at_provider": 0, "tax_refunded": 0, "refunded_tickets": 2}]', true);
+INSERT INTO public.order_summary VALUES (7, 1099511627777, 'east', '2025-01-01 12:00:59.912+00', NULL, 'EAST-0-1-1-LXSV', 'A', 'EUR', 'provider', 2, 0, 11800, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 1884, "fees": 500, "owed": 0, "paid": 11800, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 11800, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (6, 1099511627777, 'east', '2025-01-01 12:01:17.321+00', NULL, 'EAST-0-1-1-GJLP', 'A', 'EUR', 'provider', 2, 0, 2000, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 2000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (10, 1099511627777, 'east', '2025-01-01 12:01:26.276+00', NULL, 'EAST-0-1-1-RMVN', 'A', 'EUR', 'provider', 2, 2, 2000, 2000, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 2000, "at_provider": 0, "tax_refunded": 0, "refunded_tickets": 2}]', true);
+INSERT INTO public.order_summary VALUES (11, 1099511627777, 'east', '2025-01-01 12:01:34.181+00', NULL, 'EAST-0-1-1-RKSM', 'A', 'EUR', 'provider', 2, 0, 2000, 0, 0, 0, 'series:fans', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 2000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (11, 1099511627778, 'east', '2025-01-01 12:01:36.649+00', NULL, 'EAST-0-1-2-PLWZ', 'A', 'EUR', 'provider', 2, 0, 2000, 0, 0, 0, 'radio', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 2000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (13, 1099511627777, 'east', '2025-01-01 12:01:39.854+00', NULL, 'EAST-0-1-1-KTDS', 'A', 'EUR', 'provider', 2, 0, 11800, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 1884, "fees": 0, "owed": 0, "paid": 11800, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 11800, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (15, 1099511627777, 'east', '2025-01-01 12:01:46.001+00', NULL, 'EAST-0-1-1-JRKV', 'weekend', 'EUR', 'provider', 2, 0, 30000, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 30000, "tier": "weekend", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 30000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (16, 1099511627777, 'east', '2025-01-01 12:01:50.441+00', NULL, 'EAST-0-1-1-TZZG', 'cabin-1-3', 'EUR', 'provider', 2, 0, 4800, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 4800, "tier": "cabin-1-3", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 4800, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (19, 1099511627777, 'east', '2025-01-01 12:02:03.142+00', NULL, 'EAST-0-1-1-XJMH', 'bed-2-3', 'EUR', 'provider', 2, 0, 2400, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2400, "tier": "bed-2-3", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 2400, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (18, 1099511627777, 'east', '2025-01-01 12:02:03.228+00', NULL, 'EAST-0-1-1-GHLV', 'A', 'EUR', 'provider', 2, 0, 2000, 0, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 2000, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 0, "at_provider": 2000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (20, 1099511627777, 'east', '2025-01-01 12:02:01.167+00', NULL, 'EAST-0-1-1-BWJM', 'weekend', 'EUR', 'provider', 2, 0, 20000, 12000, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 20000, "tier": "weekend", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 12000, "at_provider": 8000, "tax_refunded": 0, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_summary VALUES (20, 1099511627778, 'east', '2025-01-01 12:02:05.008+00', NULL, 'EAST-0-1-2-MKMR', 'sat', 'EUR', 'provider', 2, 2, 18000, 18000, 0, 0, '', '[{"day": "2025-01-01", "tax": 0, "fees": 0, "owed": 0, "paid": 18000, "tier": "sat", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 18000, "at_provider": 0, "tax_refunded": 0, "refunded_tickets": 2}]', true);
+INSERT INTO public.order_summary VALUES (21, 1099511627777, 'east', '2025-01-01 12:02:04.217+00', NULL, 'EAST-0-1-1-DLLW', 'A', 'EUR', 'provider', 2, 0, 11800, 1250, 0, 0, '', '[{"day": "2025-01-01", "tax": 1884, "fees": 0, "owed": 0, "paid": 11800, "tier": "A", "orders": 1, "tickets": 2, "category": "full", "currency": "EUR", "disputed": 0, "refunded": 1250, "at_provider": 10550, "tax_refunded": 200, "refunded_tickets": 0}]', true);
+INSERT INTO public.order_word VALUES (1, 1099511627777, '6e5f9d34-6962-3591-a435-b53e95ab0296', '@example.org', ' @example.org buyer test', '2025-01-01 12:00:45.706+00');
+INSERT INTO public.order_word VALUES (1, 1099511627777, '6e5f9d34-6962-3591-a435-b53e95ab0296', 'buyer', ' @example.org buyer test', '2025-01-01 12:00:45.706+00');
+INSERT INTO public.order_word VALUES (1, 1099511627777, '6e5f9d34-6962-3591-a435-b53e95ab0296', 'test', ' @example.org buyer test', '2025-01-01 12:00:45.706+00');
+INSERT INTO public.order_word VALUES (1, 1099511627778, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', '@example.org', ' @example.org buyer test', '2025-01-01 12:00:50.011+00');
+INSERT INTO public.order_word VALUES (1, 1099511627778, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', 'buyer', ' @example.org buyer test', '2025-01-01 12:00:50.011+00');
+INSERT INTO public.order_word VALUES (1, 1099511627778, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', 'test', ' @example.org buyer test', '2025-01-01 12:00:50.011+00');
+INSERT INTO public.order_word VALUES (1, 1099511627779, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', '@example.org', ' @example.org buyer test', '2025-01-01 12:00:52.444+00');
+INSERT INTO public.order_word VALUES (1, 1099511627779, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', 'buyer', ' @example.org buyer test', '2025-01-01 12:00:52.444+00');
+INSERT INTO public.order_word VALUES (1, 1099511627779, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', 'test', ' @example.org buyer test', '2025-01-01 12:00:52.444+00');
+INSERT INTO public.order_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', '1', ' 1 @example.org buyer ebb flow quay test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.order_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', '@example.org', ' 1 @example.org buyer ebb flow quay test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.order_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'buyer', ' 1 @example.org buyer ebb flow quay test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.order_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'ebb', ' 1 @example.org buyer ebb flow quay test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.order_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'flow', ' 1 @example.org buyer ebb flow quay test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.order_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'quay', ' 1 @example.org buyer ebb flow quay test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.order_word VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'test', ' 1 @example.org buyer ebb flow quay test', '2025-01-01 12:00:59.912+00');
+INSERT INTO public.order_word VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', '@example.org', ' @example.org buyer test', '2025-01-01 12:01:17.321+00');
+INSERT INTO public.order_word VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', 'buyer', ' @example.org buyer test', '2025-01-01 12:01:17.321+00');
+INSERT INTO public.order_word VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', 'test', ' @example.org buyer test', '2025-01-01 12:01:17.321+00');
+INSERT INTO public.order_word VALUES (10, 1099511627777, 'a4697460-6879-f52f-d72a-71d687f7c5a0', '@example.org', ' @example.org buyer test', '2025-01-01 12:01:26.276+00');
+INSERT INTO public.order_word VALUES (10, 1099511627777, 'a4697460-6879-f52f-d72a-71d687f7c5a0', 'buyer', ' @example.org buyer test', '2025-01-01 12:01:26.276+00');
+INSERT INTO public.order_word VALUES (10, 1099511627777, 'a4697460-6879-f52f-d72a-71d687f7c5a0', 'test', ' @example.org buyer test', '2025-01-01 12:01:26.276+00');
+INSERT INTO public.order_word VALUES (11, 1099511627777, 'b1b55336-c050-96e7-c338-2e46dbcf24b8', '@example.org', ' @example.org buyer test', '2025-01-01 12:01:34.181+00');
+INSERT INTO public.order_word VALUES (11, 1099511627777, 'b1b55336-c050-96e7-c338-2e46dbcf24b8', 'buyer', ' @example.org buyer test', '2025-01-01 12:01:34.181+00');
+INSERT INTO public.order_word VALUES (11, 1099511627777, 'b1b55336-c050-96e7-c338-2e46dbcf24b8', 'test', ' @example.org buyer test', '2025-01-01 12:01:34.181+00');
+INSERT INTO public.order_word VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', '@example.org', ' @example.org buyer test', '2025-01-01 12:01:36.649+00');
+INSERT INTO public.order_word VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'buyer', ' @example.org buyer test', '2025-01-01 12:01:36.649+00');
+INSERT INTO public.order_word VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'test', ' @example.org buyer test', '2025-01-01 12:01:36.649+00');
+INSERT INTO public.order_word VALUES (13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', '@example.org', ' @example.org buyer test', '2025-01-01 12:01:39.854+00');
+INSERT INTO public.order_word VALUES (13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', 'buyer', ' @example.org buyer test', '2025-01-01 12:01:39.854+00');
+INSERT INTO public.order_word VALUES (13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', 'test', ' @example.org buyer test', '2025-01-01 12:01:39.854+00');
+INSERT INTO public.order_word VALUES (15, 1099511627777, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', '@example.org', ' @example.org buyer test', '2025-01-01 12:01:46.001+00');
+INSERT INTO public.order_word VALUES (15, 1099511627777, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', 'buyer', ' @example.org buyer test', '2025-01-01 12:01:46.001+00');
+INSERT INTO public.order_word VALUES (15, 1099511627777, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', 'test', ' @example.org buyer test', '2025-01-01 12:01:46.001+00');
+INSERT INTO public.order_word VALUES (16, 1099511627777, '2e066c5a-da09-4848-d37d-a0001a4167f2', '@example.org', ' @example.org buyer test', '2025-01-01 12:01:50.441+00');
+INSERT INTO public.order_word VALUES (16, 1099511627777, '2e066c5a-da09-4848-d37d-a0001a4167f2', 'buyer', ' @example.org buyer test', '2025-01-01 12:01:50.441+00');
+INSERT INTO public.order_word VALUES (16, 1099511627777, '2e066c5a-da09-4848-d37d-a0001a4167f2', 'test', ' @example.org buyer test', '2025-01-01 12:01:50.441+00');
+INSERT INTO public.order_word VALUES (18, 1099511627777, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', '@example.org', ' @example.org buyer test', '2025-01-01 12:02:03.228+00');
+INSERT INTO public.order_word VALUES (18, 1099511627777, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'buyer', ' @example.org buyer test', '2025-01-01 12:02:03.228+00');
+INSERT INTO public.order_word VALUES (18, 1099511627777, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'test', ' @example.org buyer test', '2025-01-01 12:02:03.228+00');
+INSERT INTO public.order_word VALUES (19, 1099511627777, '0388b36a-0165-a611-5ce7-40f3f4838600', '@example.org', ' @example.org buyer test', '2025-01-01 12:02:03.142+00');
+INSERT INTO public.order_word VALUES (19, 1099511627777, '0388b36a-0165-a611-5ce7-40f3f4838600', 'buyer', ' @example.org buyer test', '2025-01-01 12:02:03.142+00');
+INSERT INTO public.order_word VALUES (19, 1099511627777, '0388b36a-0165-a611-5ce7-40f3f4838600', 'test', ' @example.org buyer test', '2025-01-01 12:02:03.142+00');
+INSERT INTO public.order_word VALUES (20, 1099511627778, '13e32e95-8e34-f448-6639-2474bc973674', '@example.org', ' @example.org buyer test', '2025-01-01 12:02:05.008+00');
+INSERT INTO public.order_word VALUES (20, 1099511627778, '13e32e95-8e34-f448-6639-2474bc973674', 'buyer', ' @example.org buyer test', '2025-01-01 12:02:05.008+00');
+INSERT INTO public.order_word VALUES (20, 1099511627778, '13e32e95-8e34-f448-6639-2474bc973674', 'test', ' @example.org buyer test', '2025-01-01 12:02:05.008+00');
+INSERT INTO public.order_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', '@example.org', ' @example.org buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.order_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'buyer', ' @example.org buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.order_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'first', ' @example.org buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.order_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'guest', ' @example.org buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.order_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'gust', ' @example.org buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.order_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'second', ' @example.org buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.order_word VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'test', ' @example.org buyer first guest gust second test', '2025-01-01 12:02:04.217+00');
+INSERT INTO public.order_word VALUES (20, 1099511627777, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', '@example.org', ' @example.org buyer test', '2025-01-01 12:02:01.167+00');
+INSERT INTO public.order_word VALUES (20, 1099511627777, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'buyer', ' @example.org buyer test', '2025-01-01 12:02:01.167+00');
+INSERT INTO public.order_word VALUES (20, 1099511627777, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'test', ' @example.org buyer test', '2025-01-01 12:02:01.167+00');
+INSERT INTO public.payment VALUES ('pi_MJzVRFGAZRyrsUZ8v0P2Lgpt', 'sandbox', 2, 1099511627777, 3000, 'EUR', 'succeeded', false, 'pi_MJzVRFGAZRyrsUZ8v0P2Lgpt_secret_DQtJMCqAgzmqV4vwt9HsnLY4', NULL, '2025-01-01 12:00:29.306287+00', '2025-01-01 12:00:29.59849+00', '2025-01-01 13:01:35.551497+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_QEVPLzpMno04bJvNl1QTsyzy', 'sandbox', 1, 1099511627777, 2000, 'EUR', 'succeeded', false, 'pi_QEVPLzpMno04bJvNl1QTsyzy_secret_q6YLdTIE6JDq6snjOPnaUExi', NULL, '2025-01-01 12:00:45.669707+00', '2025-01-01 12:00:45.706524+00', '2025-01-01 13:02:32.183292+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_rPRtqAO3CQ2v0GiYdzKy7OYH', 'sandbox', 1, 1099511627778, 2000, 'EUR', 'succeeded', false, 'pi_rPRtqAO3CQ2v0GiYdzKy7OYH_secret_ihqBs4skuT2AV0cePYBOClZ9', NULL, '2025-01-01 12:00:49.991907+00', '2025-01-01 12:00:50.011605+00', '2025-01-01 13:02:54.432448+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_9YK86SnVywvNqojIDkaWNp8e', 'sandbox', 1, 1099511627779, 2000, 'EUR', 'refunded', false, 'pi_9YK86SnVywvNqojIDkaWNp8e_secret_mpQLXCcOAI07WPAz2n0JIEz5', NULL, '2025-01-01 12:00:52.411886+00', '2025-01-01 12:00:54.04625+00', '2025-01-01 13:03:33.553706+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_VDtud4zBNdxQravrLy9SmoGX', 'sandbox', 7, 1099511627777, 11800, 'EUR', 'succeeded', false, 'pi_VDtud4zBNdxQravrLy9SmoGX_secret_k0GmfDNksEhyvP3vNtsMDdLi', NULL, '2025-01-01 12:00:59.852654+00', '2025-01-01 12:00:59.912718+00', '2025-01-01 13:02:51.848639+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_nYEd3B18lgKolD6gJrqPAB5Z', 'sandbox', 6, 1099511627777, 2000, 'EUR', 'succeeded', false, 'pi_nYEd3B18lgKolD6gJrqPAB5Z_secret_dmJViWns9lLD9sbO1wK9YCF5', NULL, '2025-01-01 12:01:17.316173+00', '2025-01-01 12:01:17.321811+00', '2025-01-01 12:11:25.730865+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_6x125sEIZBf4YaqfV09qc0ve', 'sandbox', 10, 1099511627777, 2000, 'EUR', 'refunded', false, 'pi_6x125sEIZBf4YaqfV09qc0ve_secret_W1aB1pBnTS5IoogGS8L1ggNk', NULL, '2025-01-01 12:01:26.240243+00', '2025-01-01 12:01:29.057966+00', '2025-01-01 13:01:51.870983+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_sfLr8aWvw2UPFFrwjl0XdWv0', 'sandbox', 11, 1099511627777, 2000, 'EUR', 'succeeded', false, 'pi_sfLr8aWvw2UPFFrwjl0XdWv0_secret_8xGqQRthgavHbdDMkUYRByz6', NULL, '2025-01-01 12:01:34.151205+00', '2025-01-01 12:01:34.181346+00', '2025-01-01 13:03:36.692387+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_IdYjtCHgmnFkHvSZWGrW3sZX', 'sandbox', 11, 1099511627778, 2000, 'EUR', 'succeeded', false, 'pi_IdYjtCHgmnFkHvSZWGrW3sZX_secret_X9GzWibToPSvGv5QP5kb425C', NULL, '2025-01-01 12:01:36.579163+00', '2025-01-01 12:01:36.649116+00', '2025-01-01 13:03:33.421439+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_Z02wgaTpai10d5VmcQeylq55', 'sandbox', 13, 1099511627777, 11800, 'EUR', 'succeeded', false, 'pi_Z02wgaTpai10d5VmcQeylq55_secret_cjYmRgzpbjBP9xPvu2PFkhN5', NULL, '2025-01-01 12:01:39.816875+00', '2025-01-01 12:01:39.854677+00', '2025-01-01 13:04:07.970132+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_Pnw5aQtjKNwIyyHuI793tlZN', 'sandbox', 15, 1099511627777, 30000, 'EUR', 'succeeded', false, 'pi_Pnw5aQtjKNwIyyHuI793tlZN_secret_uL51dJzaIyWhvTZj8apoonak', NULL, '2025-01-01 12:01:45.957011+00', '2025-01-01 12:01:46.001394+00', '2025-01-01 13:02:03.336241+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_XxHgHYGIvLAB6THOiQXsvEUH', 'sandbox', 16, 1099511627777, 4800, 'EUR', 'succeeded', false, 'pi_XxHgHYGIvLAB6THOiQXsvEUH_secret_gnKZZ8VlBWgkbLxedkCJsNVm', NULL, '2025-01-01 12:01:50.375949+00', '2025-01-01 12:01:50.441563+00', '2025-01-01 13:04:22.053658+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_7xFSFilbHrvU4vBTo2gh6ku8', 'sandbox', 19, 1099511627777, 2400, 'EUR', 'succeeded', false, 'pi_7xFSFilbHrvU4vBTo2gh6ku8_secret_vVyrJeVquA42dZKMkAVxqYCw', NULL, '2025-01-01 12:02:03.109262+00', '2025-01-01 12:02:03.142119+00', '2025-01-01 13:04:57.94992+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_icWK6u380g6FgjzRAvPZ6lks', 'sandbox', 18, 1099511627777, 2000, 'EUR', 'succeeded', false, 'pi_icWK6u380g6FgjzRAvPZ6lks_secret_IfOIWxHt6sclSTWFwkena7nF', NULL, '2025-01-01 12:02:03.144597+00', '2025-01-01 12:02:03.228727+00', '2025-01-01 13:03:40.438221+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_ejyu0tQxZBb8MWAiDJsYadIT', 'sandbox', 21, 1099511627777, 11800, 'EUR', 'succeeded', false, 'pi_ejyu0tQxZBb8MWAiDJsYadIT_secret_i0wijbCJf5n69ozBFzGcxaL5', NULL, '2025-01-01 12:02:04.187812+00', '2025-01-01 12:02:04.217799+00', '2025-01-01 13:02:51.2316+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_RQnDjezkifhqIC72FTef4tCF', 'sandbox', 20, 1099511627778, 18000, 'EUR', 'refunded', false, 'pi_RQnDjezkifhqIC72FTef4tCF_secret_anpr1ckeErmJKk909M1yx2Nf', NULL, '2025-01-01 12:02:04.74747+00', '2025-01-01 12:02:08.87925+00', '2025-01-01 13:02:32.064183+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_0Rb0JUbnaamy1qknlT3AFdDN', 'sandbox', 20, 1099511627777, 20000, 'EUR', 'succeeded', false, 'pi_0Rb0JUbnaamy1qknlT3AFdDN_secret_wffBJPA2RbWMb6FzuJv2Cro0', NULL, '2025-01-01 12:02:00.823637+00', '2025-01-01 12:02:01.167082+00', '2025-01-01 13:04:25.824776+00', NULL, NULL, NULL);
+INSERT INTO public.payment VALUES ('pi_25PveEAWQvp6Dh1F5Cwo39IY', 'sandbox', 1, 1099511627780, 2000, 'EUR', 'open', false, 'pi_25PveEAWQvp6Dh1F5Cwo39IY_secret_PXTZhJVVbtTMCArmubdRwxoi', NULL, '2025-01-01 12:02:13.702355+00', '2025-01-01 12:02:13.702355+00', '2025-01-01 13:04:27.469616+00', NULL, NULL, NULL);
+INSERT INTO public.person_salt VALUES ('1d5c50f3-c355-55ad-e74f-3294441e9e38', '81d56995-b41c-1d96-25c3-bad6e349059d');
+INSERT INTO public.picture VALUES ('3faa9ed1e68898c87b158ee9b16b57b4bf848075bc0c920684aca0119787da25', '\xffd8ffe000104a46494600010200000200020000ffc0001108003a003a03011100021101031101ffdb0043000503040404030504040405050506070c08070707070f0b0b090c110f1212110f111113161c1713141a1511111821181a1d1d1f1f1f13172224221e241c1e1f1effdb0043010505050706070e08080e1e1411141e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1effc4001f0000010501010101010100000000000000000102030405060708090a0bffc400b5100002010303020403050504040000017d01020300041105122131410613516107227114328191a1082342b1c11552d1f02433627282090a161718191a25262728292a3435363738393a434445464748494a535455565758595a636465666768696a737475767778797a838485868788898a92939495969798999aa2a3a4a5a6a7a8a9aab2b3b4b5b6b7b8b9bac2c3c4c5c6c7c8c9cad2d3d4d5d6d7d8d9dae1e2e3e4e5e6e7e8e9eaf1f2f3f4f5f6f7f8f9faffc4001f0100030101010101010101010000000000000102030405060708090a0bffc400b51100020102040403040705040400010277000102031104052131061241510761711322328108144291a1b1c109233352f0156272d10a162434e125f11718191a262728292a35363738393a434445464748494a535455565758595a636465666768696a737475767778797a82838485868788898a92939495969798999aa2a3a4a5a6a7a8a9aab2b3b4b5b6b7b8b9bac2c3c4c5c6c7c8c9cad2d3d4d5d6d7d8d9dae2e3e4e5e6e7e8e9eaf2f3f4f5f6f7f8f9faffda000c03010002110311003f00f966b5242800a002800a002800a002801634792458e34677621555464927a00293692bb19edfa57eccfe36bbd3e1b9bad4f47b196450cd6f23bb3c7ecc5548cfd09fad7c7d5e34c1426e318ca4975d35fc4f4a395556aeda459ff865ff00177fd0c1a1fe72ff00f1159ffaef84ff009f72fc3fccafec9a9fcc83fe197fc5dff430687f9cbffc451febbe13fe7dcbf0ff0030fec9a9fcc83fe197fc5dff00430687f9cbff00c451febbe13fe7dcbf0ff30fec9a9fcc80fecbfe2fc1c6bfa113db265ffe229ffaef83ff009f72fc3fcc3fb26aff00323c77c61e1cd57c27e22bad075a8043796c406da72ac08c8653dc1073fcf06beab078ca58da31ad45de2cf3aad29529384b7322ba8ccdcf87e01f1ef8781ffa0a5b7fe8d5ae3cc3fdd2aff865f9335a3fc48faa3f43ebf093ebc2800a00e3342f0f789ad3e276b5aedef8b24bcd16eadd52db4a39c5bb7cb86c670b8dadc8e5b773d2bd6c462f0d3c053a30a569a7acbbff005a7a1cd0a75156949cae9f43b3af24e93e3afdb100ff0085b517fd82e1ff00d0e4afd5b833fe45cffc4ff247cee69fc7f91e335f5879a2c6ef1c8b246ec8ea432b29c10474229349ab31ec7d7dfb22f88fc43af783352875bb8b8bc82c6e962b4b99c96620ae5a3dc7aedf94f3c8dd8e98afcb78c30787c36260e8a49c95da5f9dbcff0043e832cab39d36a5ad8f6caf903d30a00f3df0d681e0fb5f8cbe20d6b4ff0010cb73e23b8b555bcd38dc861021f2f9db8cff000a75240dddb22bddc562f193cb29519d3b534f495b77af5fbfd4e3a74e92af29297bdd8d9f8b5aaeaba1fc36d7b56d1149bfb6b4678885ddb3a02f8ff6412dcf1c735c993d0a588c752a55be16f5ff002f9ec69899ca14a528ee7c0da9ea37faa5e3de6a57b717b72ff7a59e42ee7f13cd7ed94a8d3a31e4a7149765a1f2b29393bc9dcad5a126bf82ada0bcf19689697512cb04fa8411ca8dd195a45041fa835cb8d9ca186a928bb3517f91a5249d48a7dd1fa11a3e97a768da745a7695636f656908c470c081157f015f8656af52bcdd4ab26dbeacfae8c230568ab22e5645050079d7866f7e1e4bf19f5fb4d234f78fc5d1da837f73b1c2489fbbc85c9db9c94c90067d4d7bd8aa5982cb294aacbf737f7569bebf3ef6d4e3a72a2f112515ef753d11943295600823041ef5e16c759f167ed4fa2691a0fc4f169a369d6f616f25847334502044de59f270381d074afd6f853135b1380e6ab27269b577db43e6f31a71856b455b43ca2be98e02c6997b3e9da95aea16c409ed6649a324646e560c3f5159d5a71ab095396cd5bef2a327169ae87d65a57ed31e089b4f864d474fd62d6eca8f3628e149115bbed6dc323ea07d2bf32abc158d8cdaa728b5d356bf43de8e6b49ad53b96bfe1a4fe1e7fcf1d73ff0153ff8bacffd4ccc7bc7ef7fe457f6a50f30ff008693f879ff003c75cffc054ffe2e8ff53331ef1fbdff00907f6a50f32bc7fb437c2f8af65be8f4dd512ea650b2ceb611891c0e819b7e481ef56f84734715072565d2eedf90bfb4b0e9decfee273fb4a7c3c00916fae9f616a9ff00c5d47fa9998f78fdeffc87fda947ccf9b3e30f8d5bc7de38b9d7c5a9b5b7d8b05b44c72cb1ae71b88ee4927db38e719afd0326cb565b85542f77bb7e6cf1b155fdbd47338faf54e60a002800a002800a002800a002800a002800a002800a002800a002803fffd9', '\xffd8ffe000104a46494600010200000100010000ffc0001108003a003a03011100021101031101ffdb0043000503040404030504040405050506070c08070707070f0b0b090c110f1212110f111113161c1713141a1511111821181a1d1d1f1f1f13172224221e241c1e1f1effdb0043010505050706070e08080e1e1411141e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1e1effc4001f0000010501010101010100000000000000000102030405060708090a0bffc400b5100002010303020403050504040000017d01020300041105122131410613516107227114328191a1082342b1c11552d1f02433627282090a161718191a25262728292a3435363738393a434445464748494a535455565758595a636465666768696a737475767778797a838485868788898a92939495969798999aa2a3a4a5a6a7a8a9aab2b3b4b5b6b7b8b9bac2c3c4c5c6c7c8c9cad2d3d4d5d6d7d8d9dae1e2e3e4e5e6e7e8e9eaf1f2f3f4f5f6f7f8f9faffc4001f0100030101010101010101010000000000000102030405060708090a0bffc400b51100020102040403040705040400010277000102031104052131061241510761711322328108144291a1b1c109233352f0156272d10a162434e125f11718191a262728292a35363738393a434445464748494a535455565758595a636465666768696a737475767778797a82838485868788898a92939495969798999aa2a3a4a5a6a7a8a9aab2b3b4b5b6b7b8b9bac2c3c4c5c6c7c8c9cad2d3d4d5d6d7d8d9dae2e3e4e5e6e7e8e9eaf2f3f4f5f6f7f8f9faffda000c03010002110311003f00f966b5242800a002800a002800a002801634792458e34677621555464927a00293692bb03dbf4bfd99fc6d77610dcdd6a7a3d8cb22866b791dd9e3f662aa467e84fd6be3eaf1a60a13718c6524bae9afe27a51caeab576d22cff00c32ff8bbfe860d0ff397ff0088acff00d77c27fcfb97e1fe657f6554fe641ff0cbfe2eff00a18343fce5ff00e228ff005df09ff3ee5f87f987f6554fe641ff000cbfe2effa18343fce5ffe228ff5df09ff003ee5f87f987f6554fe6407f65ff17e0e35fd089ed932ff00f114ff00d77c1ffcfb97e1fe63fecaabfcc8f1df18787355f09f886eb41d6a010de5b101b69cab0232194f7041cff3c1afaac1e3296368c6b51778b3ceab4a54a4e12dcc8aea33373e1f807c7be1e07fe8296dff00a356b8f30ff74abfe197e4cd68ff00123ea8fd0fafc24faf0a0028038bd0bc3de26b4f89bacebb7be2c92ef45bab754b6d28e716edf2e1b19c2e36b72396ddcf4af5f118bc34f014e8c295a69eb2effd69e872429d45565272ba7d0ed2bc83acf8ebf6c403fe16d45ff60b87ff004392bf56e0cff9173ff13fc91f3b9a7f1fe478cd7d61e68b1bbc722c91bb23a90caca70411d08a4d26acc7b1f5efec8de23f10ebde0cd461d6ee2e2f20b1ba58ad2e67259882b968f71ebb7e53cf23763a62bf2de30c1e1f0d8983a2927257697e76f3fd0f7f2dab39d36a5ad8f6daf903d40a00f3cf0de83e10b5f8cbafeb5a7f8825b9f115c5aaade69e6e430810f97cedc67f853a9206eed915ef62b178c9e594a8ce9da9a7a4adbbd7afdfea70d385355e5252f7bb1b3f16b55d5743f86faeeada22937f6d68cf110bbb67405f1fec825b9e38e6b8f27a14b118ea54ab7c2debfe5f3d8d71339429ca51dcf81f53d46ff54bc7bcd4af6e2f6e5fef4b3c85dcfe279afdb2951a7463c94e292ecb43e5a52727793b95ab424d7f055b4179e32d12d2ea259609f50823951ba32b48a083f506b971b39430d5251766a2ff00234a493a914fba3f41f47d2f4ed1b4e8b4ed2ac6decad61188e181022afe02bf0cad5ea579ba9564db7d59f5b08460ad15645dac8b0a00f39f0cdefc3c97e336bf69a469ef1f8ba3b506fee76384913f7790b93b739299200cfa9af7f154b305965295597ee6feead37d7e7deda9c54e545d7928af7ba9e8aca194ab00411820f7af0763b0f8b3f6a6d1348d07e278b4d1b4eb7b0b792c2399a2810226f2cf9381c0e83a57eb7c2989ad89c0735593934dabbeda1f3598538c2b5a2ada1e515f4c709634cbd9f4ed4ad750b6204f6b324d19232372b061fa8acead38d584a9cb66adf7951938b4d743eb1d2bf697f044da7c326a3a7eb16b745479b1470a488addf6b6e191f503e95f99d5e0ac6c66d53945ae9ab5fa1eec734a4d6a9dcb7ff0d25f0f7fe78eb9ff0080a9ff00c5d65fea6663de3f7bff0022bfb5287987fc3497c3dff9e3ae7fe02a7ff1747fa9998f78fdeffc83fb5287995e3fda1be17c57b2df47a6ea897532859675b08c48e0740cdbf240f7ab7c239a38a8392b2e9776fc85fda5874ef67f7131fda4fe1e0048b7d70fb0b54ffe2ea3fd4ccc7bc7ef7fe43fed3a3e67cdbf183c6ade3ef1bdcebe2d4dadbec582da2639658d738dc4772493ed9c738cd7e819365ab2dc2aa17bbddbf3678f89adede6e671f5ea9cc140050014005001400500140050014005001400500140050014005007ffd9', '2025-01-01 12:01:53.849102+00', '2025-01-01 12:01:51.863797+00', 0);
+INSERT INTO public.queue_generation VALUES (17, 0, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (2, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (10, 0, 1, 2, 2, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (11, 0, 1, 2, 2, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (5, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (21, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (6, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (13, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (7, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 0, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 1, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 2, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 3, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 4, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 5, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 6, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (9, 7, 1, 0, 0, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (15, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (16, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (19, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (18, 0, 1, 1, 1, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (20, 0, 1, 2, 2, NULL, NULL);
+INSERT INTO public.queue_generation VALUES (1, 0, 1, 4, 5, NULL, NULL);
+INSERT INTO public.quota VALUES (17, 0, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (13, 0, 22, 0, 2, 0, 2, 0, 0, 1735732898795, NULL, NULL, '{[0,10),[22,32),[70,72)}', '{[0,10),[22,32)}', NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (2, 0, 100, 0, 3, 0, 3, 0, 0, 1735732828009, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (9, 0, 7, 2, 0, 0, 0, 0, 0, 0, NULL, 0, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (10, 0, 2, 0, 4, 0, 2, 2, 0, 1735732889270, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (4, 0, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (4, 1, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (5, 0, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (15, 1, 2, 0, 2, 0, 2, 0, 0, 1735732904756, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (7, 1, 100, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (15, 0, 100, 0, 2, 0, 2, 0, 0, 1735732904756, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (7, 0, 20, 0, 2, 0, 2, 0, 0, 1735732858665, NULL, NULL, '{[0,10),[22,32)}', '{[0,4),[6,10),[22,32)}', NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (6, 0, 2, 0, 2, 0, 2, 0, 0, 1735732856442, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (16, 2, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (11, 1, 2, 0, 2, 0, 2, 0, 0, 1735732895354, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (16, 3, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (11, 0, 100, 0, 4, 0, 4, 0, 0, 1735732895354, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (19, 0, 10, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (20, 0, 149, 96, 2, 0, 2, 0, 0, 1735732919838, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (21, 0, 14, 0, 2, 0, 2, 0, 0, 1735732921461, NULL, NULL, '{[0,14)}', '{[0,4),[6,14)}', NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (20, 1, 197, 96, 4, 0, 4, 2, 0, 1735732922616, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (16, 1, 2, 0, 2, 0, 2, 0, 0, 1735732907973, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (16, 0, 2, 0, 2, 0, 2, 0, 0, 1735732907973, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (1, 0, 198, 0, 8, 0, 6, 2, 0, 1735732931754, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (19, 1, 20, 8, 2, 0, 2, 0, 0, 1735732919796, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.quota VALUES (18, 0, 298, 197, 2, 0, 2, 0, 0, 1735732919868, NULL, NULL, NULL, NULL, NULL, DEFAULT, DEFAULT, DEFAULT, DEFAULT);
+INSERT INTO public.range_decision VALUES (10, 0, 1, 1, 1, false, 1, 6);
+INSERT INTO public.range_decision VALUES (11, 0, 1, 6, 1, false, 6, 6);
+INSERT INTO public.range_decision VALUES (15, 0, 1, 4, 1, false, 4, 4);
+INSERT INTO public.range_decision VALUES (16, 0, 1, 1, 1, false, 1, 1);
+INSERT INTO public.refinery_schema_history VALUES (1, 'region', '2025-01-01T12:00:13.57295756Z', '4065342079909430207');
+INSERT INTO public.refinery_schema_history VALUES (2, 'former_limits', '2025-01-01T12:00:16.258593275Z', '6146694395872070801');
+INSERT INTO public.refinery_schema_history VALUES (3, 'reversals', '2025-01-01T12:00:16.29015409Z', '15713835701903990902');
+INSERT INTO public.refinery_schema_history VALUES (4, 'endpoint_limit', '2025-01-01T12:00:16.333254475Z', '7493588263837558834');
+INSERT INTO public.refinery_schema_history VALUES (5, 'restore_search', '2025-01-01T12:00:16.34170361Z', '7062802536885242854');
+INSERT INTO public.refinery_schema_history VALUES (6, 'backup_regions', '2025-01-01T12:00:16.373300873Z', '16287003861900706837');
+INSERT INTO public.refinery_schema_history VALUES (7, 'concert_times', '2025-01-01T12:00:16.421961175Z', '7594010926882131667');
+INSERT INTO public.refinery_schema_history VALUES (8, 'buyer_mails', '2025-01-01T12:00:16.448994927Z', '2813883981653306397');
+INSERT INTO public.refinery_schema_history VALUES (9, 'door_events', '2025-01-01T12:00:16.468067987Z', '11897267873679858268');
+INSERT INTO public.refinery_schema_history VALUES (10, 'copy_changes', '2025-01-01T12:00:16.526994585Z', '6327203148529819903');
+INSERT INTO public.refinery_schema_history VALUES (11, 'draws', '2025-01-01T12:00:16.670454642Z', '12482179579712914383');
+INSERT INTO public.refinery_schema_history VALUES (12, 'saved_cards', '2025-01-01T12:00:16.944245069Z', '7992996515043014013');
+INSERT INTO public.refinery_schema_history VALUES (13, 'gates', '2025-01-01T12:00:17.078143338Z', '16073445196644950634');
+INSERT INTO public.refinery_schema_history VALUES (14, 'running_draws_compatible', '2025-01-01T12:00:17.096178035Z', '14508564618091320075');
+INSERT INTO public.refinery_schema_history VALUES (15, 'catalogue', '2025-01-01T12:00:17.121109842Z', '803070172899174892');
+INSERT INTO public.refinery_schema_history VALUES (16, 'invoices', '2025-01-01T12:00:17.168752278Z', '8543250450916597782');
+INSERT INTO public.refinery_schema_history VALUES (17, 'transfers', '2025-01-01T12:00:17.316961735Z', '6906350753431653548');
+INSERT INTO public.refinery_schema_history VALUES (18, 'seats', '2025-01-01T12:00:17.393957675Z', '7919413253144455001');
+INSERT INTO public.refinery_schema_history VALUES (19, 'settings_compatible', '2025-01-01T12:00:17.558334763Z', '13022666525401127328');
+INSERT INTO public.refinery_schema_history VALUES (20, 'owed_tickets', '2025-01-01T12:00:17.568931919Z', '10473114125864490552');
+INSERT INTO public.refinery_schema_history VALUES (21, 'invoice_files', '2025-01-01T12:00:17.660836084Z', '11664650961384323600');
+INSERT INTO public.refinery_schema_history VALUES (22, 'back_office', '2025-01-01T12:00:17.769094039Z', '9356101048744984833');
+INSERT INTO public.refinery_schema_history VALUES (23, 'shop', '2025-01-01T12:00:18.16996274Z', '8057724822333076122');
+INSERT INTO public.refinery_schema_history VALUES (24, 'waiting_list', '2025-01-01T12:00:18.27751227Z', '17851693525026170024');
+INSERT INTO public.refinery_schema_history VALUES (25, 'seat_choice', '2025-01-01T12:00:18.49976568Z', '15109307684482113660');
+INSERT INTO public.refinery_schema_history VALUES (26, 'passes', '2025-01-01T12:00:18.528874296Z', '7155750665724014437');
+INSERT INTO public.refinery_schema_history VALUES (27, 'tour_compatible', '2025-01-01T12:00:18.543346635Z', '15764936338452953081');
+INSERT INTO public.refinery_schema_history VALUES (28, 'statistics_compatible', '2025-01-01T12:00:18.552242907Z', '660264790584532275');
+INSERT INTO public.refinery_schema_history VALUES (29, 'list_batches_compatible', '2025-01-01T12:00:18.564793859Z', '4292072864326774139');
+INSERT INTO public.refinery_schema_history VALUES (30, 'part_refunds', '2025-01-01T12:00:18.568097924Z', '3201077139018961057');
+INSERT INTO public.refinery_schema_history VALUES (31, 'list_codes', '2025-01-01T12:00:18.600724854Z', '11420806097585895432');
+INSERT INTO public.refinery_schema_history VALUES (32, 'own_times', '2025-01-01T12:00:18.610863201Z', '16985138574993490256');
+INSERT INTO public.refinery_schema_history VALUES (33, 'lost_orders_compatible', '2025-01-01T12:00:18.648420481Z', '1408866279358377375');
+INSERT INTO public.refinery_schema_history VALUES (34, 'hall_names_compatible', '2025-01-01T12:00:18.676582464Z', '4203989231105203631');
+INSERT INTO public.refinery_schema_history VALUES (35, 'shop_settings_compatible', '2025-01-01T12:00:18.684662037Z', '16775710948249953899');
+INSERT INTO public.refinery_schema_history VALUES (36, 'staff_tasks_compatible', '2025-01-01T12:00:18.712479736Z', '11141309730345588126');
+INSERT INTO public.refinery_schema_history VALUES (37, 'team_copy_compatible', '2025-01-01T12:00:18.800338949Z', '2414769988717841435');
+INSERT INTO public.refinery_schema_history VALUES (38, 'message_audiences', '2025-01-01T12:00:18.828479052Z', '4496091839315906293');
+INSERT INTO public.refinery_schema_history VALUES (39, 'other_seats', '2025-01-01T12:00:18.868960264Z', '9050361866124408381');
+INSERT INTO public.refinery_schema_history VALUES (40, 'outside_copies_compatible', '2025-01-01T12:00:18.880558343Z', '4885906210219820560');
+INSERT INTO public.refinery_schema_history VALUES (41, 'review_compatible', '2025-01-01T12:00:18.943392145Z', '4765368857109586192');
+INSERT INTO public.refinery_schema_history VALUES (42, 'late_codes_compatible', '2025-01-01T12:00:18.972518222Z', '4984720084736983178');
+INSERT INTO public.refinery_schema_history VALUES (43, 'conditions_compatible', '2025-01-01T12:00:19.017117943Z', '12021640075153076889');
+INSERT INTO public.refinery_schema_history VALUES (44, 'ticket_names_compatible', '2025-01-01T12:00:19.040512794Z', '14279776687600638907');
+INSERT INTO public.refund VALUES ('019421bd-7bbf-751e-8fd7-4231c066882d', 'pi_9YK86SnVywvNqojIDkaWNp8e', 1, 1099511627779, 2000, 'EUR', true, 'buyer', 're_cVAdKPkbG54kYB2cPN5sGFpU', '2025-01-01 12:00:53.659402+00', '2025-01-01 12:00:54.04625+00', false, 1, '2025-01-01 12:00:54.04625+00', 'unsent', 0, 0, 2000, 0, NULL, 0, '2025-01-01 12:00:54.013464+00', NULL, NULL);
+INSERT INTO public.refund VALUES ('019421be-0449-7513-9c80-0f7ade504c1f', 'pi_6x125sEIZBf4YaqfV09qc0ve', 10, 1099511627777, 2000, 'EUR', true, 'buyer', 're_XjZviPP2wBdoyOqCYDH0tmQU', '2025-01-01 12:01:28.641601+00', '2025-01-01 12:01:29.057966+00', false, 1, '2025-01-01 12:01:29.057966+00', 'unsent', 0, 0, 2000, 0, NULL, 0, '2025-01-01 12:01:29.014942+00', NULL, NULL);
+INSERT INTO public.refund VALUES ('52c2888c-c2bc-8596-b189-5ca785b6e48d', 'pi_ejyu0tQxZBb8MWAiDJsYadIT', 21, 1099511627777, 1250, 'EUR', false, 'amount', 're_auISvxiC2CMuDa5a2oW4DSvl', '2025-01-01 12:02:07.848763+00', '2025-01-01 12:02:08.327879+00', false, 1, '2025-01-01 12:02:08.327879+00', 'unsent', 0, 0, 1250, 0, NULL, 0, '2025-01-01 12:02:07.992614+00', NULL, NULL);
+INSERT INTO public.refund VALUES ('019421be-a0a8-71de-ab29-3e0c56e19eaf', 'pi_RQnDjezkifhqIC72FTef4tCF', 20, 1099511627778, 18000, 'EUR', true, 'day_cancelled', 're_v9rRBdwBbf2jOpwQoshhHbXe', '2025-01-01 12:02:08.566072+00', '2025-01-01 12:02:08.87925+00', false, 1, '2025-01-01 12:02:08.87925+00', 'unsent', 0, 0, 18000, 0, NULL, 0, '2025-01-01 12:02:08.85621+00', NULL, NULL);
+INSERT INTO public.refund VALUES ('804df7f8-3f3a-8ab5-9e4d-4847617794ef', 'pi_0Rb0JUbnaamy1qknlT3AFdDN', 20, 1099511627777, 12000, 'EUR', false, 'day_cancelled', 're_E9batO9dmMjHm4fPWUutrPau', '2025-01-01 12:02:08.566072+00', '2025-01-01 12:02:09.138039+00', false, 1, '2025-01-01 12:02:09.138039+00', 'unsent', 0, 0, 12000, 0, NULL, 0, '2025-01-01 12:02:08.85621+00', NULL, NULL);
+INSERT INTO public.region VALUES (true, 'east', 'ab593b8e-909f-4910-897e-7d77c25ba070', 'arbiters', 0, 0, 1, '{}', '7454915623649364834:1:ab593b8e909f4910897e7d77c25ba070', NULL, NULL, NULL, '2025-01-01 12:02:20.037239+00', '2025-01-01 12:02:20.036459+00', 0, 27, false, '{"east": "west", "west": "east"}');
+INSERT INTO public.rejected_range VALUES (6, 0, 1, 1, 1, 'sold_out', NULL, 7, '2025-01-01 12:01:16.391773+00');
+INSERT INTO public.rejected_range VALUES (10, 0, 1, 1, 2, 'sold_out', '{2}', 1, '2025-01-01 12:01:24.497348+00');
+INSERT INTO public.rejected_range VALUES (11, 0, 1, 1, 2, 'sold_out', '{32767,2}', 6, '2025-01-01 12:01:39.127034+00');
+INSERT INTO public.rejected_range VALUES (15, 0, 1, 1, 1, 'sold_out', '{32767,2}', 4, '2025-01-01 12:01:47.912186+00');
+INSERT INTO public.rejected_range VALUES (16, 0, 1, 1, 1, 'sold_out', '{2,2,2,2}', 1, '2025-01-01 12:01:48.037151+00');
+INSERT INTO public.rejected_range VALUES (20, 0, 1, 1, 2, 'sale_closed', '{32767,0}', 11, '2025-01-01 12:02:09.029074+00');
+INSERT INTO public.reservation VALUES (2, 1099511627777, 'bbab1aca-f288-babe-c38a-cf2696ab648e', '28a22329-58e0-6eeb-cb3f-b2f0cfd1060a', NULL, 1735732828009, 'sold', NULL, 0, 3, 0, 3000, '2025-01-01 12:00:28.443497+00', NULL, '2025-01-01 13:01:35.551497+00', false, false, false, 'pi_MJzVRFGAZRyrsUZ8v0P2Lgpt', NULL, NULL, 'EQEEAwRlYXN0BnN1bW1lcgAAAQAAAAABAZQhvRdpu6sayvKIur7Dis8mlqtkjgAIzkWCVRy1hzy7IQKNchYV', NULL, 2, '2025-01-01 12:00:29.59849+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (1, 1099511627777, '6e5f9d34-6962-3591-a435-b53e95ab0296', '6330f60d-0d60-4572-a594-a8b843de3d8a', NULL, 1735732844428, 'sold', NULL, 0, 2, 0, 2000, '2025-01-01 12:00:44.554292+00', NULL, '2025-01-01 13:02:32.183292+00', false, false, false, 'pi_QEVPLzpMno04bJvNl1QTsyzy', NULL, NULL, 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAABAZQhvVeMbl-dNGliNZGkNbU-lasClgBCOdtGZs0LezutcqPvnZCH', NULL, 2, '2025-01-01 12:00:45.706524+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (1, 1099511627778, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', '77b33634-63ab-43c5-9e4b-02184ce3f4dc', NULL, 1735732849344, 'sold', NULL, 0, 2, 0, 2000, '2025-01-01 12:00:49.440448+00', NULL, '2025-01-01 13:02:54.432448+00', false, false, false, 'pi_rPRtqAO3CQ2v0GiYdzKy7OYH', NULL, NULL, 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAACAZQhvWrAtvsSzgbmmRD8V4EjQSpd3AD9Ys8E3znoGs5YAI7J5lil', NULL, 4, '2025-01-01 12:00:50.011605+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (1, 1099511627779, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', '4711ab7d-b2b3-492e-a2e1-9f87d3aecff5', NULL, 1735732851221, 'refunded', NULL, 0, 2, 2, 2000, '2025-01-01 12:00:51.261706+00', NULL, '2025-01-01 13:03:33.553706+00', false, false, false, 'pi_9YK86SnVywvNqojIDkaWNp8e', NULL, NULL, 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAADAZQhvXIVunGD-7K9AebWZZxIKVCkKgD34R8dNB1s_kGc9F_JU3lh', NULL, 6, '2025-01-01 12:00:53.659402+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (7, 1099511627777, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'b3b2b49f-e2da-48dc-a35d-ed7ce27c5c8c', NULL, 1735732858665, 'sold', NULL, 0, 2, 0, 11800, '2025-01-01 12:00:58.753639+00', NULL, '2025-01-01 13:02:51.848639+00', false, false, false, 'pi_VDtud4zBNdxQravrLy9SmoGX', NULL, NULL, 'EQEEAgRlYXN0BHBsYXkAAAEAAAAAAQGUIb2PKT4A0mRsOXJp-e3jHT_PlzwAdl4oUCVVjFx7CZML34sNiw', NULL, 2, '2025-01-01 12:00:59.912718+00', '[{"fee": 250, "amount": 5900, "vat_rate": 19}, {"fee": 250, "amount": 5900, "vat_rate": 19}]', NULL, NULL, NULL, NULL, 4, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (6, 1099511627777, 'fcab3991-7621-2ed0-9106-53635758bc02', '3cce494b-aad0-4137-a7c9-ffe8b4bc1cf0', NULL, 1735732856442, 'sold', NULL, 0, 2, 0, 2000, '2025-01-01 12:01:16.101865+00', NULL, '2025-01-01 12:11:25.730865+00', false, false, false, 'pi_nYEd3B18lgKolD6gJrqPAB5Z', NULL, NULL, 'EQEEAgRlYXN0BGdhbGEAAAEAAAAAAQGUIb2GevyrOZF2IS7QkQZTY1dYvAIAJU_HLt1WcSMf6cKB_I83SQ', NULL, 6, '2025-01-01 12:01:17.321811+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (10, 1099511627777, 'a4697460-6879-f52f-d72a-71d687f7c5a0', '80067416-bcb5-4657-9d0c-03874d9225c1', NULL, 1735732884468, 'refunded', NULL, 0, 2, 2, 2000, '2025-01-01 12:01:24.726983+00', NULL, '2025-01-01 13:01:51.870983+00', false, false, false, 'pi_6x125sEIZBf4YaqfV09qc0ve', NULL, NULL, 'EQEEAgRlYXN0B3JldW5pb24AAAEAAAAAAQGUIb3z9KRpdGBoefUv1ypx1of3xaAA-owZ9psbZa9h-ASbhFDDSw', NULL, 3, '2025-01-01 12:01:28.641601+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (10, 1099511627778, '99b366bb-bf9c-edaf-71c2-a6403b3a5d84', 'b2a82af3-275a-42c6-bb1f-ab145d67ffde', NULL, 1735732889270, 'held', NULL, 0, 2, 0, 2000, '2025-01-01 12:01:29.429435+00', NULL, '2025-01-01 14:01:30.079094+00', false, true, false, NULL, NULL, NULL, 'EQEEAgRlYXN0B3JldW5pb24AAAEAAAAAAgGUIb4GtpmzZru_nO2vccKmQDs6XYQAHmiwa6i3h7SXmJN3LkQRBg', NULL, 7, '2025-01-01 12:01:30.079094+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (11, 1099511627777, 'b1b55336-c050-96e7-c338-2e46dbcf24b8', '663b7d3b-1aa5-4686-885d-c57edc2a722b', 'ad9d6416-bb19-d963-6f64-657300000001', 1735732892939, 'sold', NULL, 0, 2, 0, 2000, '2025-01-01 12:01:33.019387+00', NULL, '2025-01-01 13:03:36.692387+00', false, false, false, 'pi_sfLr8aWvw2UPFFrwjl0XdWv0', NULL, NULL, 'EQEGAgRlYXN0BGNsdWIAAAEAAAAAAQGUIb4VC7G1UzbAUJbnwzguRtvPJLgArZ1kFrsZ2WNvZGVzAAAAAfk83k9FC3WYvDt7agtgO9k', NULL, 2, '2025-01-01 12:01:34.181346+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (11, 1099511627778, 'd593bdf2-3e5a-84c5-a022-8a708295d666', '30ced8be-72fc-477a-ba05-259a0f156eaf', NULL, 1735732895354, 'sold', NULL, 0, 2, 0, 2000, '2025-01-01 12:01:35.409439+00', NULL, '2025-01-01 13:03:33.421439+00', false, false, false, 'pi_IdYjtCHgmnFkHvSZWGrW3sZX', NULL, NULL, 'EQEEAgRlYXN0BGNsdWIAAAEAAAAAAgGUIb4eetWTvfI-WoTFoCKKcIKV1mZAjYnER9g86buhlgCStQ2l2Q', NULL, 4, '2025-01-01 12:01:36.649116+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (13, 1099511627777, 'f235399b-1123-8ade-2041-12d977398822', '77459d67-56e8-4645-8ba2-3819501f7ba2', NULL, 1735732898795, 'sold', NULL, 0, 2, 0, 11800, '2025-01-01 12:01:38.868132+00', NULL, '2025-01-01 13:04:07.970132+00', false, false, false, 'pi_Z02wgaTpai10d5VmcQeylq55', NULL, NULL, 'EQEEAgRlYXN0BW9wZXJhAAABAAAAAAEBlCG-K-vyNTmbESOK3iBBEtl3OYgiAMpFJfmswJ-3e5D4KlSpKXU', NULL, 4, '2025-01-01 12:01:39.854677+00', '[{"amount": 5900, "vat_rate": 19}, {"amount": 5900, "vat_rate": 19}]', NULL, NULL, NULL, NULL, 70, NULL, 1, 1, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (15, 1099511627777, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', '8a360593-b315-4052-8cc9-4a5d84382dd8', NULL, 1735732904756, 'sold', NULL, 64, 2, 0, 30000, '2025-01-01 12:01:44.873241+00', NULL, '2025-01-01 13:02:03.336241+00', false, false, false, 'pi_Pnw5aQtjKNwIyyHuI793tlZN', NULL, NULL, 'EQEEAgRlYXN0Bm1lYWRvdwAAAQAAAAABAZQhvkM0EQoKRZ39a-G83CWv0EHssECv1-7k-XSIiHmgujbmdOyk', NULL, 2, '2025-01-01 12:01:46.001394+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (16, 1099511627777, '2e066c5a-da09-4848-d37d-a0001a4167f2', '69aeb9fe-894c-46de-a689-351434541bf8', NULL, 1735732907973, 'sold', NULL, 128, 2, 0, 4800, '2025-01-01 12:01:49.178658+00', NULL, '2025-01-01 13:04:22.053658+00', false, false, false, 'pi_XxHgHYGIvLAB6THOiQXsvEUH', NULL, NULL, 'EQEIAgRlYXN0B2V4cHJlc3MAAAEAAAAAAQGUIb5PxS4GbFraCUhI032gABpBZ_KBgDACCc0CsFD8DU50ppwFtCY', NULL, 3, '2025-01-01 12:01:50.441563+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (19, 1099511627777, '0388b36a-0165-a611-5ce7-40f3f4838600', 'f875940e-d74c-41b1-8b90-3bd672a4b665', NULL, 1735732919796, 'sold', NULL, 1, 2, 0, 2400, '2025-01-01 12:02:01.44392+00', NULL, '2025-01-01 13:04:57.94992+00', false, false, false, 'pi_7xFSFilbHrvU4vBTo2gh6ku8', NULL, NULL, 'EQEEAgRlYXN0B3NsZWVwZXIAAAEAAAAAAQGUIb599AOIs2oBZaYRXOdA8_SDhgABo1T-ne5BKOKuo42tMRNJqg', NULL, 3, '2025-01-01 12:02:03.142119+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (18, 1099511627777, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'ccfe6d2d-590c-4308-9b10-eb3cdea4c07a', NULL, 1735732919868, 'sold', NULL, 0, 2, 0, 2000, '2025-01-01 12:02:01.476221+00', NULL, '2025-01-01 13:03:40.438221+00', false, false, false, 'pi_icWK6u380g6FgjzRAvPZ6lks', NULL, NULL, 'EQEEAgRlYXN0BmZpbmFsZQAAAQAAAAABAZQhvn48C0Qt4U07vHP4hy29RIf1LgCYm0S7bWbl7laU70EJ854J', NULL, 3, '2025-01-01 12:02:03.228727+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (21, 1099511627777, '17158ff7-c4a0-c53b-712c-e166bf555db4', '1ce688fb-3c0d-4efc-8e94-412c66719b0d', NULL, 1735732921461, 'sold', NULL, 0, 2, 0, 11800, '2025-01-01 12:02:02.8416+00', NULL, '2025-01-01 13:02:51.2316+00', false, false, false, 'pi_ejyu0tQxZBb8MWAiDJsYadIT', NULL, NULL, 'EQEEAgRlYXN0B2NhYmFyZXQAAAEAAAAAAQGUIb6EdRcVj_fEoMU7cSzhZr9VXbQAi6p3TkbpA57geFEWH6oU4w', NULL, 2, '2025-01-01 12:02:04.217799+00', '[{"amount": 5900, "refunds": [{"at": "2025-01-01T12:02:07.848Z", "id": "52c2888c-c2bc-8596-b189-5ca785b6e48d", "amount": 1250}], "vat_rate": 19}, {"amount": 5900, "vat_rate": 19}]', NULL, NULL, NULL, NULL, 0, NULL, NULL, NULL, NULL, NULL, NULL, '{4,5}', NULL, NULL);
+INSERT INTO public.reservation VALUES (20, 1099511627778, '13e32e95-8e34-f448-6639-2474bc973674', '8f3217eb-eec5-4304-8a0b-9b09f97691cd', NULL, 1735732922616, 'refunded', 'day_cancelled', 1, 2, 2, 18000, '2025-01-01 12:02:02.706183+00', NULL, '2025-01-01 13:02:32.064183+00', false, false, false, 'pi_RQnDjezkifhqIC72FTef4tCF', NULL, NULL, 'EQEEAgRlYXN0BGZhaXIAAAEAAAAAAgGUIb6I-BPjLpWONPRIZjkkdLyXNnQBYwuiYpExxxiJaq0k8bjtjg', NULL, 8, '2025-01-01 12:02:08.566072+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (20, 1099511627777, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'a2b9cdc3-04f2-482e-a1da-637b68a9dadb', NULL, 1735732919838, 'sold', NULL, 64, 2, 0, 20000, '2025-01-01 12:01:59.999776+00', NULL, '2025-01-01 13:04:25.824776+00', false, false, false, 'pi_0Rb0JUbnaamy1qknlT3AFdDN', NULL, NULL, 'EQEEAgRlYXN0BGZhaXIAAAEAAAAAAQGUIb5-HppnaNWoPYN3tbA_Kmcpi1hAQCITKKjT2YwgJ3dVYb0H7w', NULL, 2, '2025-01-01 12:02:01.167082+00', '[{"amount": 10000, "refunds": [{"at": "2025-01-01T12:02:08.566Z", "id": "804df7f8-3f3a-8ab5-9e4d-4847617794ef", "day": "sat", "amount": 6000}]}, {"amount": 10000, "refunds": [{"at": "2025-01-01T12:02:08.566Z", "id": "804df7f8-3f3a-8ab5-9e4d-4847617794ef", "day": "sat", "amount": 6000}]}]', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL);
+INSERT INTO public.reservation VALUES (1, 1099511627780, '28aeb67c-b231-6027-6b07-ec4df9f0a5f2', '0b6b4c1b-6721-49b1-ba9a-d8ffc125a2fa', NULL, 1735732931754, 'held', NULL, 0, 2, 0, 2000, '2025-01-01 12:02:12.657616+00', NULL, '2025-01-01 13:04:27.469616+00', false, false, false, 'pi_25PveEAWQvp6Dh1F5Cwo39IY', NULL, NULL, 'EQEEAgRlYXN0BnNwcmluZwAAAQAAAAAEAZQhvqyqKK62fLIxYCdrB-xN-fCl8gBxfcebbvGysO4dFQx0JdNG', NULL, 9, '2025-01-01 12:02:12.657616+00', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.revenue VALUES (2, '2025-01-01', 'A', 'full', '', 'EUR', 1, 3, 0, 3000, 0, 0, 0, 0, 0, 0, 3000);
+INSERT INTO public.revenue VALUES (3, '2025-01-01', 'A', 'full', '', 'EUR', 1, 2, 0, 2000, 0, 0, 0, 0, 0, 0, 2000);
+INSERT INTO public.revenue VALUES (1, '2025-01-01', 'A', 'full', '', 'EUR', 3, 6, 2, 6000, 2000, 0, 0, 0, 0, 0, 4000);
+INSERT INTO public.revenue VALUES (7, '2025-01-01', 'A', 'full', '', 'EUR', 1, 2, 0, 11800, 0, 1884, 0, 500, 0, 0, 11800);
+INSERT INTO public.revenue VALUES (6, '2025-01-01', 'A', 'full', '', 'EUR', 1, 2, 0, 2000, 0, 0, 0, 0, 0, 0, 2000);
+INSERT INTO public.revenue VALUES (10, '2025-01-01', 'A', 'full', '', 'EUR', 1, 2, 2, 2000, 2000, 0, 0, 0, 0, 0, 0);
+INSERT INTO public.revenue VALUES (11, '2025-01-01', 'A', 'full', 'series:fans', 'EUR', 1, 2, 0, 2000, 0, 0, 0, 0, 0, 0, 2000);
+INSERT INTO public.revenue VALUES (11, '2025-01-01', 'A', 'full', 'radio', 'EUR', 1, 2, 0, 2000, 0, 0, 0, 0, 0, 0, 2000);
+INSERT INTO public.revenue VALUES (13, '2025-01-01', 'A', 'full', '', 'EUR', 1, 2, 0, 11800, 0, 1884, 0, 0, 0, 0, 11800);
+INSERT INTO public.revenue VALUES (15, '2025-01-01', 'weekend', 'full', '', 'EUR', 1, 2, 0, 30000, 0, 0, 0, 0, 0, 0, 30000);
+INSERT INTO public.revenue VALUES (16, '2025-01-01', 'cabin-1-3', 'full', '', 'EUR', 1, 2, 0, 4800, 0, 0, 0, 0, 0, 0, 4800);
+INSERT INTO public.revenue VALUES (18, '2025-01-01', 'A', 'full', '', 'EUR', 1, 2, 0, 2000, 0, 0, 0, 0, 0, 0, 2000);
+INSERT INTO public.revenue VALUES (19, '2025-01-01', 'bed-2-3', 'full', '', 'EUR', 1, 2, 0, 2400, 0, 0, 0, 0, 0, 0, 2400);
+INSERT INTO public.revenue VALUES (20, '2025-01-01', 'sat', 'full', '', 'EUR', 1, 2, 2, 18000, 18000, 0, 0, 0, 0, 0, 0);
+INSERT INTO public.revenue VALUES (21, '2025-01-01', 'A', 'full', '', 'EUR', 1, 2, 0, 11800, 1250, 1884, 200, 0, 0, 0, 10550);
+INSERT INTO public.revenue VALUES (20, '2025-01-01', 'weekend', 'full', '', 'EUR', 1, 2, 0, 20000, 12000, 0, 0, 0, 0, 0, 8000);
+INSERT INTO public.reversal VALUES ('pi_9YK86SnVywvNqojIDkaWNp8e', 're_cVAdKPkbG54kYB2cPN5sGFpU', 1, 2000, 'succeeded', '019421bd-7bbf-751e-8fd7-4231c066882d', NULL, '2025-01-01 12:00:54.013464+00', '2025-01-01 12:00:54.04625+00');
+INSERT INTO public.reversal VALUES ('pi_6x125sEIZBf4YaqfV09qc0ve', 're_XjZviPP2wBdoyOqCYDH0tmQU', 10, 2000, 'succeeded', '019421be-0449-7513-9c80-0f7ade504c1f', NULL, '2025-01-01 12:01:29.014942+00', '2025-01-01 12:01:29.057966+00');
+INSERT INTO public.reversal VALUES ('pi_ejyu0tQxZBb8MWAiDJsYadIT', 're_auISvxiC2CMuDa5a2oW4DSvl', 21, 1250, 'succeeded', '52c2888c-c2bc-8596-b189-5ca785b6e48d', NULL, '2025-01-01 12:02:08.030649+00', '2025-01-01 12:02:08.327879+00');
+INSERT INTO public.reversal VALUES ('pi_RQnDjezkifhqIC72FTef4tCF', 're_v9rRBdwBbf2jOpwQoshhHbXe', 20, 18000, 'succeeded', '019421be-a0a8-71de-ab29-3e0c56e19eaf', NULL, '2025-01-01 12:02:08.85621+00', '2025-01-01 12:02:08.87925+00');
+INSERT INTO public.reversal VALUES ('pi_0Rb0JUbnaamy1qknlT3AFdDN', 're_E9batO9dmMjHm4fPWUutrPau', 20, 12000, 'succeeded', '804df7f8-3f3a-8ab5-9e4d-4847617794ef', NULL, '2025-01-01 12:02:08.86549+00', '2025-01-01 12:02:09.138039+00');
+INSERT INTO public.sales_rollup VALUES (5, 2, 3);
+INSERT INTO public.sales_rollup VALUES (10, 1, 3);
+INSERT INTO public.sales_rollup VALUES (12, 1, 5);
+INSERT INTO public.sales_rollup VALUES (14, 1, 7);
+INSERT INTO public.sales_rollup VALUES (19, 7, 3);
+INSERT INTO public.sales_rollup VALUES (22, 6, 8);
+INSERT INTO public.sales_rollup VALUES (28, 10, 4);
+INSERT INTO public.sales_rollup VALUES (35, 11, 3);
+INSERT INTO public.sales_rollup VALUES (38, 11, 5);
+INSERT INTO public.sales_rollup VALUES (39, 11, 5);
+INSERT INTO public.sales_rollup VALUES (45, 13, 5);
+INSERT INTO public.sales_rollup VALUES (50, 15, 3);
+INSERT INTO public.sales_rollup VALUES (51, 15, 3);
+INSERT INTO public.sales_rollup VALUES (56, 16, 4);
+INSERT INTO public.sales_rollup VALUES (57, 16, 4);
+INSERT INTO public.sales_rollup VALUES (69, 20, 5);
+INSERT INTO public.sales_rollup VALUES (70, 20, 5);
+INSERT INTO public.sales_rollup VALUES (81, 18, 5);
+INSERT INTO public.sales_rollup VALUES (80, 19, 5);
+INSERT INTO public.sales_rollup VALUES (82, 21, 3);
+INSERT INTO public.sales_rollup VALUES (84, 20, 9);
+INSERT INTO public.seat_map VALUES ('d1297469cae50efc6b46c215af2ff321411bc7e6e9b41fe46e2b27fba5c2cc6c', '{"version":2,"blocks":[{"section":"Stalls","row":"1","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[0,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"2","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[8,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"3","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[16,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"4","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[24,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"5","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[32,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"6","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[40,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"7","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[48,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"8","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[56,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"9","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[64,0,0,0,0,0,0,0,0,0]},{"section":"Stalls","row":"10","seats":[1,1,10],"x":[0,8,8,8,8,8,8,8,8,8],"y":[72,0,0,0,0,0,0,0,0,0]}],"categories":[{"name":"Stalls","seats":"0-9,11-20,22-31,33-42,44-53,55-64,66-75,77-86,88-97,99-108"}],"wheelchair_spaces":[{"space":99,"companions":"100"}],"from_middle":"0-9,11-20,22-31,33-42,44-53,55-64,66-75,77-86,88-97"}', '2025-01-01 12:00:57.116209+00', '');
+INSERT INTO public.seat_map VALUES ('42137b7fe0d0b976a57d04f15008fd93036e8c98549e077d7c7192eec5c13dd8', '{"version":1,"blocks":[{"row":"A","seats":[1,1,14]}],"categories":[{"name":"","seats":"0-13"}]}', '2025-01-01 12:01:59.120204+00', '');
+INSERT INTO public.shop_settings VALUES (true, '{"logo": "iVBORw0KGgoAAAANSUhEUgAAADoAAAA6CAIAAABu2d1/AAABe0lEQVR42u2ZMWoCURCGPUWwCQRUCAjBoAQCQmAJJKRKYR8PoL2FZSor24AH2ANI6jTp0tmkzglyA/3hwUMsnjPLuLuDP0y37My3j5l/5s02LpqXjqxBXOISl7jEJS5xa4nb77Ven69LM4QriNtpX32uhtvfl5INQRFajbtZZ+WzBkNoHe50fFMVazAAKHArSYODlFDgfucPhrH/f55QRnC7mA2ErwCgMtyP97vo+e/rse64+fI+qg1Ouu644YDfRl2524pxtUZcpTiofOpwodKoD2FZHDWoQeir2bAj+TCE1rWJON+YtGLIrbC342l6yjkykcmlRzIDpE8XgRLDjXTenU9uTfIB6Zj+cgQyGM/RP8tRg9CozwzXJBkwYaHg0gODQTKYlFoUUXg7YalZCZl8IisoZLZtAn4gYcJLSpE2wRGHuKfDhUhBVpGUDnDj5Qfm4PLjDDcmg3x9ocN1thZxtnRyttLztzB1to7mvwniEpe4xCUucYm7ZztajxxML+TrWAAAAABJRU5ErkJggg==", "name": "Tide Box Office", "colour": "#d6336c", "languages": "en,de", "terms_url": "https://tickets.example/terms"}');
+INSERT INTO public.team_copy VALUES (true, '{"digest": "068a02d33a2159b90e74e1fec39aeb844f69d8290af03dc768b3c67e667bb5b5", "members": [{"id": 1735732913306, "name": "kim", "roles": ["finance", "box_office"]}, {"id": 1735732913598, "name": "lee", "roles": ["programme"]}], "last_member_id": 1735732913598}');
+INSERT INTO public.ticket VALUES ('019421bd-1dc2-74ff-b1f9-4265c7360c4e', 2, 1099511627777, 1, 0, 'bbab1aca-f288-babe-c38a-cf2696ab648e', 'valid', '2025-01-01 12:00:29.59849+00', NULL, NULL, 813, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-1dc2-74ff-b1f9-4266c622e4c8', 2, 1099511627777, 2, 0, 'bbab1aca-f288-babe-c38a-cf2696ab648e', 'valid', '2025-01-01 12:00:29.59849+00', NULL, NULL, 813, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-1dc2-74ff-b1f9-42672350a513', 2, 1099511627777, 3, 0, 'bbab1aca-f288-babe-c38a-cf2696ab648e', 'valid', '2025-01-01 12:00:29.59849+00', NULL, NULL, 813, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-5ca1-75ba-8039-dbfd5e23fb29', 1, 1099511627777, 1, 0, '6e5f9d34-6962-3591-a435-b53e95ab0296', 'valid', '2025-01-01 12:00:45.706524+00', NULL, NULL, 890, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-5ca1-75ba-8039-dbfec2efda01', 1, 1099511627777, 2, 0, '6e5f9d34-6962-3591-a435-b53e95ab0296', 'valid', '2025-01-01 12:00:45.706524+00', NULL, NULL, 890, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-6d70-73cc-b7ab-466b3b32d663', 1, 1099511627778, 2, 0, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', 'valid', '2025-01-01 12:00:50.011605+00', NULL, NULL, 912, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-6d70-73cc-b7ab-466a06d6e207', 1, 1099511627778, 1, 0, 'b6fb12ce-06e6-9910-fc57-8123412a5ddc', 'used', '2025-01-01 12:00:50.011605+00', '2025-01-01 12:00:51.204952+00', NULL, 923, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-76e6-7081-80e7-3e55cc1fe2b8', 1, 1099511627779, 1, 0, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', 'void', '2025-01-01 12:00:52.444066+00', NULL, '019421bd-7bbf-751e-8fd7-4231c066882d', 942, NULL, NULL, NULL, NULL, NULL, 'buyer', NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-76e6-7081-80e7-3e56bf062b7c', 1, 1099511627779, 2, 0, 'ba7183fb-b2bd-01e6-d665-9c482950a42a', 'void', '2025-01-01 12:00:52.444066+00', NULL, '019421bd-7bbf-751e-8fd7-4231c066882d', 942, NULL, NULL, NULL, NULL, NULL, 'buyer', NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-942c-74c0-9197-542df7a8aea1', 7, 1099511627777, 1, 0, 'cc5c3a98-ab9d-4586-942d-f05157ca5142', 'valid', '2025-01-01 12:00:59.912718+00', NULL, NULL, 1010, '0f1ba8f4-2ab2-c8fe-03fe-1377a1295308', 1, NULL, '2025-01-01 12:01:01.237727+00', 4, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-942c-74c0-9197-542e1e761948', 7, 1099511627777, 2, 0, '3e00d264-6c39-7269-f9ed-e31d3fcf973c', 'valid', '2025-01-01 12:00:59.912718+00', NULL, NULL, 1011, NULL, NULL, 'e768765c-0004-b3f6-c96c-1f3a43a0e21a', NULL, 5, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-d81b-7332-803c-4a8950c14126', 6, 1099511627777, 1, 0, 'fcab3991-7621-2ed0-9106-53635758bc02', 'valid', '2025-01-01 12:01:17.321811+00', NULL, NULL, 1050, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-d81b-7332-803c-4a8a8d12c4ae', 6, 1099511627777, 2, 0, 'fcab3991-7621-2ed0-9106-53635758bc02', 'valid', '2025-01-01 12:01:17.321811+00', NULL, NULL, 1050, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-fb14-70c0-9f48-d4a51ad232f5', 10, 1099511627777, 1, 0, 'a4697460-6879-f52f-d72a-71d687f7c5a0', 'void', '2025-01-01 12:01:26.276174+00', NULL, '019421be-0449-7513-9c80-0f7ade504c1f', 1130, NULL, NULL, NULL, NULL, NULL, 'buyer', NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421bd-fb14-70c0-9f48-d4a6dbe3cb4c', 10, 1099511627777, 2, 0, 'a4697460-6879-f52f-d72a-71d687f7c5a0', 'void', '2025-01-01 12:01:26.276174+00', NULL, '019421be-0449-7513-9c80-0f7ade504c1f', 1130, NULL, NULL, NULL, NULL, NULL, 'buyer', NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-19f2-76bb-ae87-1e7c7f9b9edf', 11, 1099511627777, 1, 0, 'ad9d6416-bb19-d963-6f64-657300000001', 'valid', '2025-01-01 12:01:34.181346+00', NULL, NULL, 1176, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-19f2-76bb-ae87-1e7d2c72805a', 11, 1099511627777, 2, 0, 'ad9d6416-bb19-d963-6f64-657300000001', 'valid', '2025-01-01 12:01:34.181346+00', NULL, NULL, 1176, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-23b5-7574-b6e3-dba5ace8c7e6', 11, 1099511627778, 1, 0, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'valid', '2025-01-01 12:01:36.649116+00', NULL, NULL, 1194, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-23b5-7574-b6e3-dba6bdaf1f43', 11, 1099511627778, 2, 0, 'd593bdf2-3e5a-84c5-a022-8a708295d666', 'valid', '2025-01-01 12:01:36.649116+00', NULL, NULL, 1194, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-302e-71f6-b3d2-4110f0ed72fa', 13, 1099511627777, 1, 0, 'f235399b-1123-8ade-2041-12d977398822', 'valid', '2025-01-01 12:01:39.854677+00', NULL, NULL, 1227, NULL, NULL, NULL, NULL, 70, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-302e-71f6-b3d2-4111ff315a52', 13, 1099511627777, 2, 0, 'f235399b-1123-8ade-2041-12d977398822', 'valid', '2025-01-01 12:01:39.854677+00', NULL, NULL, 1227, NULL, NULL, NULL, NULL, 71, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-481d-75a6-84fa-7d68d20a84dd', 15, 1099511627777, 2, 64, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', 'valid', '2025-01-01 12:01:46.001394+00', NULL, NULL, 1264, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-481d-75a6-84fa-7d678aa10b36', 15, 1099511627777, 1, 64, '110a0a45-9dfd-6be1-bcdc-25afd041ecb0', 'used', '2025-01-01 12:01:46.001394+00', '2025-01-01 12:01:47.217455+00', NULL, 1276, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-597e-7654-9417-4c810cd122d3', 16, 1099511627777, 1, 128, '2e066c5a-da09-4848-d37d-a0001a4167f2', 'valid', '2025-01-01 12:01:50.441563+00', NULL, NULL, 1302, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-597e-7654-9417-4c822e7814e0', 16, 1099511627777, 2, 128, '2e066c5a-da09-4848-d37d-a0001a4167f2', 'valid', '2025-01-01 12:01:50.441563+00', NULL, NULL, 1302, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-8b24-7532-8b8f-35ad494d77f0', 19, 1099511627777, 1, 1, '0388b36a-0165-a611-5ce7-40f3f4838600', 'valid', '2025-01-01 12:02:03.142119+00', NULL, NULL, 1401, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-8b24-7532-8b8f-35aefdbe42a8', 19, 1099511627777, 2, 1, '0388b36a-0165-a611-5ce7-40f3f4838600', 'valid', '2025-01-01 12:02:03.142119+00', NULL, NULL, 1401, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-8b63-706a-b221-47219b4a155c', 18, 1099511627777, 1, 0, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'valid', '2025-01-01 12:02:03.228727+00', NULL, NULL, 1402, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-8b63-706a-b221-4722f62e8686', 18, 1099511627777, 2, 0, '0b442de1-4d3b-bc73-f887-2dbd4487f52e', 'valid', '2025-01-01 12:02:03.228727+00', NULL, NULL, 1402, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-8f3c-7103-9c7b-446787252115', 21, 1099511627777, 1, 0, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'valid', '2025-01-01 12:02:04.217799+00', NULL, NULL, 1455, NULL, NULL, NULL, NULL, 4, NULL, NULL, '[{"seat": 0, "until": "2025-01-01T12:02:06.948Z"}]', NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-8f3c-7103-9c7b-4468a602a80d', 21, 1099511627777, 2, 0, '17158ff7-c4a0-c53b-712c-e166bf555db4', 'valid', '2025-01-01 12:02:04.217799+00', NULL, NULL, 1455, NULL, NULL, NULL, NULL, 5, NULL, NULL, '[{"seat": 1, "until": "2025-01-01T12:02:06.948Z"}]', NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-92b3-75dc-83dc-e9e113245955', 20, 1099511627778, 1, 1, '13e32e95-8e34-f448-6639-2474bc973674', 'void', '2025-01-01 12:02:05.008386+00', NULL, '019421be-a0a8-71de-ab29-3e0c56e19eaf', 1476, NULL, NULL, NULL, NULL, NULL, 'day_cancelled', NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-92b3-75dc-83dc-e9e2ff13680a', 20, 1099511627778, 2, 1, '13e32e95-8e34-f448-6639-2474bc973674', 'void', '2025-01-01 12:02:05.008386+00', NULL, '019421be-a0a8-71de-ab29-3e0c56e19eaf', 1476, NULL, NULL, NULL, NULL, NULL, 'day_cancelled', NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-83ff-75d8-8cdd-bf8db60fede7', 20, 1099511627777, 1, 64, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'valid', '2025-01-01 12:02:01.167082+00', NULL, NULL, 1476, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket VALUES ('019421be-83ff-75d8-8cdd-bf8ebe180295', 20, 1099511627777, 2, 64, '9a6768d5-a83d-8377-b5b0-3f2a67298b58', 'valid', '2025-01-01 12:02:01.167082+00', NULL, NULL, 1476, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.ticket_copy VALUES ('019421bd-1dd8-71f1-9af1-d533ac86e27c', 'west', 'summer', 'A', 1099511627777, 1, 1, 'e51fb982-34f4-75c7-cb4f-e268fb3180e5', NULL, 'EQEEAQR3ZXN0BnN1bW1lcgAAAQAAAAABAZQhvRdZ5R-5gjT0dcfLT-Jo-zGA5QADJEPMBLQpttX_WA5Ov-mn', 'GAGUIb0d2HHxmvHVM6yG4nzlH7mCNPR1x8tP4mj7MYDlBnN1bW1lcgFBBHdlc3SIR9oSdTwSLCQYs0KY1X6yUr7rbivjZiYpIgec0WG8zcVQDKe7_dPxBiVJr4PSBjPinYB5W_8HQu_6jgpbxjsL', 1000, 'EUR', 'pi_77p5r6ZP2F4fBrFotYY1q8VS', 'valid', '2025-01-01 12:00:29.616+00', NULL, false, NULL, NULL, NULL, NULL, 823, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '00000000-0000-0000-0000-000000000000');
+INSERT INTO public.ticket_copy VALUES ('019421bd-1e4a-708d-809e-d2181907db06', 'west', 'summer', 'A', 1099511627778, 1, 3, '006fac7d-2999-35f9-88c2-4a639f7cee89', NULL, 'EQEEAwR3ZXN0BnN1bW1lcgAAAQAAAAACAZQhvReQAG-sfSmZNfmIwkpjn3zuiQCTGAm-Ws8-H7FJ9wPqJTTB', 'GAGUIb0eSnCNgJ7SGBkH2wYAb6x9KZk1-YjCSmOffO6JBnN1bW1lcgFBBHdlc3Tl6jbnT3Ld31ZfpXYGyXjHVx6bPLnmyJ5mLg7D_SVBlakCOzqv9C3divi9Py6MuTQ38Qs1mQ6e7VSN98lUchkD', 3000, 'EUR', 'pi_TLdNisi2E4VTr8N6yu80nWW4', 'valid', '2025-01-01 12:00:29.759+00', NULL, false, NULL, NULL, NULL, NULL, 823, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '00000000-0000-0000-0000-000000000000');
+INSERT INTO public.ticket_copy VALUES ('019421bd-1e4a-708d-809e-d2194251a8ec', 'west', 'summer', 'A', 1099511627778, 2, 3, '006fac7d-2999-35f9-88c2-4a639f7cee89', NULL, 'EQEEAwR3ZXN0BnN1bW1lcgAAAQAAAAACAZQhvReQAG-sfSmZNfmIwkpjn3zuiQCTGAm-Ws8-H7FJ9wPqJTTB', 'GAGUIb0eSnCNgJ7SGUJRqOwAb6x9KZk1-YjCSmOffO6JBnN1bW1lcgFBBHdlc3S32Z_9nvOf6CcIvDimaDxdUbtw7r6wvStrTOvNHiCIZ4uA_ZndUdKz0OvAwo0noeMZygAHy280NFiEgmFYmZwC', 3000, 'EUR', 'pi_TLdNisi2E4VTr8N6yu80nWW4', 'valid', '2025-01-01 12:00:29.759+00', NULL, false, NULL, NULL, NULL, NULL, 823, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '00000000-0000-0000-0000-000000000000');
+INSERT INTO public.ticket_copy VALUES ('019421bd-1e4a-708d-809e-d21a7f56060d', 'west', 'summer', 'A', 1099511627778, 3, 3, '006fac7d-2999-35f9-88c2-4a639f7cee89', NULL, 'EQEEAwR3ZXN0BnN1bW1lcgAAAQAAAAACAZQhvReQAG-sfSmZNfmIwkpjn3zuiQCTGAm-Ws8-H7FJ9wPqJTTB', 'GAGUIb0eSnCNgJ7SGn9WBg0Ab6x9KZk1-YjCSmOffO6JBnN1bW1lcgFBBHdlc3Q7XUezKcbTHn-WKHpAVkZTtr7rBMgCEPGmi7JSUnUFdTbCR9oVJ51K6z25sx2t-Gy0wWs_isPri9i17r3tQyUL', 3000, 'EUR', 'pi_TLdNisi2E4VTr8N6yu80nWW4', 'valid', '2025-01-01 12:00:29.759+00', NULL, false, NULL, NULL, NULL, NULL, 823, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '00000000-0000-0000-0000-000000000000');
+INSERT INTO public.ticket_copy VALUES ('019421bd-2268-7113-8a7a-7f2bc334befb', 'west', 'summer', 'A', 1099511627779, 1, 2, '5826d216-81fb-9d1e-a1cf-78b2d6922ea9', NULL, 'EQEEAgR3ZXN0BnN1bW1lcgAAAQAAAAADAZQhvRivWCbSFoH7nR6hz3iy1pIuqQDYKvDK1f_dcG9bUwCx2pQN', 'GAGUIb0iaHETinp_K8M0vvtYJtIWgfudHqHPeLLWki6pBnN1bW1lcgFBBHdlc3QYHzMqN3GGVGUe__CkXmx6UnadW00wZKLYSgvaJ_QGNGpJUia2IvX4_Mo_ORPYufne_RVUPCnXMj8n3Iti1psF', 2000, 'EUR', 'pi_xasDTTBzNYiFLv6AqLupfnle', 'valid', '2025-01-01 12:00:30.742+00', NULL, false, NULL, NULL, NULL, NULL, 825, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '00000000-0000-0000-0000-000000000000');
+INSERT INTO public.ticket_copy VALUES ('019421bd-2268-7113-8a7a-7f2ce59bba0b', 'west', 'summer', 'A', 1099511627779, 2, 2, '5826d216-81fb-9d1e-a1cf-78b2d6922ea9', NULL, 'EQEEAgR3ZXN0BnN1bW1lcgAAAQAAAAADAZQhvRivWCbSFoH7nR6hz3iy1pIuqQDYKvDK1f_dcG9bUwCx2pQN', 'GAGUIb0iaHETinp_LOWbugtYJtIWgfudHqHPeLLWki6pBnN1bW1lcgFBBHdlc3T-NvEjqjn7dqDVKEusbXecE_QVJrhfcsYX_mYWrToEjAn7_nQS1D8B-WGcEiudhO3FikMnPiQgf6OHMFvGsJUK', 2000, 'EUR', 'pi_xasDTTBzNYiFLv6AqLupfnle', 'valid', '2025-01-01 12:00:30.742+00', NULL, false, NULL, NULL, NULL, NULL, 825, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '00000000-0000-0000-0000-000000000000');
+INSERT INTO public.ticket_copy VALUES ('019421bd-6650-7296-8453-84378b75fa0c', 'west', 'spring', 'A', 1099511627777, 1, 2, '5c661575-cb60-a50f-14d1-edf25ce748a3', NULL, 'EQEEAgR3ZXN0BnNwcmluZwAAAQAAAAABAZQhvWFyXGYVdctgpQ8U0e3yXOdIowDi3_xP9L8mq5JZcwRTttqG', 'GAGUIb1mUHKWhFOEN4t1-gxcZhV1y2ClDxTR7fJc50ijBnNwcmluZwFBBHdlc3TkzJIGhdmEbvJY-B9TrL8AgCHwbFQMlneuyYGPe_7G33WoFhIJmfOyYmQGupC7VnkwiKELDfblG_7v4tjb3sgO', 2000, 'EUR', 'pi_Huy2L5CCGUHCHHPuRl4d7H0T', 'valid', '2025-01-01 12:00:48.189+00', NULL, false, NULL, NULL, NULL, NULL, 903, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '0cbc2209-ee41-d40c-9911-49f7148f4331');
+INSERT INTO public.ticket_copy VALUES ('019421bd-6650-7296-8453-843820892883', 'west', 'spring', 'A', 1099511627777, 2, 2, '5c661575-cb60-a50f-14d1-edf25ce748a3', NULL, 'EQEEAgR3ZXN0BnNwcmluZwAAAQAAAAABAZQhvWFyXGYVdctgpQ8U0e3yXOdIowDi3_xP9L8mq5JZcwRTttqG', 'GAGUIb1mUHKWhFOEOCCJKINcZhV1y2ClDxTR7fJc50ijBnNwcmluZwFBBHdlc3RkiDsabplPWGYgaNc4ynfdIka7wh4_Dvt4DJsD5WTTY6lxASghKNXcYwNvza8lM3m81EuUCuw5lnKu-tsDR14P', 2000, 'EUR', 'pi_Huy2L5CCGUHCHHPuRl4d7H0T', 'valid', '2025-01-01 12:00:48.189+00', NULL, false, NULL, NULL, NULL, NULL, 903, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '0cbc2209-ee41-d40c-9911-49f7148f4331');
+INSERT INTO public.ticket_copy VALUES ('019421bd-9fbc-7761-9869-b7df3e7ed189', 'west', 'play', 'A', 1099511627777, 1, 2, '4403a24b-c50e-78cf-dfb7-65e651c2e7ad', NULL, 'EQEEAgR3ZXN0BHBsYXkAAAEAAAAAAQGUIb2aXEQDokvFDnjP37dl5lHC560A7kK0WZ4y_qyFxUrKV3rP4g', 'GAGUIb2fvHdhmGm33z5-0YlEA6JLxQ54z9-3ZeZRwuetBHBsYXkBQQR3ZXN03-BFdrIgwp8ZRAvcPC_8MDIR_DPTG6ZnjeFlqFe6Bcazw3a1uWOBTb5oLJnyG5VrQBjoVL68vecW2rUGGYidDA', 11800, 'EUR', 'pi_VzN2iKMUVBLDzp9VnREjK8b9', 'void', '2025-01-01 12:01:02.877+00', NULL, true, '019421bd-a482-73d3-925f-d5795b0a1694', NULL, NULL, NULL, 1023, '{"fee": 250, "amount": 5900, "vat_rate": 19}', NULL, NULL, NULL, NULL, 15, NULL, NULL, NULL, NULL, 'a280088a-3774-96ab-6dbe-590a62e6c876');
+INSERT INTO public.ticket_copy VALUES ('019421bd-9fbc-7761-9869-b7e0ae416cf0', 'west', 'play', 'A', 1099511627777, 2, 2, '4403a24b-c50e-78cf-dfb7-65e651c2e7ad', NULL, 'EQEEAgR3ZXN0BHBsYXkAAAEAAAAAAQGUIb2aXEQDokvFDnjP37dl5lHC560A7kK0WZ4y_qyFxUrKV3rP4g', 'GAGUIb2fvHdhmGm34K5BbPBEA6JLxQ54z9-3ZeZRwuetBHBsYXkBQQR3ZXN0cng_2V_FFmnYdk-e9oZXRzNxSZSfnmkyoATMlwzNAP6VRVMp8bbp0nuzA4oWRyQACz0joP7uSYuvvpzHTy1BCQ', 11800, 'EUR', 'pi_VzN2iKMUVBLDzp9VnREjK8b9', 'void', '2025-01-01 12:01:02.877+00', NULL, true, '019421bd-a482-73d3-925f-d5795b0a1694', NULL, NULL, NULL, 1023, '{"fee": 250, "amount": 5900, "vat_rate": 19}', NULL, NULL, NULL, NULL, 16, NULL, NULL, NULL, NULL, 'a280088a-3774-96ab-6dbe-590a62e6c876');
+INSERT INTO public.tier VALUES (1, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (2, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (4, 0, 'A', 'Stalls', 5900, 'EUR', 250, '[{"fee": 100, "name": "child", "proof": "Proof of age", "title": "Child", "amount": 2500, "needs_code": true, "needs_full_price": true}]', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (4, 1, 'B', 'B', 0, 'EUR', NULL, NULL, true, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (5, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (6, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (7, 0, 'A', 'A', 5900, 'EUR', 250, NULL, NULL, '0-9,11-20,22-31,33-42,44-53,55-64,66-75,77-86,88-97,101-108', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (7, 1, 'S', 'S', 2500, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (9, 0, 'A', 'A', 0, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (10, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (11, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (11, 1, 'code-limit.1', 'code-limit.1', 0, 'EUR', NULL, NULL, true, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (11, 64, 'code-limit.1-0', 'A', 1000, 'EUR', NULL, NULL, true, NULL, NULL, '{0,1}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (13, 0, 'A', 'A', 5900, 'EUR', NULL, NULL, NULL, '0-9,11-20,22-31,33-42,44-53,55-64,66-75,77-86,88-97,101-108', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (15, 0, 'fri', 'fri', 8000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, '2025-01-01 11:00:00+00', '2025-01-01 23:00:00+00', NULL, '{"windows": [{"from": "2025-01-01T11:00:00.000Z", "until": "2025-01-01T23:00:00.000Z"}]}', '2025-01-01 11:00:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (15, 1, 'sat', 'sat', 9000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, '2025-01-02 11:00:00+00', '2025-01-02 23:00:00+00', NULL, '{"windows": [{"from": "2025-01-02T11:00:00.000Z", "until": "2025-01-02T23:00:00.000Z"}]}', '2025-01-02 11:00:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (15, 64, 'weekend', 'weekend', 15000, 'EUR', NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL, '{"windows": [{"from": "2025-01-01T11:00:00.000Z", "until": "2025-01-01T23:00:00.000Z"}, {"from": "2025-01-02T11:00:00.000Z", "until": "2025-01-02T23:00:00.000Z"}]}', '2025-01-01 11:00:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 0, 'cabin-1-2', 'Berlin – Halle, cabin', 1200, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 1, 'cabin-2-3', 'Halle – Erfurt, cabin', 1200, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 2, 'cabin-3-4', 'Erfurt – Bamberg, cabin', 1200, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 3, 'cabin-4-5', 'Bamberg – München, cabin', 1200, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 128, 'cabin-1-3', 'Berlin – Erfurt, cabin', 2400, 'EUR', NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 129, 'cabin-1-4', 'Berlin – Bamberg, cabin', 3600, 'EUR', NULL, NULL, NULL, NULL, NULL, '{0,1,2}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 130, 'cabin-1-5', 'Berlin – München, cabin', 4800, 'EUR', NULL, NULL, NULL, NULL, NULL, '{0,1,2,3}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 131, 'cabin-2-4', 'Halle – Bamberg, cabin', 2400, 'EUR', NULL, NULL, NULL, NULL, NULL, '{1,2}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 132, 'cabin-2-5', 'Halle – München, cabin', 3600, 'EUR', NULL, NULL, NULL, NULL, NULL, '{1,2,3}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (16, 133, 'cabin-3-5', 'Erfurt – München, cabin', 2000, 'EUR', NULL, NULL, NULL, NULL, NULL, '{2,3}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (17, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (18, 0, 'A', 'A', 1000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (19, 0, 'bed-1-2', 'Berlin – Halle, bed', 1200, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"trip": {"stop": "Berlin", "times": {"from": "2025-01-01T22:40:00.000Z", "until": "2025-01-01T23:55:00.000Z"}, "is_first_stop": true}}', '2025-01-01 22:40:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (19, 1, 'bed-2-3', 'Halle – Erfurt, bed', 1200, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{"trip": {"stop": "Halle", "times": {"from": "2025-01-01T23:55:00.000Z", "until": "2025-01-02T01:03:00.000Z"}, "is_first_stop": false}}', '2025-01-01 23:55:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (19, 128, 'bed-1-3', 'Berlin – Erfurt, bed', 2400, 'EUR', NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL, '{"trip": {"stop": "Berlin", "times": {"from": "2025-01-01T22:40:00.000Z", "until": "2025-01-02T01:03:00.000Z"}, "is_first_stop": true}}', '2025-01-01 22:40:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (20, 0, 'fri', 'fri', 6000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, '2025-01-01 11:00:00+00', '2025-01-01 23:00:00+00', NULL, '{"windows": [{"from": "2025-01-01T11:00:00.000Z", "until": "2025-01-01T23:00:00.000Z"}]}', '2025-01-01 11:00:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (21, 0, 'A', 'A', 5900, 'EUR', NULL, NULL, NULL, '0-13', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (20, 1, 'sat', 'sat', 9000, 'EUR', NULL, NULL, NULL, NULL, NULL, NULL, '2025-01-02 11:00:00+00', '2025-01-02 23:00:00+00', '2025-01-01 12:02:07.92+00', '{"windows": [{"from": "2025-01-02T11:00:00.000Z", "until": "2025-01-02T23:00:00.000Z"}]}', '2025-01-02 11:00:00+00', NULL, NULL, NULL);
+INSERT INTO public.tier VALUES (20, 64, 'weekend', 'weekend', 10000, 'EUR', NULL, NULL, NULL, NULL, NULL, '{0,1}', NULL, NULL, NULL, '{"windows": [{"from": "2025-01-01T11:00:00.000Z", "until": "2025-01-01T23:00:00.000Z"}]}', '2025-01-01 11:00:00+00', NULL, NULL, NULL);
+INSERT INTO public.webhook_event VALUES ('evt_Pv2MWlht6iYqxqfjY19Gi75I', 'succeeded', '{"kind": "succeeded", "event": "evt_Pv2MWlht6iYqxqfjY19Gi75I", "amount": 3000, "intent": "pi_MJzVRFGAZRyrsUZ8v0P2Lgpt", "attached": {"entry": 1099511627777, "region": "east", "concert": "summer", "checkout": false, "held_at_s": 1735732828, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732829}', '2025-01-01 12:00:29.59849+00', '2025-01-01 12:00:29.59849+00', 0, '2025-01-01 12:00:29.59849+00');
+INSERT INTO public.webhook_event VALUES ('evt_MJdMSmkUkfn5mcwLT7CTWxjh', 'succeeded', '{"kind": "succeeded", "event": "evt_MJdMSmkUkfn5mcwLT7CTWxjh", "amount": 2000, "intent": "pi_QEVPLzpMno04bJvNl1QTsyzy", "attached": {"entry": 1099511627777, "region": "east", "concert": "spring", "checkout": false, "held_at_s": 1735732844, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732845}', '2025-01-01 12:00:45.706524+00', '2025-01-01 12:00:45.706524+00', 0, '2025-01-01 12:00:45.706524+00');
+INSERT INTO public.webhook_event VALUES ('evt_Bf9FYLTJgFCzUCl91WVMQbhz', 'succeeded', '{"kind": "succeeded", "event": "evt_Bf9FYLTJgFCzUCl91WVMQbhz", "amount": 2000, "intent": "pi_rPRtqAO3CQ2v0GiYdzKy7OYH", "attached": {"entry": 1099511627778, "region": "east", "concert": "spring", "checkout": false, "held_at_s": 1735732849, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732850}', '2025-01-01 12:00:50.011605+00', '2025-01-01 12:00:50.011605+00', 0, '2025-01-01 12:00:50.011605+00');
+INSERT INTO public.webhook_event VALUES ('evt_5RmmHEDLXnCmlZBaVeDhhQ8e', 'succeeded', '{"kind": "succeeded", "event": "evt_5RmmHEDLXnCmlZBaVeDhhQ8e", "amount": 2000, "intent": "pi_9YK86SnVywvNqojIDkaWNp8e", "attached": {"entry": 1099511627779, "region": "east", "concert": "spring", "checkout": false, "held_at_s": 1735732851, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732852}', '2025-01-01 12:00:52.444066+00', '2025-01-01 12:00:52.444066+00', 0, '2025-01-01 12:00:52.444066+00');
+INSERT INTO public.webhook_event VALUES ('evt_mQD9o4xCIQhjaaVZ715MYqwI', 'refunded', '{"kind": "refunded", "event": "evt_mQD9o4xCIQhjaaVZ715MYqwI", "amount": 2000, "intent": "pi_9YK86SnVywvNqojIDkaWNp8e", "attached": {"entry": 1099511627779, "region": "east", "concert": "spring", "checkout": false, "held_at_s": 1735732851, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732854}', '2025-01-01 12:00:54.08479+00', '2025-01-01 12:00:54.224575+00', 1, '2025-01-01 12:00:59.120542+00');
+INSERT INTO public.webhook_event VALUES ('evt_p93WVTqoepgooYbsiZB7B8oU', 'succeeded', '{"kind": "succeeded", "event": "evt_p93WVTqoepgooYbsiZB7B8oU", "amount": 11800, "intent": "pi_VDtud4zBNdxQravrLy9SmoGX", "attached": {"entry": 1099511627777, "region": "east", "concert": "play", "checkout": false, "held_at_s": 1735732858, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732859}', '2025-01-01 12:00:59.912718+00', '2025-01-01 12:00:59.912718+00', 0, '2025-01-01 12:00:59.912718+00');
+INSERT INTO public.webhook_event VALUES ('evt_MmebaM6O15uVTkd1kA2995ov', 'succeeded', '{"kind": "succeeded", "event": "evt_MmebaM6O15uVTkd1kA2995ov", "amount": 2000, "intent": "pi_nYEd3B18lgKolD6gJrqPAB5Z", "attached": {"entry": 1099511627777, "region": "east", "concert": "gala", "checkout": false, "held_at_s": 1735732876, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732877}', '2025-01-01 12:01:17.321811+00', '2025-01-01 12:01:17.321811+00', 0, '2025-01-01 12:01:17.321811+00');
+INSERT INTO public.webhook_event VALUES ('evt_aIGJxxeRVTaOe372GZgsa4hZ', 'succeeded', '{"kind": "succeeded", "event": "evt_aIGJxxeRVTaOe372GZgsa4hZ", "amount": 2000, "intent": "pi_6x125sEIZBf4YaqfV09qc0ve", "attached": {"entry": 1099511627777, "region": "east", "concert": "reunion", "checkout": false, "held_at_s": 1735732884, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732886}', '2025-01-01 12:01:26.276174+00', '2025-01-01 12:01:26.276174+00', 0, '2025-01-01 12:01:26.276174+00');
+INSERT INTO public.webhook_event VALUES ('evt_Rb2aoqlrUWzeIJRH8pM2Jndv', 'refunded', '{"kind": "refunded", "event": "evt_Rb2aoqlrUWzeIJRH8pM2Jndv", "amount": 2000, "intent": "pi_6x125sEIZBf4YaqfV09qc0ve", "attached": {"entry": 1099511627777, "region": "east", "concert": "reunion", "checkout": false, "held_at_s": 1735732884, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732889}', '2025-01-01 12:01:29.057277+00', '2025-01-01 12:01:29.174323+00', 1, '2025-01-01 12:01:34.083967+00');
+INSERT INTO public.webhook_event VALUES ('evt_x0JpaSqQFV5XBMi7d0atAuEX', 'succeeded', '{"kind": "succeeded", "event": "evt_x0JpaSqQFV5XBMi7d0atAuEX", "amount": 2000, "intent": "pi_sfLr8aWvw2UPFFrwjl0XdWv0", "attached": {"entry": 1099511627777, "region": "east", "concert": "club", "checkout": false, "held_at_s": 1735732893, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732894}', '2025-01-01 12:01:34.181346+00', '2025-01-01 12:01:34.181346+00', 0, '2025-01-01 12:01:34.181346+00');
+INSERT INTO public.webhook_event VALUES ('evt_cSTIA871sdb2wv3DFBM4PXgw', 'succeeded', '{"kind": "succeeded", "event": "evt_cSTIA871sdb2wv3DFBM4PXgw", "amount": 2000, "intent": "pi_IdYjtCHgmnFkHvSZWGrW3sZX", "attached": {"entry": 1099511627778, "region": "east", "concert": "club", "checkout": false, "held_at_s": 1735732895, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732896}', '2025-01-01 12:01:36.649116+00', '2025-01-01 12:01:36.649116+00', 0, '2025-01-01 12:01:36.649116+00');
+INSERT INTO public.webhook_event VALUES ('evt_9p28oPnjkrfbszv8v06xRwxA', 'succeeded', '{"kind": "succeeded", "event": "evt_9p28oPnjkrfbszv8v06xRwxA", "amount": 11800, "intent": "pi_Z02wgaTpai10d5VmcQeylq55", "attached": {"entry": 1099511627777, "region": "east", "concert": "opera", "checkout": false, "held_at_s": 1735732898, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732899}', '2025-01-01 12:01:39.854677+00', '2025-01-01 12:01:39.854677+00', 0, '2025-01-01 12:01:39.854677+00');
+INSERT INTO public.webhook_event VALUES ('evt_RlY7JrqlcvaLxIfwoIYsuJvK', 'succeeded', '{"kind": "succeeded", "event": "evt_RlY7JrqlcvaLxIfwoIYsuJvK", "amount": 30000, "intent": "pi_Pnw5aQtjKNwIyyHuI793tlZN", "attached": {"entry": 1099511627777, "region": "east", "concert": "meadow", "checkout": false, "held_at_s": 1735732904, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732905}', '2025-01-01 12:01:46.001394+00', '2025-01-01 12:01:46.001394+00', 0, '2025-01-01 12:01:46.001394+00');
+INSERT INTO public.webhook_event VALUES ('evt_mal4m3yqJTEDyukZZRdn4xtw', 'succeeded', '{"kind": "succeeded", "event": "evt_mal4m3yqJTEDyukZZRdn4xtw", "amount": 4800, "intent": "pi_XxHgHYGIvLAB6THOiQXsvEUH", "attached": {"entry": 1099511627777, "region": "east", "concert": "express", "checkout": false, "held_at_s": 1735732909, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732910}', '2025-01-01 12:01:50.441563+00', '2025-01-01 12:01:50.441563+00', 0, '2025-01-01 12:01:50.441563+00');
+INSERT INTO public.webhook_event VALUES ('evt_vkomHxMVsx4z9fLpGsiZBMTP', 'succeeded', '{"kind": "succeeded", "event": "evt_vkomHxMVsx4z9fLpGsiZBMTP", "amount": 20000, "intent": "pi_0Rb0JUbnaamy1qknlT3AFdDN", "attached": {"entry": 1099511627777, "region": "east", "concert": "fair", "checkout": false, "held_at_s": 1735732919, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732920}', '2025-01-01 12:02:01.167082+00', '2025-01-01 12:02:01.167082+00', 0, '2025-01-01 12:02:01.167082+00');
+INSERT INTO public.webhook_event VALUES ('evt_kF3B7tgWwQezV18J4cYFsZdj', 'succeeded', '{"kind": "succeeded", "event": "evt_kF3B7tgWwQezV18J4cYFsZdj", "amount": 2400, "intent": "pi_7xFSFilbHrvU4vBTo2gh6ku8", "attached": {"entry": 1099511627777, "region": "east", "concert": "sleeper", "checkout": false, "held_at_s": 1735732921, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732923}', '2025-01-01 12:02:03.142119+00', '2025-01-01 12:02:03.142119+00', 0, '2025-01-01 12:02:03.142119+00');
+INSERT INTO public.webhook_event VALUES ('evt_MAvrxXB3rmouGRPbtWgSLlNJ', 'succeeded', '{"kind": "succeeded", "event": "evt_MAvrxXB3rmouGRPbtWgSLlNJ", "amount": 2000, "intent": "pi_icWK6u380g6FgjzRAvPZ6lks", "attached": {"entry": 1099511627777, "region": "east", "concert": "finale", "checkout": false, "held_at_s": 1735732921, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732923}', '2025-01-01 12:02:03.228727+00', '2025-01-01 12:02:03.228727+00', 0, '2025-01-01 12:02:03.228727+00');
+INSERT INTO public.webhook_event VALUES ('evt_eUDVeDwZdlCL3b1DPwCAMNvx', 'succeeded', '{"kind": "succeeded", "event": "evt_eUDVeDwZdlCL3b1DPwCAMNvx", "amount": 11800, "intent": "pi_ejyu0tQxZBb8MWAiDJsYadIT", "attached": {"entry": 1099511627777, "region": "east", "concert": "cabaret", "checkout": false, "held_at_s": 1735732922, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732924}', '2025-01-01 12:02:04.217799+00', '2025-01-01 12:02:04.217799+00', 0, '2025-01-01 12:02:04.217799+00');
+INSERT INTO public.webhook_event VALUES ('evt_S275v9Rd5fEOSdciRsga4LV7', 'succeeded', '{"kind": "succeeded", "event": "evt_S275v9Rd5fEOSdciRsga4LV7", "amount": 18000, "intent": "pi_RQnDjezkifhqIC72FTef4tCF", "attached": {"entry": 1099511627778, "region": "east", "concert": "fair", "checkout": false, "held_at_s": 1735732922, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732924}', '2025-01-01 12:02:05.008386+00', '2025-01-01 12:02:05.008386+00', 0, '2025-01-01 12:02:05.008386+00');
+INSERT INTO public.webhook_event VALUES ('evt_IlqbLaFLjnuILj6c5Aar3I7P', 'refund_changed', '{"kind": "cancelled", "event": "evt_IlqbLaFLjnuILj6c5Aar3I7P", "amount": 11800, "intent": "pi_ejyu0tQxZBb8MWAiDJsYadIT", "attached": {"entry": 1099511627777, "region": "east", "concert": "cabaret", "checkout": false, "held_at_s": 1735732922, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732928}', '2025-01-01 12:02:08.358104+00', '2025-01-01 12:02:08.674703+00', 1, '2025-01-01 12:02:13.376795+00');
+INSERT INTO public.webhook_event VALUES ('evt_PQJ1b7UcRtCg3BOuhY9zw87L', 'refunded', '{"kind": "refunded", "event": "evt_PQJ1b7UcRtCg3BOuhY9zw87L", "amount": 18000, "intent": "pi_RQnDjezkifhqIC72FTef4tCF", "attached": {"entry": 1099511627778, "region": "east", "concert": "fair", "checkout": false, "held_at_s": 1735732922, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732928}', '2025-01-01 12:02:08.914718+00', '2025-01-01 12:02:08.99832+00', 1, '2025-01-01 12:02:13.940821+00');
+INSERT INTO public.webhook_event VALUES ('evt_NPAXLcduZ9ZisRRXb4tRYvbz', 'refund_changed', '{"kind": "cancelled", "event": "evt_NPAXLcduZ9ZisRRXb4tRYvbz", "amount": 20000, "intent": "pi_0Rb0JUbnaamy1qknlT3AFdDN", "attached": {"entry": 1099511627777, "region": "east", "concert": "fair", "checkout": false, "held_at_s": 1735732919, "installation": "64950b17c43eaacf049a368e718118cd"}, "currency": "EUR", "created_s": 1735732929}', '2025-01-01 12:02:09.174768+00', '2025-01-01 12:02:09.672+00', 1, '2025-01-01 12:02:14.206256+00');
+SELECT pg_catalog.setval('public.concert_concert_id_seq', 23, true);
+SELECT pg_catalog.setval('public.invoice_due_due_id_seq', 5, true);
+SELECT pg_catalog.setval('public.ledger_ledger_id_seq', 89, true);
+SELECT pg_catalog.setval('public.message_message_id_seq', 1, true);
+SELECT pg_catalog.setval('public.operator_action_action_id_seq', 56, true);
+SELECT pg_catalog.setval('public.outbox_outbox_id_seq', 21, true);
+SELECT pg_catalog.setval('public.revocation_revocation_id_seq', 1, false);
+SELECT pg_catalog.setval('public.summary_due_due_id_seq', 46, true);
+ALTER TABLE ONLY public.accepted_conditions
+    ADD CONSTRAINT accepted_conditions_pkey PRIMARY KEY (concert_id, entry, hash);
+ALTER TABLE ONLY public.archived_payment
+    ADD CONSTRAINT archived_payment_pkey PRIMARY KEY (intent);
+ALTER TABLE ONLY public.billing_address
+    ADD CONSTRAINT billing_address_pkey PRIMARY KEY (concert_id, entry);
+ALTER TABLE ONLY public.buyer_question
+    ADD CONSTRAINT buyer_question_pkey PRIMARY KEY (concert, buyer, region);
+ALTER TABLE ONLY public.card_charge
+    ADD CONSTRAINT card_charge_pkey PRIMARY KEY (concert_id, entry);
+ALTER TABLE ONLY public.codes_mail_due
+    ADD CONSTRAINT codes_mail_due_pkey PRIMARY KEY (ticket_id, transfers);
+ALTER TABLE ONLY public.concert
+    ADD CONSTRAINT concert_concert_key UNIQUE (concert);
+ALTER TABLE ONLY public.concert_lock
+    ADD CONSTRAINT concert_lock_pkey PRIMARY KEY (concert_id);
+ALTER TABLE ONLY public.concert
+    ADD CONSTRAINT concert_pkey PRIMARY KEY (concert_id);
+ALTER TABLE ONLY public.contact
+    ADD CONSTRAINT contact_pkey PRIMARY KEY (concert_id, entry, user_hash);
+ALTER TABLE ONLY public.contact_word
+    ADD CONSTRAINT contact_word_pkey PRIMARY KEY (concert_id, entry, user_hash, word);
+ALTER TABLE ONLY public.copied_region
+    ADD CONSTRAINT copied_region_pkey PRIMARY KEY (region);
+ALTER TABLE ONLY public.door_event
+    ADD CONSTRAINT door_event_pkey PRIMARY KEY (ticket_id, kind, admitted_at);
+ALTER TABLE ONLY public.draw_block
+    ADD CONSTRAINT draw_block_pkey PRIMARY KEY (draw, region, first_line);
+ALTER TABLE ONLY public.draw_card
+    ADD CONSTRAINT draw_card_pkey PRIMARY KEY (draw, user_hash);
+ALTER TABLE ONLY public.draw_entry
+    ADD CONSTRAINT draw_entry_pkey PRIMARY KEY (concert_id, entry);
+ALTER TABLE ONLY public.draw_list
+    ADD CONSTRAINT draw_list_pkey PRIMARY KEY (draw, region);
+ALTER TABLE ONLY public.draw
+    ADD CONSTRAINT draw_pkey PRIMARY KEY (draw);
+ALTER TABLE ONLY public.draw_place
+    ADD CONSTRAINT draw_place_pkey PRIMARY KEY (draw, person);
+ALTER TABLE ONLY public.draw_wish
+    ADD CONSTRAINT draw_wish_pkey PRIMARY KEY (concert_id, entry, user_hash);
+ALTER TABLE ONLY public.global_stock
+    ADD CONSTRAINT global_stock_pkey PRIMARY KEY (concert_id, tier);
+ALTER TABLE ONLY public.google_pass
+    ADD CONSTRAINT google_pass_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY public.hold_intent
+    ADD CONSTRAINT hold_intent_pkey PRIMARY KEY (concert_id, buyer, batch);
+ALTER TABLE ONLY public.inherited_region
+    ADD CONSTRAINT inherited_region_pkey PRIMARY KEY (region);
+ALTER TABLE ONLY public.invoice_copy
+    ADD CONSTRAINT invoice_copy_pkey PRIMARY KEY (region, series, "position");
+ALTER TABLE ONLY public.invoice_due
+    ADD CONSTRAINT invoice_due_pkey PRIMARY KEY (concert_id, due_id);
+ALTER TABLE ONLY public.invoice
+    ADD CONSTRAINT invoice_pkey PRIMARY KEY (series, "position");
+ALTER TABLE ONLY public.invoice_recipient
+    ADD CONSTRAINT invoice_recipient_pkey PRIMARY KEY (signed_id);
+ALTER TABLE ONLY public.invoice_series
+    ADD CONSTRAINT invoice_series_pkey PRIMARY KEY (series);
+ALTER TABLE ONLY public.join_discount
+    ADD CONSTRAINT join_discount_pkey PRIMARY KEY (concert_id, user_hash, category);
+ALTER TABLE ONLY public.join_prices
+    ADD CONSTRAINT join_prices_pkey PRIMARY KEY (concert_id, user_hash);
+ALTER TABLE ONLY public.ledger
+    ADD CONSTRAINT ledger_concert UNIQUE (concert_id, ledger_id);
+ALTER TABLE ONLY public.ledger
+    ADD CONSTRAINT ledger_pkey PRIMARY KEY (ledger_id);
+ALTER TABLE ONLY public.list_due
+    ADD CONSTRAINT list_due_pkey PRIMARY KEY (concert_id, tier);
+ALTER TABLE ONLY public.list_entry
+    ADD CONSTRAINT list_entry_pkey PRIMARY KEY (concert_id, user_hash);
+ALTER TABLE ONLY public.list_mail_limit
+    ADD CONSTRAINT list_mail_limit_pkey PRIMARY KEY (subject);
+ALTER TABLE ONLY public.message
+    ADD CONSTRAINT message_concert_id_is_reminder_at_key UNIQUE (concert_id, is_reminder, at);
+ALTER TABLE ONLY public.message
+    ADD CONSTRAINT message_pkey PRIMARY KEY (message_id);
+ALTER TABLE ONLY public.message_recipient
+    ADD CONSTRAINT message_recipient_pkey PRIMARY KEY (message_id, mail_id);
+ALTER TABLE ONLY public.notification
+    ADD CONSTRAINT notification_pkey PRIMARY KEY (notification_id);
+ALTER TABLE ONLY public.operator_action
+    ADD CONSTRAINT operator_action_pkey PRIMARY KEY (action_id);
+ALTER TABLE ONLY public.order_code
+    ADD CONSTRAINT order_code_pkey PRIMARY KEY (concert_id, entry, user_hash);
+ALTER TABLE ONLY public.order_summary
+    ADD CONSTRAINT order_summary_pkey PRIMARY KEY (entry, concert_id, region, sold_at);
+ALTER TABLE ONLY public.order_word
+    ADD CONSTRAINT order_word_pkey PRIMARY KEY (concert_id, entry, user_hash, word);
+ALTER TABLE ONLY public.outbox
+    ADD CONSTRAINT outbox_pkey PRIMARY KEY (outbox_id);
+ALTER TABLE ONLY public.owner_contact
+    ADD CONSTRAINT owner_contact_pkey PRIMARY KEY (ticket_id, transfers);
+ALTER TABLE ONLY public.payer_search
+    ADD CONSTRAINT payer_search_pkey PRIMARY KEY (concert_id);
+ALTER TABLE ONLY public.payment
+    ADD CONSTRAINT payment_pkey PRIMARY KEY (intent);
+ALTER TABLE ONLY public.payment_search
+    ADD CONSTRAINT payment_search_pkey PRIMARY KEY (region, written_off_at);
+ALTER TABLE ONLY public.person_salt
+    ADD CONSTRAINT person_salt_pkey PRIMARY KEY (user_hash);
+ALTER TABLE ONLY public.picture
+    ADD CONSTRAINT picture_pkey PRIMARY KEY (picture);
+ALTER TABLE ONLY public.provider_limit
+    ADD CONSTRAINT provider_limit_pkey PRIMARY KEY (only_row);
+ALTER TABLE ONLY public.queue_generation
+    ADD CONSTRAINT queue_generation_pkey PRIMARY KEY (concert_id, shard, generation);
+ALTER TABLE ONLY public.quota
+    ADD CONSTRAINT quota_pkey PRIMARY KEY (concert_id, tier);
+ALTER TABLE ONLY public.range_decision
+    ADD CONSTRAINT range_decision_pkey PRIMARY KEY (concert_id, shard, generation, commit_seq, from_seq, waitlist_full);
+ALTER TABLE ONLY public.refinery_schema_history
+    ADD CONSTRAINT refinery_schema_history_pkey PRIMARY KEY (version);
+ALTER TABLE ONLY public.refund
+    ADD CONSTRAINT refund_pkey PRIMARY KEY (refund_id);
+ALTER TABLE ONLY public.region
+    ADD CONSTRAINT region_pkey PRIMARY KEY (only_row);
+ALTER TABLE ONLY public.rejected_range
+    ADD CONSTRAINT rejected_range_pkey PRIMARY KEY (concert_id, shard, generation, commit_seq, from_seq);
+ALTER TABLE ONLY public.reservation
+    ADD CONSTRAINT reservation_pkey PRIMARY KEY (concert_id, entry);
+ALTER TABLE public.reservation
+    ADD CONSTRAINT reservation_reason_check CHECK ((reason = ANY (ARRAY['sold_out'::text, 'limit'::text, 'sale_closed'::text, 'too_many_polls'::text, 'late_payment'::text, 'held_elsewhere'::text, 'concert_cancelled'::text, 'day_cancelled'::text]))) NOT VALID;
+ALTER TABLE ONLY public.restore_search
+    ADD CONSTRAINT restore_search_pkey PRIMARY KEY (only_row);
+ALTER TABLE ONLY public.revenue
+    ADD CONSTRAINT revenue_pkey PRIMARY KEY (concert_id, day, tier, category, code, currency);
+ALTER TABLE ONLY public.reversal
+    ADD CONSTRAINT reversal_pkey PRIMARY KEY (intent, id);
+ALTER TABLE ONLY public.revocation
+    ADD CONSTRAINT revocation_pkey PRIMARY KEY (revocation_id);
+ALTER TABLE ONLY public.revocation_to_send
+    ADD CONSTRAINT revocation_to_send_pkey PRIMARY KEY (region, revocation_id);
+ALTER TABLE ONLY public.revocation
+    ADD CONSTRAINT revocation_user_hash_signed_in_ms_all_until_key UNIQUE (user_hash, signed_in_ms, all_until);
+ALTER TABLE ONLY public.sale_to_roll_up
+    ADD CONSTRAINT sale_to_roll_up_pkey PRIMARY KEY (concert_id, ledger_id);
+ALTER TABLE ONLY public.sales_rollup
+    ADD CONSTRAINT sales_rollup_pkey PRIMARY KEY (concert_id, ledger_id);
+ALTER TABLE ONLY public.seat_map
+    ADD CONSTRAINT seat_map_pkey PRIMARY KEY (seat_map);
+ALTER TABLE ONLY public.shop_settings
+    ADD CONSTRAINT shop_settings_pkey PRIMARY KEY (only_row);
+ALTER TABLE ONLY public.staff_demand
+    ADD CONSTRAINT staff_demand_pkey PRIMARY KEY (concert_id, request_id);
+ALTER TABLE ONLY public.summary_due
+    ADD CONSTRAINT summary_due_pkey PRIMARY KEY (concert_id, due_id);
+ALTER TABLE ONLY public.team_copy
+    ADD CONSTRAINT team_copy_pkey PRIMARY KEY (only_row);
+ALTER TABLE ONLY public.ticket
+    ADD CONSTRAINT ticket_concert_id_entry_number_key UNIQUE (concert_id, entry, number);
+ALTER TABLE ONLY public.ticket_copy
+    ADD CONSTRAINT ticket_copy_pkey PRIMARY KEY (ticket_id);
+ALTER TABLE ONLY public.ticket
+    ADD CONSTRAINT ticket_pkey PRIMARY KEY (ticket_id);
+ALTER TABLE ONLY public.tier
+    ADD CONSTRAINT tier_concert_id_name_key UNIQUE (concert_id, name);
+ALTER TABLE ONLY public.tier
+    ADD CONSTRAINT tier_pkey PRIMARY KEY (concert_id, tier);
+ALTER TABLE ONLY public.trace
+    ADD CONSTRAINT trace_pkey PRIMARY KEY (concert, entry, arrival_ms);
+ALTER TABLE ONLY public.unchecked_region
+    ADD CONSTRAINT unchecked_region_pkey PRIMARY KEY (region, began_at);
+ALTER TABLE public.concert
+    ADD CONSTRAINT voided_only_if_cancelled CHECK (((cancelled_at IS NOT NULL) OR (voided_to_entry = '-1'::integer))) NOT VALID;
+ALTER TABLE ONLY public.waitlist
+    ADD CONSTRAINT waitlist_pkey PRIMARY KEY (concert_id, entry, tier);
+ALTER TABLE ONLY public.webhook_event
+    ADD CONSTRAINT webhook_event_pkey PRIMARY KEY (event_id);
+CREATE INDEX archived_payment_age ON public.archived_payment USING btree (archived_at);
+CREATE INDEX billing_address_user ON public.billing_address USING btree (user_hash);
+CREATE INDEX box_office_revenue_concert ON public.box_office_revenue USING btree (concert_id);
+CREATE INDEX card_charge_due ON public.card_charge USING btree (try_after) WHERE (state = 'waiting'::text);
+CREATE INDEX codes_mail_due_at ON public.codes_mail_due USING btree (due_at);
+CREATE INDEX concert_by_date ON public.concert USING btree (COALESCE(starts_at, '9999-01-01 00:00:00+00'::timestamp with time zone), concert);
+CREATE INDEX concert_by_opening ON public.concert USING btree (sale_opens_at, concert);
+CREATE INDEX concert_closing ON public.concert USING btree (sale_closes_at) WHERE (closed_at IS NULL);
+CREATE INDEX concert_deleted ON public.concert USING btree (deleted_at) WHERE (deleted_at IS NOT NULL);
+CREATE INDEX concert_lock_halted ON public.concert_lock USING btree (concert_id) WHERE (halt_reason IS NOT NULL);
+CREATE INDEX concert_of_draw ON public.concert USING btree (draw_name) WHERE (draw_name IS NOT NULL);
+CREATE INDEX concert_of_running_draw ON public.concert USING btree (draw_name) WHERE ((draw_name IS NOT NULL) AND (closed_at IS NULL));
+CREATE INDEX concert_on_sale ON public.concert USING btree (concert_id) WHERE ((closed_at IS NULL) AND has_queue);
+CREATE INDEX concert_opening ON public.concert USING btree (sale_opens_at) WHERE ((closed_at IS NULL) AND (NOT has_queue));
+CREATE INDEX concert_picture ON public.concert USING btree (((settings ->> 'picture'::text))) WHERE (((settings ->> 'picture'::text) IS NOT NULL) AND (deleted_at IS NULL));
+CREATE INDEX concert_running ON public.concert USING gist (tstzrange(starts_at, GREATEST(starts_at, ends_at, sale_closes_at))) WHERE (starts_at < GREATEST(ends_at, sale_closes_at));
+CREATE INDEX concert_seat_map ON public.concert USING btree (seat_map) WHERE (seat_map IS NOT NULL);
+CREATE INDEX concert_to_delete ON public.concert USING btree (archived_at) WHERE ((archived_at IS NOT NULL) AND (deleted_at IS NULL));
+CREATE INDEX concert_to_mail ON public.concert USING btree (moved_at) WHERE (mailed_to_entry IS NOT NULL);
+CREATE INDEX concert_to_remind ON public.concert USING btree (starts_at) WHERE (settings ? 'remind_before_ms'::text);
+CREATE INDEX concert_voiding ON public.concert USING btree (voiding_due_at) WHERE (voiding_due_at IS NOT NULL);
+CREATE INDEX concert_with_queue ON public.concert USING btree (concert_id) WHERE has_queue;
+CREATE INDEX contact_email ON public.contact USING btree (lower(email));
+CREATE INDEX contact_word_start ON public.contact_word USING btree (word, concert_id);
+CREATE INDEX door_event_concert ON public.door_event USING btree (concert);
+CREATE INDEX door_event_to_report ON public.door_event USING btree (report_to) WHERE (report_to IS NOT NULL);
+CREATE INDEX draw_card_check ON public.draw_card USING btree (check_after) WHERE (session_at IS NOT NULL);
+CREATE INDEX draw_card_customer ON public.draw_card USING btree (draw, check_after) WHERE (customer IS NOT NULL);
+CREATE UNIQUE INDEX draw_card_session ON public.draw_card USING btree (session) WHERE (session IS NOT NULL);
+CREATE INDEX draw_entry_user ON public.draw_entry USING btree (user_hash);
+CREATE UNIQUE INDEX draw_place_entry ON public.draw_place USING btree (concert_id, region, entry);
+CREATE INDEX former_limits_concert ON public.former_limits USING btree (concert_id, replaced_at);
+CREATE INDEX google_pass_class ON public.google_pass USING btree (concert_version) WHERE (concert_version > 0);
+CREATE INDEX google_pass_concert ON public.google_pass USING btree (concert_id);
+CREATE INDEX google_pass_due ON public.google_pass USING btree (due_at) WHERE (due_at IS NOT NULL);
+CREATE INDEX google_pass_object ON public.google_pass USING btree (ticket_id) WHERE (concert_version IS NULL);
+CREATE INDEX hold_intent_batch ON public.hold_intent USING btree (batch);
+CREATE INDEX invoice_issued ON public.invoice USING btree (((document ->> 'issued_at'::text)) COLLATE "C");
+CREATE UNIQUE INDEX invoice_order ON public.invoice USING btree (concert_id, entry, ordinal);
+CREATE INDEX invoice_recipient_address ON public.invoice_recipient USING btree (email) WHERE (email IS NOT NULL);
+CREATE INDEX invoice_recipient_email_hash ON public.invoice_recipient USING btree (email_hash);
+CREATE INDEX invoice_recipient_user ON public.invoice_recipient USING btree (user_hash);
+CREATE UNIQUE INDEX invoice_series_current ON public.invoice_series USING btree ((true)) WHERE (ended_at IS NULL);
+CREATE INDEX invoice_user ON public.invoice USING btree (user_hash) WHERE (user_hash IS NOT NULL);
+CREATE INDEX ledger_entry ON public.ledger USING btree (concert_id, entry) WHERE (kind <> 'hold'::public.ledger_kind);
+CREATE INDEX list_entry_call ON public.list_entry USING btree (concert_id, called_at) WHERE ((state = ANY (ARRAY['waiting'::text, 'offered'::text])) AND (request_id IS NOT NULL) AND (call_quantity > 0));
+CREATE INDEX list_entry_email ON public.list_entry USING btree (lower(email));
+CREATE INDEX list_entry_link ON public.list_entry USING btree (link_key);
+CREATE INDEX list_entry_mail ON public.list_entry USING btree (mail_id);
+CREATE INDEX list_entry_order ON public.list_entry USING btree (concert_id, tiers, min_quantity, place_ms, user_hash) WHERE ((state = 'waiting'::text) AND (min_quantity > 0));
+CREATE INDEX list_entry_user ON public.list_entry USING btree (user_hash) WHERE (quantity > 0);
+CREATE INDEX message_open ON public.message USING btree (message_id) WHERE (mailed_to IS NOT NULL);
+CREATE INDEX message_recipient_contact ON public.message_recipient USING btree (concert_id, entry);
+CREATE INDEX message_recipient_listed ON public.message_recipient USING btree (list_user, concert_id) WHERE (list_user IS NOT NULL);
+CREATE INDEX notification_due ON public.notification USING btree (channel, try_after) WHERE (state = 'waiting'::text);
+CREATE INDEX notification_message ON public.notification USING btree (message_id) WHERE (message_id IS NOT NULL);
+CREATE INDEX notification_rank ON public.notification USING btree (channel, public.delivery_rank(channel, event), try_after) WHERE (state = 'waiting'::text);
+CREATE INDEX notification_reservation ON public.notification USING btree (concert_id, entry);
+CREATE UNIQUE INDEX operator_action_copied ON public.operator_action USING btree (arbiter_number, at) WHERE (arbiter_number IS NOT NULL);
+CREATE INDEX operator_action_order ON public.operator_action USING btree (((details -> 'concert_id'::text)), ((details -> 'entry'::text))) WHERE (details ? 'entry'::text);
+CREATE INDEX operator_action_restore ON public.operator_action USING btree (at) WHERE (action = ANY (ARRAY['accept database'::text, 'continue region'::text]));
+CREATE INDEX operator_action_till ON public.operator_action USING btree (at) WHERE (action = ANY (ARRAY['issue tickets'::text, 'refund order'::text, 'refund amount'::text]));
+CREATE INDEX order_summary_box_office ON public.order_summary USING btree (concert_id, paid_by) WHERE (paid_by = ANY (ARRAY['guest'::text, 'cash'::text, 'terminal'::text]));
+CREATE INDEX order_summary_concert ON public.order_summary USING btree (concert_id, sold_at);
+CREATE INDEX order_summary_time ON public.order_summary USING btree (sold_at);
+CREATE INDEX order_summary_without_words ON public.order_summary USING btree (concert_id, number) WHERE (NOT has_words);
+CREATE INDEX order_word_start ON public.order_word USING btree (word);
+CREATE INDEX owner_contact_email ON public.owner_contact USING btree (lower(email));
+CREATE INDEX owner_contact_owner ON public.owner_contact USING btree (owner_hash);
+CREATE INDEX payment_cancelled ON public.payment USING btree (check_after) WHERE ((status = 'cancelled'::text) AND (check_after < 'infinity'::timestamp with time zone));
+CREATE INDEX payment_open ON public.payment USING btree (check_after) WHERE (status = 'open'::text);
+CREATE INDEX payment_reservation ON public.payment USING btree (concert_id, entry);
+CREATE INDEX picture_missing ON public.picture USING btree (fetch_at) WHERE (jpeg IS NULL);
+CREATE UNIQUE INDEX queue_generation_current ON public.queue_generation USING btree (concert_id, shard) WHERE (lost_at IS NULL);
+CREATE INDEX refund_concert ON public.refund USING btree (concert_id);
+CREATE INDEX refund_intent ON public.refund USING btree (intent);
+CREATE UNIQUE INDEX refund_last ON public.refund USING btree (intent) WHERE is_last;
+CREATE INDEX refund_lost_order ON public.refund USING btree (lost_order) WHERE (lost_order IS NOT NULL);
+CREATE INDEX refund_open ON public.refund USING btree (try_after) WHERE (done_at IS NULL);
+CREATE UNIQUE INDEX reservation_active ON public.reservation USING btree (concert_id, user_hash) WHERE (state = ANY (ARRAY['held'::public.reservation_state, 'expiring'::public.reservation_state]));
+CREATE INDEX reservation_departure ON public.reservation USING btree (concert_id, changed_at) WHERE ((state = ANY (ARRAY['cancelled'::public.reservation_state, 'voided'::public.reservation_state])) AND (commit_seq IS NULL));
+CREATE INDEX reservation_hold_end ON public.reservation USING btree (hold_expires_at) WHERE (state = ANY (ARRAY['held'::public.reservation_state, 'expiring'::public.reservation_state]));
+CREATE INDEX reservation_identity ON public.reservation USING btree (concert_id, identity_hash, arrival_ms) WHERE ((identity_hash IS NOT NULL) AND (state = ANY (ARRAY['held'::public.reservation_state, 'expiring'::public.reservation_state, 'sold'::public.reservation_state])));
+CREATE UNIQUE INDEX reservation_intent ON public.reservation USING btree (intent) WHERE (intent IS NOT NULL);
+CREATE INDEX reservation_pay_opens ON public.reservation USING btree (pay_opens_at) WHERE ((state = 'held'::public.reservation_state) AND (pay_opens_at IS NOT NULL));
+CREATE UNIQUE INDEX reservation_request ON public.reservation USING btree (concert_id, user_hash, request_id) WHERE (state <> 'alias'::public.reservation_state);
+CREATE INDEX reservation_wish ON public.reservation USING btree (wish_until) WHERE (wish_until IS NOT NULL);
+CREATE INDEX reversal_concert ON public.reversal USING btree (concert_id);
+CREATE INDEX revocation_by_operator ON public.revocation USING btree (revoked_at) WHERE all_until;
+CREATE INDEX revocation_expires ON public.revocation USING btree (expires_at);
+CREATE INDEX revocation_revoked ON public.revocation USING btree (revoked_at);
+CREATE INDEX revocation_to_send_revocation ON public.revocation_to_send USING btree (revocation_id);
+CREATE INDEX ticket_changed ON public.ticket USING btree (changed_in);
+CREATE INDEX ticket_copy_changed ON public.ticket_copy USING btree (region, changed_in) WHERE (changed_in > 0);
+CREATE INDEX ticket_copy_ended ON public.ticket_copy USING btree (concert) WHERE (status <> 'valid'::text);
+CREATE INDEX ticket_copy_identity ON public.ticket_copy USING btree (identity_hash) WHERE (identity_hash IS NOT NULL);
+CREATE INDEX ticket_copy_intent ON public.ticket_copy USING btree (intent);
+CREATE INDEX ticket_copy_not_cancelled ON public.ticket_copy USING btree (concert) WHERE (refund_owed IS NULL);
+CREATE INDEX ticket_copy_owner ON public.ticket_copy USING btree (owner_hash) WHERE (owner_hash IS NOT NULL);
+CREATE INDEX ticket_copy_parts_due ON public.ticket_copy USING btree (region, issued_at) WHERE parts_due;
+CREATE INDEX ticket_copy_refund_owed ON public.ticket_copy USING btree (region, issued_at) WHERE refund_owed;
+CREATE INDEX ticket_copy_refund_to_check ON public.ticket_copy USING btree (region, issued_at) WHERE (refunded AND (refund_checked IS NULL));
+CREATE INDEX ticket_copy_transferred ON public.ticket_copy USING btree (concert) WHERE (transfers > 0);
+CREATE INDEX ticket_copy_use_to_report ON public.ticket_copy USING btree (region) WHERE use_to_report;
+CREATE INDEX ticket_copy_user ON public.ticket_copy USING btree (user_hash);
+CREATE INDEX ticket_copy_without_link ON public.ticket_copy USING btree (region) WHERE (link_digest IS NULL);
+CREATE INDEX ticket_ended ON public.ticket USING btree (concert_id) WHERE (status <> 'valid'::text);
+CREATE INDEX ticket_issued ON public.ticket USING btree (issued_at);
+CREATE INDEX ticket_owner ON public.ticket USING btree (owner_hash) WHERE (owner_hash IS NOT NULL);
+CREATE UNIQUE INDEX ticket_seat ON public.ticket USING btree (concert_id, seat) WHERE ((seat IS NOT NULL) AND (refund_id IS NULL));
+CREATE INDEX ticket_transferred ON public.ticket USING btree (concert_id) WHERE (transfers > 0);
+CREATE INDEX trace_created ON public.trace USING btree (created_at);
+CREATE INDEX trace_due ON public.trace USING btree (read_after) WHERE (read_after IS NOT NULL);
+CREATE INDEX waitlist_arrival ON public.waitlist USING btree (concert_id, arrival_ms) WHERE (tier = tiers[1]);
+CREATE INDEX waitlist_order ON public.waitlist USING btree (concert_id, tier, min_quantity, arrival_ms, entry) WHERE (min_quantity > 0);
+CREATE INDEX webhook_event_intent ON public.webhook_event USING btree (((payload ->> 'intent'::text)));
+CREATE INDEX webhook_event_open ON public.webhook_event USING btree (try_after) WHERE (processed_at IS NULL);
+CREATE TRIGGER advance_codes_mails AFTER UPDATE OF settings, starts_at, doors_open_at ON public.concert FOR EACH ROW WHEN (((old.settings ? 'codes_before_ms'::text) AND (((COALESCE(new.doors_open_at, new.starts_at) >= COALESCE(old.doors_open_at, old.starts_at)) AND ((new.settings -> 'codes_before_ms'::text) <= (old.settings -> 'codes_before_ms'::text))) IS NOT TRUE))) EXECUTE FUNCTION public.advance_codes_mails();
+CREATE TRIGGER changed_reversal_due AFTER UPDATE OF status, amount ON public.reversal FOR EACH ROW WHEN (((old.status <> new.status) OR (old.amount <> new.amount))) EXECUTE FUNCTION public.note_payment_due();
+CREATE TRIGGER cursor_only_grows BEFORE UPDATE ON public.queue_generation FOR EACH ROW EXECUTE FUNCTION public.cursor_only_grows();
+CREATE TRIGGER delete_order_words AFTER DELETE ON public.billing_address FOR EACH ROW EXECUTE FUNCTION public.delete_order_words();
+CREATE TRIGGER delete_order_words AFTER DELETE ON public.contact FOR EACH ROW EXECUTE FUNCTION public.delete_order_words();
+CREATE TRIGGER end_order_access BEFORE UPDATE OF email ON public.contact FOR EACH ROW WHEN ((lower(old.email) <> lower(new.email))) EXECUTE FUNCTION public.end_order_access();
+CREATE TRIGGER invoice_append_only BEFORE DELETE OR UPDATE OR TRUNCATE ON public.invoice FOR EACH STATEMENT EXECUTE FUNCTION public.append_only();
+CREATE TRIGGER invoice_paid_by BEFORE INSERT ON public.invoice FOR EACH ROW EXECUTE FUNCTION public.note_paid_by();
+CREATE TRIGGER keep_cancelled BEFORE UPDATE OF cancelled_at ON public.tier FOR EACH ROW WHEN ((old.cancelled_at IS NOT NULL)) EXECUTE FUNCTION public.keep_cancelled();
+CREATE TRIGGER keep_former_limits AFTER UPDATE ON public.concert FOR EACH ROW WHEN (((((old.max_per_order IS DISTINCT FROM new.max_per_order) OR (old.max_per_person IS DISTINCT FROM new.max_per_person)) OR (old.max_per_identity IS DISTINCT FROM new.max_per_identity)) OR (public.code_limit(old.settings, old.max_per_order) IS DISTINCT FROM public.code_limit(new.settings, new.max_per_order)))) EXECUTE FUNCTION public.keep_former_limits();
+CREATE TRIGGER keep_previous_start BEFORE UPDATE OF starts_at ON public.concert FOR EACH ROW WHEN ((old.starts_at IS DISTINCT FROM new.starts_at)) EXECUTE FUNCTION public.keep_previous_start();
+CREATE TRIGGER keep_void BEFORE UPDATE ON public.ticket FOR EACH ROW WHEN ((new.voided_at IS NOT NULL)) EXECUTE FUNCTION public.keep_void();
+CREATE TRIGGER keep_void BEFORE UPDATE ON public.ticket_copy FOR EACH ROW WHEN ((new.voided_at IS NOT NULL)) EXECUTE FUNCTION public.keep_void();
+CREATE TRIGGER ledger_append_only BEFORE UPDATE OR TRUNCATE ON public.ledger FOR EACH STATEMENT EXECUTE FUNCTION public.append_only();
+CREATE TRIGGER ledger_deleted_only_if_archived AFTER DELETE ON public.ledger REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.deleted_only_if_archived();
+CREATE TRIGGER mail_message_to_owners AFTER UPDATE OF mailed_to ON public.message FOR EACH ROW WHEN (((old.mailed_to IS NOT NULL) AND (new.mailed_to IS NULL))) EXECUTE FUNCTION public.mail_message_to_owners();
+CREATE TRIGGER mail_owner_of_void_ticket AFTER UPDATE OF refund_id, voided_at ON public.ticket FOR EACH ROW WHEN (((new.transfers > 0) AND (old.refund_id IS NULL) AND (old.voided_at IS NULL) AND ((new.refund_id IS NOT NULL) OR (new.voided_at IS NOT NULL)))) EXECUTE FUNCTION public.mail_owner_of_void_ticket();
+CREATE CONSTRAINT TRIGGER mail_owners_of_moved_concert AFTER UPDATE ON public.concert DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((old.moved_at IS DISTINCT FROM new.moved_at)) EXECUTE FUNCTION public.mail_owners_of_moved_concert();
+CREATE TRIGGER new_reversal_due AFTER INSERT ON public.reversal FOR EACH ROW EXECUTE FUNCTION public.note_payment_due();
+CREATE TRIGGER note_cancelled_day AFTER UPDATE OF cancelled_at ON public.tier FOR EACH ROW WHEN (((old.cancelled_at IS NULL) AND (new.cancelled_at IS NOT NULL))) EXECUTE FUNCTION public.note_cancelled_day();
+CREATE TRIGGER note_changed_summaries AFTER UPDATE ON public.ticket_copy REFERENCING NEW TABLE AS copied FOR EACH STATEMENT EXECUTE FUNCTION public.note_copied_summaries();
+CREATE TRIGGER note_concert_move BEFORE UPDATE OF starts_at, ends_at, doors_open_at, time_zone, venue, address ON public.concert FOR EACH ROW EXECUTE FUNCTION public.note_concert_move();
+CREATE TRIGGER note_concert_summaries AFTER UPDATE OF time_zone ON public.concert FOR EACH ROW WHEN (((old.time_zone IS DISTINCT FROM new.time_zone) AND (new.archived_at IS NULL))) EXECUTE FUNCTION public.note_concert_summaries();
+CREATE TRIGGER note_first_link AFTER INSERT ON public.contact FOR EACH ROW WHEN ((new.email <> ''::text)) EXECUTE FUNCTION public.note_new_link();
+CREATE TRIGGER note_global_rise AFTER UPDATE ON public.global_stock FOR EACH ROW WHEN (((new.unsold_at_most > old.unsold_at_most) OR (new.longest_run > old.longest_run))) EXECUTE FUNCTION public.note_global_rise();
+CREATE TRIGGER note_google_pass AFTER UPDATE ON public.ticket FOR EACH ROW WHEN (old.has_google_pass) EXECUTE FUNCTION public.note_google_pass();
+CREATE TRIGGER note_google_pass AFTER UPDATE ON public.ticket_copy FOR EACH ROW WHEN (old.has_google_pass) EXECUTE FUNCTION public.note_google_pass();
+CREATE TRIGGER note_inheritance AFTER UPDATE OF is_replaced ON public.copied_region FOR EACH ROW WHEN ((old.is_replaced <> new.is_replaced)) EXECUTE FUNCTION public.note_inheritance();
+CREATE TRIGGER note_inheritance AFTER UPDATE OF write_offs ON public.region FOR EACH ROW WHEN ((old.write_offs <> new.write_offs)) EXECUTE FUNCTION public.note_inheritance();
+CREATE TRIGGER note_new_cancelled_day AFTER INSERT ON public.tier FOR EACH ROW WHEN ((new.cancelled_at IS NOT NULL)) EXECUTE FUNCTION public.note_cancelled_day();
+CREATE TRIGGER note_new_summaries AFTER INSERT ON public.ticket_copy REFERENCING NEW TABLE AS copied FOR EACH STATEMENT EXECUTE FUNCTION public.note_copied_summaries();
+CREATE TRIGGER note_order_summary AFTER INSERT ON public.invoice FOR EACH ROW WHEN ((new.ordinal > 1)) EXECUTE FUNCTION public.note_order_summary();
+CREATE TRIGGER note_order_summary AFTER UPDATE OF lines ON public.reservation FOR EACH ROW WHEN ((old.state = ANY (ARRAY['sold'::public.reservation_state, 'refunded'::public.reservation_state]))) EXECUTE FUNCTION public.note_order_summary();
+CREATE TRIGGER note_order_summary AFTER UPDATE ON public.ticket FOR EACH ROW WHEN (((('void'::text = old.status) OR ('void'::text = new.status)) OR ((old.ticket_id <> new.ticket_id) OR (old.issued_at <> new.issued_at)))) EXECUTE FUNCTION public.note_order_summary();
+CREATE TRIGGER note_other_link AFTER UPDATE OF email ON public.contact FOR EACH ROW WHEN ((new.email <> old.email)) EXECUTE FUNCTION public.note_new_link();
+CREATE TRIGGER note_other_names AFTER UPDATE OF names ON public.contact FOR EACH ROW EXECUTE FUNCTION public.note_other_names();
+CREATE TRIGGER note_payment_summary AFTER INSERT OR UPDATE OF amount, open_amount, pending_amount, paid_otherwise, done_at ON public.refund FOR EACH ROW EXECUTE FUNCTION public.note_payment_summary();
+CREATE TRIGGER note_payment_summary AFTER INSERT OR UPDATE OF status, amount ON public.reversal FOR EACH ROW EXECUTE FUNCTION public.note_payment_summary();
+CREATE TRIGGER note_picture AFTER INSERT OR UPDATE OF settings ON public.concert FOR EACH ROW WHEN (((new.settings ->> 'picture'::text) IS NOT NULL)) EXECUTE FUNCTION public.note_picture();
+CREATE TRIGGER note_quota_rise AFTER UPDATE OF granted, refunded ON public.quota FOR EACH ROW WHEN (((new.granted > old.granted) OR (new.refunded > old.refunded))) EXECUTE FUNCTION public.note_quota_rise();
+CREATE CONSTRAINT TRIGGER note_resumed_list AFTER UPDATE OF settings, sale_closes_at ON public.concert DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (((new.settings ? 'waiting_list_hold_ms'::text) AND (((old.settings ? 'waiting_list_hold_ms'::text) IS NOT TRUE) OR (old.sale_closes_at <= now())))) EXECUTE FUNCTION public.note_resumed_list();
+CREATE TRIGGER note_sold_summaries AFTER INSERT ON public.ticket REFERENCING NEW TABLE AS issued FOR EACH STATEMENT EXECUTE FUNCTION public.note_sold_summaries();
+CREATE TRIGGER note_tier_move BEFORE UPDATE ON public.tier FOR EACH ROW WHEN ((((old.admits_from IS DISTINCT FROM new.admits_from) OR (old.admits_until IS DISTINCT FROM new.admits_until)) OR (old.own_times IS DISTINCT FROM new.own_times))) EXECUTE FUNCTION public.note_tier_move();
+CREATE CONSTRAINT TRIGGER note_waiting_entry AFTER INSERT OR UPDATE OF state, tiers, quantity, any_quantity ON public.list_entry DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.state = 'waiting'::text)) EXECUTE FUNCTION public.note_waiting_entry();
+CREATE TRIGGER order_due AFTER UPDATE OF state, refunded_tickets, lines ON public.reservation FOR EACH ROW WHEN ((((new.lines -> 0) ? 'vat_rate'::text) AND (new.state = ANY (ARRAY['sold'::public.reservation_state, 'refunded'::public.reservation_state])) AND (new.amount > 0))) EXECUTE FUNCTION public.note_order_due();
+CREATE TRIGGER paid_otherwise_due AFTER UPDATE OF paid_otherwise ON public.refund FOR EACH ROW WHEN ((old.paid_otherwise <> new.paid_otherwise)) EXECUTE FUNCTION public.note_payment_due();
+CREATE TRIGGER payment_check_now AFTER UPDATE OF state ON public.reservation FOR EACH ROW WHEN (((new.intent IS NOT NULL) AND (new.state <> ALL (ARRAY['held'::public.reservation_state, 'expiring'::public.reservation_state])) AND ((new.state <> 'sold'::public.reservation_state) OR (new.intent IS DISTINCT FROM old.intent)))) EXECUTE FUNCTION public.payment_check_now();
+CREATE TRIGGER plan_card_charges AFTER INSERT ON public.draw_place REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION public.plan_card_charges();
+CREATE TRIGGER quota_only_grows AFTER UPDATE ON public.quota FOR EACH ROW EXECUTE FUNCTION public.quota_only_grows();
+CREATE TRIGGER refund_claimed_by_old_node BEFORE UPDATE OF attempts ON public.refund FOR EACH ROW WHEN (((new.attempts > old.attempts) AND (NOT (new.claimed_at IS DISTINCT FROM old.claimed_at)))) EXECUTE FUNCTION public.skip_compared_refund();
+CREATE TRIGGER refuse_older_sender BEFORE UPDATE OF listed_to_entry, mailed_to ON public.message FOR EACH ROW WHEN (((new.audience IS NOT NULL) AND (new.steps = old.steps))) EXECUTE FUNCTION public.refuse_older_sender();
+CREATE TRIGGER refuse_replaced_invoice BEFORE INSERT ON public.invoice FOR EACH ROW WHEN ((new.ordinal > 3)) EXECUTE FUNCTION public.refuse_replaced_invoice();
+CREATE TRIGGER revise_concert BEFORE UPDATE OF title, venue, starts_at, ends_at, cancelled_at ON public.concert FOR EACH ROW WHEN ((((((old.title IS DISTINCT FROM new.title) OR (old.venue IS DISTINCT FROM new.venue)) OR (old.starts_at IS DISTINCT FROM new.starts_at)) OR (old.ends_at IS DISTINCT FROM new.ends_at)) OR (old.cancelled_at IS DISTINCT FROM new.cancelled_at))) EXECUTE FUNCTION public.revise_concert();
+CREATE TRIGGER revise_concert_details BEFORE UPDATE OF description, address, picture_url ON public.concert FOR EACH ROW WHEN ((((old.description IS DISTINCT FROM new.description) OR (old.address IS DISTINCT FROM new.address)) OR (old.picture_url IS DISTINCT FROM new.picture_url))) EXECUTE FUNCTION public.revise_concert();
+CREATE CONSTRAINT TRIGGER revise_concert_of_tier AFTER UPDATE ON public.tier DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (((((old.admits_from IS DISTINCT FROM new.admits_from) OR (old.admits_until IS DISTINCT FROM new.admits_until)) OR (old.own_times IS DISTINCT FROM new.own_times)) OR (old.cancelled_at IS DISTINCT FROM new.cancelled_at))) EXECUTE FUNCTION public.revise_concert_of_tier();
+CREATE TRIGGER revise_concert_picture BEFORE UPDATE OF settings ON public.concert FOR EACH ROW WHEN (((old.settings -> 'picture'::text) IS DISTINCT FROM (new.settings -> 'picture'::text))) EXECUTE FUNCTION public.revise_concert();
+CREATE TRIGGER set_waiting_since BEFORE INSERT OR UPDATE OF state, tiers, quantity, any_quantity, place_ms ON public.list_entry FOR EACH ROW WHEN ((new.state = 'waiting'::text)) EXECUTE FUNCTION public.set_waiting_since();
+CREATE TRIGGER ticket_changes BEFORE UPDATE ON public.ticket FOR EACH ROW EXECUTE FUNCTION public.note_ticket_change();
+CREATE TRIGGER ticket_copy_cancelled BEFORE INSERT OR UPDATE ON public.ticket_copy FOR EACH ROW EXECUTE FUNCTION public.void_cancelled_copy();
+CREATE TRIGGER ticket_copy_changes BEFORE INSERT OR UPDATE ON public.ticket_copy FOR EACH ROW EXECUTE FUNCTION public.note_ticket_change();
+ALTER TABLE ONLY public.codes_mail_due
+    ADD CONSTRAINT codes_mail_due_ticket_id_fkey FOREIGN KEY (ticket_id) REFERENCES public.ticket(ticket_id) ON DELETE CASCADE;
+ALTER TABLE ONLY public.concert_lock
+    ADD CONSTRAINT concert_lock_concert_id_fkey FOREIGN KEY (concert_id) REFERENCES public.concert(concert_id);
+ALTER TABLE ONLY public.concert
+    ADD CONSTRAINT concert_seat_map_fkey FOREIGN KEY (seat_map) REFERENCES public.seat_map(seat_map);
+ALTER TABLE ONLY public.contact_word
+    ADD CONSTRAINT contact_word_concert_id_entry_user_hash_fkey FOREIGN KEY (concert_id, entry, user_hash) REFERENCES public.contact(concert_id, entry, user_hash) ON DELETE CASCADE;
+ALTER TABLE ONLY public.draw_list
+    ADD CONSTRAINT draw_list_draw_fkey FOREIGN KEY (draw) REFERENCES public.draw(draw);
+ALTER TABLE ONLY public.former_limits
+    ADD CONSTRAINT former_limits_concert_id_fkey FOREIGN KEY (concert_id) REFERENCES public.concert(concert_id);
+ALTER TABLE ONLY public.global_stock
+    ADD CONSTRAINT global_stock_concert_id_tier_fkey FOREIGN KEY (concert_id, tier) REFERENCES public.tier(concert_id, tier);
+ALTER TABLE ONLY public.message_recipient
+    ADD CONSTRAINT message_recipient_concert_id_entry_user_hash_fkey FOREIGN KEY (concert_id, entry, user_hash) REFERENCES public.contact(concert_id, entry, user_hash) ON UPDATE CASCADE ON DELETE CASCADE;
+ALTER TABLE ONLY public.message_recipient
+    ADD CONSTRAINT message_recipient_concert_id_list_user_fkey FOREIGN KEY (concert_id, list_user) REFERENCES public.list_entry(concert_id, user_hash) ON UPDATE CASCADE ON DELETE CASCADE;
+ALTER TABLE ONLY public.owner_contact
+    ADD CONSTRAINT owner_contact_ticket_id_fkey FOREIGN KEY (ticket_id) REFERENCES public.ticket(ticket_id) ON DELETE CASCADE;
+ALTER TABLE ONLY public.payment
+    ADD CONSTRAINT payment_concert_id_entry_fkey FOREIGN KEY (concert_id, entry) REFERENCES public.reservation(concert_id, entry);
+ALTER TABLE ONLY public.queue_generation
+    ADD CONSTRAINT queue_generation_concert_id_fkey FOREIGN KEY (concert_id) REFERENCES public.concert(concert_id);
+ALTER TABLE ONLY public.quota
+    ADD CONSTRAINT quota_concert_id_tier_fkey FOREIGN KEY (concert_id, tier) REFERENCES public.tier(concert_id, tier);
+ALTER TABLE ONLY public.range_decision
+    ADD CONSTRAINT range_decision_concert_id_shard_generation_commit_seq_from_fkey FOREIGN KEY (concert_id, shard, generation, commit_seq, from_seq) REFERENCES public.rejected_range(concert_id, shard, generation, commit_seq, from_seq) ON DELETE CASCADE;
+ALTER TABLE ONLY public.rejected_range
+    ADD CONSTRAINT rejected_range_concert_id_fkey FOREIGN KEY (concert_id) REFERENCES public.concert(concert_id);
+ALTER TABLE ONLY public.revocation_to_send
+    ADD CONSTRAINT revocation_to_send_revocation_id_fkey FOREIGN KEY (revocation_id) REFERENCES public.revocation(revocation_id) ON DELETE CASCADE;
+ALTER TABLE ONLY public.sale_to_roll_up
+    ADD CONSTRAINT sale_to_roll_up_concert_id_ledger_id_fkey FOREIGN KEY (concert_id, ledger_id) REFERENCES public.ledger(concert_id, ledger_id);
+ALTER TABLE ONLY public.sales_rollup
+    ADD CONSTRAINT sales_rollup_concert_id_ledger_id_fkey FOREIGN KEY (concert_id, ledger_id) REFERENCES public.ledger(concert_id, ledger_id);
+ALTER TABLE ONLY public.ticket
+    ADD CONSTRAINT ticket_concert_id_entry_fkey FOREIGN KEY (concert_id, entry) REFERENCES public.reservation(concert_id, entry);
+ALTER TABLE ONLY public.tier
+    ADD CONSTRAINT tier_concert_id_fkey FOREIGN KEY (concert_id) REFERENCES public.concert(concert_id);
