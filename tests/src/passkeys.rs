@@ -22,7 +22,8 @@ pub struct SoftwarePasskey {
 impl SoftwarePasskey {
     /// A new passkey with ES256.
     pub fn new(origin: &str) -> Self {
-        Self::from_pem(origin, &KeyPair::generate().unwrap().serialize_pem())
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
+        Self::from_pem(origin, &key.serialize_pem())
     }
 
     /// The passkey that [`Self::to_pem`] has saved.
