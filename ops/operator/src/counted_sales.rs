@@ -6,6 +6,7 @@ use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Parser as _;
 use quota_protocol::command::CountedSales;
 use quota_protocol::{PoolId, SeatSet, Tickets};
+use region_api::wire::ticket_copies::CopiedSales;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -73,6 +74,49 @@ impl CountOptions {
             sales.push(CountedSales { pool, sold, refunded, seats });
         }
         Ok(RegionCount { sales, sold_in_total: self.sold_in_total.map(Tickets::new).transpose()? })
+    }
+}
+
+impl RegionCount {
+    /// Fails if the count lacks the seat of an unrefunded copy, which would be sold again. The
+    /// error has the corrected options.
+    pub(crate) fn check_seats(&self, copied: &CopiedSales) -> Result<()> {
+        let (mut missing, mut corrected, mut added) = (Vec::new(), Vec::new(), 0);
+        for tier in &copied.tiers {
+            let Some(copied_seats) = &tier.seats else { continue };
+            let pool: PoolId = format!("{}/{}", tier.concert, tier.tier).parse()?;
+            let counted = self.sales.iter().find(|counted| counted.pool == pool);
+            let listed = counted.and_then(|counted| counted.seats.clone()).unwrap_or_default();
+            if listed.contains_all(copied_seats) {
+                continue;
+            }
+
+            let [sold_before, refunded] =
+                counted.map_or([0, 0], |counted| [counted.sold.get(), counted.refunded.get()]);
+            let (seats, refunded) = (listed.union(copied_seats), refunded.max(tier.refunded));
+            // A count without seats may have more sales than were copied. They must not get lost.
+            let sold = sold_before.max(refunded + seats.count());
+            added += sold - sold_before;
+            missing.push(format!("{pool}: {}", copied_seats.difference(&listed)));
+            corrected.push(format!(
+                "--sold {pool}={sold} --refunded {pool}={refunded} --seats {pool}={seats}"
+            ));
+        }
+        if missing.is_empty() {
+            return Ok(());
+        }
+
+        let total = self.sold_in_total.map(|total| total.get() + added);
+        corrected.extend(total.map(|total| format!("--sold-in-total {total}")));
+        Err(CommandFailure::Check(format!(
+            "the backup region has tickets for seats that --seats lacks, and these would be sold \
+             twice:\n  {}\nThe region is not written off. If they were refunded, add --tickets. \
+             Otherwise count again with --database on a newer database, or replace these \
+             options:\n{}",
+            missing.join("\n  "),
+            corrected.join("\n")
+        ))
+        .into())
     }
 }
 
@@ -157,6 +201,26 @@ mod tests {
         ] {
             let error = read(wrong).unwrap_err().to_string();
             assert!(error.contains(reason), "{wrong}: {error}");
+        }
+    }
+
+    #[test]
+    fn a_count_that_lacks_a_copied_seat_is_refused_with_options_that_pass() {
+        let copied = json!({"inherited": [], "tiers": [
+            {"concert": "demo", "tier": "A", "sold": 3, "refunded": 1, "seats": "0,5"}]});
+        let copied: CopiedSales = serde_json::from_value(copied).unwrap();
+        for (stale, seats, sold) in [
+            ("--sold demo/A=2 --seats demo/A=0-1 --sold-in-total 2", "0-1,5", 4),
+            ("--sold demo/A=3 --refunded demo/A=1 --sold-in-total 3", "0,5", 3),
+            ("--sold-in-total 0", "0,5", 3),
+        ] {
+            let error = read(stale).unwrap().check_seats(&copied).unwrap_err().to_string();
+            let corrected = read(error.split_once("options:").unwrap().1).unwrap();
+
+            corrected.check_seats(&copied).unwrap();
+            let expected = json!([{"pool": "demo/A", "sold": sold, "refunded": 1, "seats": seats}]);
+            assert_eq!(json!(corrected.sales), expected, "{stale}");
+            assert_eq!(json!(corrected.sold_in_total), sold, "{stale}");
         }
     }
 }

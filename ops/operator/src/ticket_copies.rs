@@ -103,7 +103,13 @@ pub(crate) async fn complete_and_check(
 
     let mut may_go_on = options.accept_loss;
     let differences = match fetch_copies(cluster, lost).await {
-        Ok(copied) => compare(sales, &inherited, &copied),
+        Ok(copied) => {
+            // In these cases the arbiters go on even if the backup region does not answer them.
+            if options.accept_loss || lost.awaited {
+                count.check_seats(&copied)?;
+            }
+            compare(sales, &inherited, &copied)
+        }
         Err(error) => {
             // Restored arbiters grant nothing until the write-off, so it must not wait.
             may_go_on |= lost.awaited;
