@@ -15,7 +15,7 @@ use orders::back_office::details::StaffOrder;
 use orders::back_office::{search, till};
 use orders::history::order_state;
 use orders::notifications::sql::contact::load_guest_name;
-use orders::payments::refunds::sql::hand_refunds::HandPayment;
+use orders::payments::refunds::sql::hand_refunds::{HandPayment, PaidByHand, record_paid};
 use orders::payments::refunds::sql::manual_refund::RefundRequester;
 use orders::payments::refunds::sql::preview::preview_refund;
 use region_api::wire::reversal::RefundActionAnswer;
@@ -140,7 +140,7 @@ async fn undo_sale(requested: RequestedOrder) -> Result<Response, Refusal> {
     let by = RefundRequester::Operator { name: operator, why: "sale undone", numbers: None };
     let refund = crate::refunds::action::refund(app, view.concert_id(), entry, by).await?;
     if let Some(refund) = refund {
-        order.pay_back(&app.db, refund.amount.amount, operator).await?;
+        record_paid(&app.db, PaidByHand::Refund(refund.refund_id), operator, None).await?;
     }
     let answer = RefundOrderAnswer {
         refunded: refund.is_some(),
