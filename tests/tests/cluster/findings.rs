@@ -125,7 +125,10 @@ pub(crate) async fn every_advised_command_works(cluster: &mut TestCluster, ops: 
             advice::BACKUP_CONFIRM_KEY => {
                 line.replace("COPY", "installation/secrets/backup.key --home installation")
             }
-            advice::CONCERT_CANCEL | advice::REGION_ACCEPT_BOOKS | advice::REGION_CONTINUE => {
+            advice::CONCERT_CANCEL
+            | advice::HUMAN_CHECK_ON
+            | advice::REGION_ACCEPT_BOOKS
+            | advice::REGION_CONTINUE => {
                 format!("{line} --yes")
             }
             advice::ARBITERS_RESTORE => {
