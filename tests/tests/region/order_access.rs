@@ -217,6 +217,7 @@ async fn a_code_pays_a_hold_and_has_limits_on_time_tries_and_mails() {
     let (order, laptop) = (MailedOrder::read(&server, ADDRESS).await, Buyer::new(&region).await);
     assert!(open(&region, &order.link).await.text().contains(&order.form));
     check_refused_requests(&region, &order, &laptop).await;
+    buyer.until(&id, &["held"]).await;
     check_limit_of_mailbox(&region, &order, &buyer, &laptop).await;
 
     // The requests of somebody else with the link leave the buyer a code that works.
@@ -253,7 +254,8 @@ async fn check_limit_of_mailbox(
     assert_eq!(query_number(region, codes).await, 0);
     let (contact, wait) = (format!("{}/contact", order.path), "the next one in 180 minutes");
     assert_leads_to(buyer, &contact, &format!("email={}", order.email), wait).await;
-    assert!(get(buyer, &order.path).await.text().contains(wait));
+    let reopened = get(buyer, &order.path).await.text();
+    assert!(reopened.contains(wait), "{reopened}");
 
     use_hours(3).await;
     assert!(get(buyer, &order.path).await.text().contains("when you have paid"));
