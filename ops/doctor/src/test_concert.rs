@@ -76,6 +76,8 @@ impl<'a> TestConcert<'a> {
             "title": "Test of the shop, not a concert",
             "sale_opens_at": Timestamp::from_ms(now.ms().saturating_sub(TEST_SALE_MS)),
             "starts_at": now.plus_ms(sale_ms),
+            // Returns end when the doors open, which by default is two hours earlier.
+            "doors_open_at": now.plus_ms(sale_ms),
             "hold_ms": sale_ms,
             "guests": true,
             "refundable": true,
