@@ -5,7 +5,7 @@
 //! only if one of them has it, and otherwise follows their result.
 
 use region_api::RegionName;
-use region_api::wire::{DrawState, DrawStatus};
+use region_api::wire::{DrawState, DrawStatus, RegionSeal};
 use std::collections::BTreeSet;
 
 /// The regions whose lists a region has.
@@ -15,17 +15,27 @@ fn lists_of(status: &DrawStatus) -> BTreeSet<&RegionName> {
 
 /// The regions whose lists take part; `None` while the region `own` has to wait. `peers` are all
 /// other regions, and `awaited` those that are neither skipped nor written off.
+///
+/// After a draw, totals may change and keys may be retired. A region that comes later then finds
+/// that a seal `is_refused`. It uses no list and has no winners, or else it would never sell.
 pub(super) fn final_lists<'a>(
     own: &'a DrawStatus,
     peers: &[&RegionName],
     awaited: &[&RegionName],
     answers: &[&'a DrawStatus],
+    is_refused: impl Fn(&RegionSeal) -> bool,
 ) -> Option<BTreeSet<&'a RegionName>> {
     let lists = lists_of(own);
-    if let Some(drawn) = answers.iter().find(|it| it.state >= DrawState::Drawn) {
+    let drawn = answers.iter().filter(|it| it.state >= DrawState::Drawn);
+    if let Some(drawn) = drawn.max_by_key(|it| it.seals.len()) {
         let mut used = lists_of(drawn);
         used.retain(|region| **region == own.region || peers.contains(region));
-        return used.is_subset(&lists).then_some(used);
+        if used.is_subset(&lists) {
+            return Some(used);
+        }
+        let is_lost = |seal: &RegionSeal| !lists.contains(&seal.region) && is_refused(seal);
+        let gives_up = drawn.state == DrawState::Done && drawn.seals.iter().any(is_lost);
+        return gives_up.then(BTreeSet::new);
     }
     if own.skipped.contains_key(&own.region) {
         return None;
@@ -48,7 +58,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    /// `REGION STATE LISTS SKIPPED`, with one letter for each region.
+    /// `REGION STATE LISTS SKIPPED`, with one letter for each region. Seals of `x` are refused.
     fn status(text: &str) -> DrawStatus {
         let (at, fields) = ("2030-01-01T00:00:00Z", Vec::from_iter(text.split(' ')));
         let seal = |region: char| {
@@ -85,14 +95,19 @@ mod tests {
             ("s sealed esw s", vec!["e sealed ew s", "w sealed ew s"], None),
             ("s sealed esw s", vec!["e done ew s"], Some("ew")),
             ("s sealed es s", vec!["e done ew s"], None),
+            ("s sealed es", vec!["e drawn ex"], None),
+            ("s sealed es", vec!["e done ex"], Some("")),
+            ("s sealed es s", vec!["w done ", "e done e sw"], Some("e")),
         ] {
             let case = format!("{own} {answers:?}");
             let (own, answers) = (status(own), Vec::from_iter(answers.into_iter().map(status)));
-            let all = ["e", "s", "w"].map(|it| RegionName::new(it).unwrap());
+            let all = ["e", "s", if case.contains('x') { "x" } else { "w" }];
+            let all = all.map(|it| RegionName::new(it).unwrap());
             let peers = Vec::from_iter(all.iter().filter(|it| **it != own.region));
             let mut awaited = peers.clone();
             awaited.retain(|it| !own.skipped.contains_key(*it));
-            let lists = final_lists(&own, &peers, &awaited, &Vec::from_iter(&answers));
+            let is_refused = |seal: &RegionSeal| seal.region.as_str() == "x";
+            let lists = final_lists(&own, &peers, &awaited, &Vec::from_iter(&answers), is_refused);
             let lists = lists.map(|it| String::from_iter(it.into_iter().map(RegionName::as_str)));
             assert_eq!(lists.as_deref(), expected, "{case}");
         }

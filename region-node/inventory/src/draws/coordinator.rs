@@ -16,7 +16,7 @@ use common::reloaded::Reloaded;
 use foldhash::{HashMap, HashSet};
 use futures::future::join_all;
 use region_api::draw::{BeaconSignature, DrawName, DrawTerms, time_of_round};
-use region_api::wire::{BeaconRequest, DrawState, DrawStatus, RegionSeal};
+use region_api::wire::{BeaconRequest, DrawState, DrawStatus, RegionSeal, SealStatement};
 use region_api::{KeyPurpose, RegionName};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -124,6 +124,15 @@ impl DrawContext {
             }
         }
         draw.terms.clone()
+    }
+
+    fn check_seal(
+        &self,
+        draw: &StoredDraw,
+        seal: &RegionSeal,
+    ) -> Result<SealStatement, FetchError> {
+        let keys = self.keys.load().ticket_keys.get(&seal.region).cloned();
+        exchange::check_seal(&draw.terms, seal, &keys.unwrap_or_default())
     }
 
     /// The answers of the chosen other regions that can be reached.
@@ -261,7 +270,8 @@ impl DrawRun {
         let awaited = context.awaited(&draw, &answers);
         let answers = answers.iter().map(|(_, status)| status);
         let answers = Vec::from_iter(answers.filter(|it| !draw.skipped.contains_key(&it.region)));
-        let used = agreement::final_lists(&own, &peers, &awaited, &answers);
+        let is_refused = |seal: &RegionSeal| context.check_seal(&draw, seal).is_err();
+        let used = agreement::final_lists(&own, &peers, &awaited, &answers, is_refused);
         let Some(used) = used.filter(|_| own.skipped == draw.skipped) else { return Ok(false) };
         places::draw_winners(services, &draw, beacon, &regions, &used).await?;
         Ok(true)
@@ -291,9 +301,9 @@ impl DrawRun {
         if self.has_just_failed(&source) {
             return Ok(false);
         }
-        let keys = self.context.keys.load().ticket_keys.get(&seal.region).cloned();
+        let checked = self.context.check_seal(draw, seal);
         let fetched = async {
-            let signed = exchange::check_seal(&draw.terms, seal, &keys.unwrap_or_default())?;
+            let signed = checked?;
             let list =
                 exchange::fetch_list(&peer.http(), &peer.address, &draw.terms, &signed).await;
             Ok::<_, FetchError>((list?, signed))
