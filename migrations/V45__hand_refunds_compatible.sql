@@ -12,11 +12,30 @@ CREATE TABLE hand_refund (
     reason      text NOT NULL,
     created_at  timestamptz NOT NULL DEFAULT now(),
     done_at     timestamptz,
-    done_by     text                           -- the operator in whose till it counts
+    done_by     text                           -- the operator in whose till it counts; NULL if a restore lost that
 );
 CREATE INDEX hand_refund_order ON hand_refund (concert_id, entry);
 CREATE INDEX hand_refund_open ON hand_refund (refund_id) WHERE done_at IS NULL;
 CREATE INDEX hand_refund_done ON hand_refund (done_at);
+
+-- The ids of the order's refunds that staff have paid. Copies carry them, so that none is owed again
+-- after a write-off or a restore.
+ALTER TABLE ticket ADD COLUMN paid_refunds uuid[];
+ALTER TABLE ticket_copy ADD COLUMN paid_refunds uuid[];
+
+CREATE FUNCTION note_paid_refund() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF NEW.copied_user IS NULL THEN
+        UPDATE ticket t SET paid_refunds = array_append(t.paid_refunds, NEW.refund_id)
+        WHERE t.concert_id = NEW.concert_id AND t.entry = NEW.entry;
+    ELSE
+        UPDATE ticket_copy t SET paid_refunds = array_append(t.paid_refunds, NEW.refund_id)
+        WHERE t.user_hash = NEW.copied_user AND t.entry = NEW.entry;
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE TRIGGER note_paid_refund AFTER UPDATE OF done_at ON hand_refund FOR EACH ROW
+    WHEN (OLD.done_at IS NULL AND NEW.done_at IS NOT NULL) EXECUTE FUNCTION note_paid_refund();
 
 -- Refunds from before this table counted as paid at once. The till shows those of two days.
 INSERT INTO hand_refund (refund_id, concert_id, entry, reservation, paid_by, amount, currency,
@@ -71,8 +90,8 @@ END $$;
 CREATE TRIGGER owe_parts_by_hand AFTER UPDATE OF lines ON reservation FOR EACH ROW
     WHEN (OLD.paid_by IN ('cash', 'terminal')) EXECUTE FUNCTION owe_parts_by_hand();
 
--- The heir of a written-off region owes what it refunds itself. It also owes what that region had
--- refunded, because copies do not show whether the money was paid.
+-- The heir of a written-off region owes what it refunds itself, and what that region or an earlier
+-- heir had refunded and not paid.
 CREATE FUNCTION owe_copy_by_hand() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     INSERT INTO hand_refund
@@ -80,14 +99,15 @@ BEGIN
     SELECT md5(NEW.ticket_id || owed.cause)::uuid, c.concert_id, NEW.entry, NEW.user_hash,
            NEW.reservation, NEW.paid_by, owed.amount, NEW.currency, 'region_lost'
     FROM concert c, (
-        SELECT 'ticket', coalesce((NEW.line ->> 'amount')::bigint - refunded_parts(NEW.line),
+        SELECT 'ticket', NEW.refund_id, coalesce((NEW.line ->> 'amount')::bigint - refunded_parts(NEW.line),
             NEW.amount / NEW.quantity)::bigint
         WHERE NEW.refunded AND NEW.refund_checked
         UNION ALL
-        SELECT part ->> 'id', (part ->> 'amount')::bigint
+        SELECT part ->> 'id', (part ->> 'id')::uuid, (part ->> 'amount')::bigint
         FROM jsonb_path_query(NEW.line, '$.refunds[*]') part
-    ) owed (cause, amount)
+    ) owed (cause, first_id, amount)
     WHERE c.concert = NEW.concert AND c.archived_at IS NULL AND owed.amount > 0
+        AND (NEW.paid_refunds && ARRAY[owed.first_id, md5(NEW.ticket_id || owed.cause)::uuid]) IS NOT TRUE
     ON CONFLICT DO NOTHING;
     RETURN NULL;
 END $$;

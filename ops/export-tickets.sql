@@ -6,6 +6,8 @@ SELECT (to_jsonb(t) || jsonb_build_object(
            'reservation', coalesce(signed_id, ''), 'refunded', refund_id IS NOT NULL,
            'former_seats', (SELECT to_jsonb(v) -> 'former_seats' FROM ticket v WHERE v.ticket_id = t.ticket_id),
            'link_digest', (SELECT to_jsonb(v) -> 'link_digest' FROM ticket v WHERE v.ticket_id = t.ticket_id),
+           'paid_refunds', (SELECT to_jsonb(v) -> 'paid_refunds' FROM ticket v WHERE v.ticket_id = t.ticket_id),
+           'is_test', (SELECT nullif(p.provider = 'stripe_test', false) FROM payment p WHERE p.intent = t.intent),
            'link_of', (SELECT jsonb_build_array(k.signed_id, k.email)
                        FROM ticket v JOIN contact k USING (concert_id, entry)
                        WHERE v.ticket_id = t.ticket_id AND k.user_hash = t.user_hash AND k.email <> ''),

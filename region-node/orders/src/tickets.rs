@@ -429,6 +429,8 @@ impl TicketService {
             currency: Currency::new(&row.currency).map_err(|error| corrupt(&error))?,
             intent: row.intent,
             paid_by: row.paid_by,
+            paid_refunds: row.paid_refunds,
+            is_test: row.is_test,
             status: row.status,
             refunded: row.refund_id.is_some(),
             refund_id: row.refund_id,

@@ -108,7 +108,8 @@ async fn restore(
     generations::end_generations_of(&app.services, &row, &entries).await?;
 
     let is_signed = |it: &SoldTicket| it.region == app.config.region && app.tickets.is_signed(it);
-    let provider = app.payments.provider_name();
+    // The copies say which key has paid them. This node may have another one by now.
+    let provider = app.payments.provider().name();
     Ok(restore_tickets(&app.db, concert, tickets, provider, &is_signed).await?)
 }
 

@@ -130,6 +130,12 @@ pub struct SoldTicket {
     /// How it was paid, if the box office has sold it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub paid_by: Option<PaidBy>,
+    /// Ids of the refunds of its order that staff have paid by hand. Only copies have them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paid_refunds: Option<Vec<Uuid>>,
+    /// True if it was paid with Stripe's test key, otherwise missing. Only copies have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_test: Option<bool>,
     /// Whether the ticket admits its holder.
     pub status: TicketStatus,
     /// Whether it was refunded, and so is void for good.

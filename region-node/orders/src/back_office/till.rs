@@ -35,7 +35,7 @@ WHERE action = 'issue tickets' AND at > now() - interval '49 hours'
 UNION ALL
 SELECT done_at, done_by, false, paid_by, amount, currency,
        (SELECT time_zone FROM concert c WHERE c.concert_id = h.concert_id)
-FROM hand_refund h WHERE done_at > now() - interval '49 hours'";
+FROM hand_refund h WHERE done_at > now() - interval '49 hours' AND done_by IS NOT NULL";
 
     LAST_SALE finds [] returns LastSale { concert_id: i32, entry: i64 } = "
 SELECT (details ->> 'concert_id')::integer AS concert_id, (details ->> 'entry')::bigint AS entry

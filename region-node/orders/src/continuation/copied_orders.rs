@@ -15,6 +15,7 @@ use crate::payments::sql::settle::{LOCK_RESERVATION, STORE_PAYMENT};
 use crate::ticket_names;
 use crate::tickets::order_links;
 use arbiter_api::continuation::RestoredTickets;
+use region_api::payment_provider::STRIPE_TEST_PROVIDER;
 use region_api::wire::{ConcertDefinition, PartRefund, SoldTicket};
 use region_api::{ProductNo, ReservationId, SeatRun, SeatSet, unpack_products};
 use serde_json::json;
@@ -30,12 +31,13 @@ statements! {
     ] returns BookedTicket {
         ticket_id: Uuid, is_refunded: bool, is_voided: bool, transfers: Option<i32>,
         used_at: Option<time::OffsetDateTime>, parts: Option<i32>, seat: Option<i32>,
-        seat_changes: Option<i32>,
+        seat_changes: Option<i32>, paid_refunds: Vec<Uuid>,
     } = "
 SELECT ticket_id, refund_id IS NOT NULL AS is_refunded, voided_at IS NOT NULL AS is_voided,
        transfers, used_at, seat, jsonb_array_length(former_seats) AS seat_changes, (
            SELECT jsonb_array_length(r.lines -> (t.number - 1) -> 'refunds') FROM reservation r
-           WHERE r.concert_id = t.concert_id AND r.entry = t.entry) AS parts
+           WHERE r.concert_id = t.concert_id AND r.entry = t.entry) AS parts,
+       coalesce(paid_refunds, '{}') AS paid_refunds
 FROM ticket t WHERE ticket_id = ANY ($1::uuid[])";
 
     /// `$5` is the copy of the first ticket. Changes nothing if the entry is another order by now.
@@ -87,6 +89,11 @@ WHERE ticket_id = $1 AND coalesce(transfers, 0) < $4";
     RESTORE_VOID finds ["ticket_pkey(ticket_id)"] = "
 UPDATE ticket SET status = 'void', voided_at = coalesce(voided_at, $2) WHERE ticket_id = $1";
 
+    /// Copies do not show who paid, so the money counts in no till.
+    RESTORE_PAID finds [] = "
+UPDATE hand_refund SET done_at = now()
+WHERE concert_id = $1 AND entry = $2 AND refund_id = ANY ($3::uuid[]) AND done_at IS NULL";
+
     /// Skips an admission that was taken back, or that had a void or replaced code.
     RESTORE_USE finds ["ticket_pkey(ticket_id)", "door_event_pkey(ticket_id)"] = "
 UPDATE ticket SET status = CASE status WHEN 'valid' THEN 'used' ELSE status END, used_at = $2
@@ -103,6 +110,7 @@ impl BookedTicket {
             || copy.transfers > self.transfers.map(i32::unsigned_abs)
             || parts_of(copy).len() > self.parts.unwrap_or(0) as usize
             || self.next_seat(copy).is_some()
+            || copy.paid_refunds.iter().flatten().any(|id| !self.paid_refunds.contains(id))
     }
 
     /// The latest change of the copy's seat, if it is the next one for this ticket.
@@ -270,6 +278,7 @@ async fn add_payment(
     let (intents, concerts) = (vec![intent.as_str()], vec![copy.concert.as_str()]);
     let (entries, any_hold) = (vec![*entry], vec![None::<i64>]);
     execute(tx, REPLACE_SESSION_IDS.sql, &[&intents, &concerts, &entries, &any_hold]).await?;
+    let provider = if copy.is_test == Some(true) { STRIPE_TEST_PROVIDER } else { provider };
     let (sql, currency) = (STORE_PAYMENT.sql, copy.currency.as_str());
     execute(tx, sql, &[intent, &provider, &concert_id, entry, amount, &currency]).await?;
     execute(tx, SUCCEEDED.sql, &[&intents]).await?;
@@ -321,6 +330,10 @@ async fn apply_changes(
             cause: RefundCause::Restored,
         };
         refund_tickets(tx, commit_seq, &refund).await?;
+    }
+
+    for paid in order.iter().filter_map(|copy| copy.paid_refunds.as_ref()) {
+        execute(tx, RESTORE_PAID.sql, &[&concert_id, &entry, paid]).await?;
     }
     Ok(())
 }

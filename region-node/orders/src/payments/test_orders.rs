@@ -7,6 +7,7 @@ use crate::limits::TEST_ORDERS_CHECK_INTERVAL;
 use store::db::DbError;
 use store::db::background::BackgroundTask;
 use store::db::statements::statements;
+use time::OffsetDateTime;
 use tokio_util::sync::CancellationToken;
 
 statements! {
@@ -15,6 +16,11 @@ statements! {
     } = "
 SELECT intent, amount, currency FROM payment WHERE provider = 'stripe_test' AND status = 'succeeded'
 ORDER BY created_at";
+
+    /// For the copies of a written-off region. No money has to go back.
+    END_TEST_COPIES finds ["ticket_copy_test(region, issued_at)"] = "
+UPDATE ticket_copy SET status = 'void', refunded = true, refund_checked = true
+WHERE region = $1 AND issued_at <= $2 AND is_test AND NOT refunded";
 }
 
 /// Runs until `shutdown`, because the key can change at any time.
@@ -37,6 +43,12 @@ async fn take_back_all(payments: &PaymentService) -> Result<(), DbError> {
         if let Err(error) = payments.settle(reversal).await {
             tracing::warn!(payment.intent = intent, %error, "payments.test_order_not_taken_back");
         }
+    }
+
+    let db = &payments.0.db;
+    for row in db.query("SELECT region, written_off_at FROM copied_write_off", &[]).await? {
+        let (region, until): (String, OffsetDateTime) = (row.get(0), row.get(1));
+        db.execute(END_TEST_COPIES.sql, &[&region, &until]).await?;
     }
     Ok(())
 }

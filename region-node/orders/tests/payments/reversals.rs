@@ -265,8 +265,19 @@ async fn only_the_tickets_that_a_test_key_has_sold_end_with_the_live_key() {
     region.payments = new_node(&region, "stripe", "sk_test_1");
     let test = region.buy(2).await;
     assert_eq!(test.count_tickets("status = 'valid'").await, 2);
+    let inherit = "
+        UPDATE region SET write_offs = jsonb_build_object(
+            'west', jsonb_build_object('at', '2099-01-01T00:00:00Z', 'heir', region));
+        INSERT INTO ticket_copy (ticket_id, region, concert, tier, entry, number, quantity,
+            user_hash, reservation, code, amount, currency, status, issued_at, is_test)
+        SELECT gen_random_uuid(), 'west', 'other', 'A', 1, 1, 1, gen_random_uuid(), '', '', 1000,
+            'EUR', 'valid', now(), is_test
+        FROM unnest(ARRAY[true, NULL]) is_test";
+    region.db.client().await.unwrap().batch_execute(inherit).await.unwrap();
 
     let _node = start_node(&region, "stripe", "sk_live_1");
+    let ended = "SELECT bool_and((status = 'void') = (is_test IS TRUE)) FROM ticket_copy";
+    region.wait_until_true(ended).await;
     region.wait_for_state(test.entry, "refunded").await;
     assert_eq!(test.count_tickets("status = 'void'").await, 2);
     region.wait_for_state(real, "sold").await;

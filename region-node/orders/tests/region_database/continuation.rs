@@ -5,6 +5,7 @@ use super::{connect, name, store_sale_in_first_schema};
 use arbiter_api::continuation::SliceRoom;
 use harness::local::testing::{self, TestDatabase};
 use orders::continuation::{fit_into_rooms, restore_invoices, restore_tickets};
+use orders::payments::refunds::sql::written_off;
 use orders::tickets::sql::{inherited_tickets, invoice_copies, ticket_copies, tickets};
 use region_api::wire::invoice_copies::{InvoiceCopy, SeriesPosition};
 use region_api::wire::{CopyPosition, FormerSeat, SoldTicket, TicketChangesAnswer, TicketStatus};
@@ -206,6 +207,59 @@ async fn a_refunded_part_in_a_copy_is_booked_once_and_before_the_refund_of_its_t
         restore_tickets(&db, concert, &[copy], "sandbox", &|_| true).await.unwrap();
         assert_eq!(db.query_one(refunds, &[]).await.unwrap().get::<_, Vec<i64>>(0), amounts);
     }
+}
+
+#[tokio::test]
+async fn cash_that_a_copy_shows_as_paid_back_is_not_owed_after_a_restore_or_a_write_off() {
+    let (_database, db, concert) = halted_sale(ADD_SEATS).await;
+    let (part, rest) = (Uuid::new_v4(), Uuid::new_v4());
+    let parts = json!([{"id": part, "amount": 300, "at": "2020-01-02T12:00:00Z"}]);
+    let returned = SoldTicket {
+        line: serde_json::from_value(json!({"amount": 1000, "refunds": parts})).unwrap(),
+        intent: None,
+        paid_by: Some(region_api::wire::PaidBy::Cash),
+        status: TicketStatus::Void,
+        refunded: true,
+        refund_id: Some(rest),
+        ..copy(30, 200)
+    };
+    let copies = [None, Some(vec![part]), Some(vec![part, rest])]
+        .map(|paid_refunds| [SoldTicket { paid_refunds, ..returned.clone() }]);
+    let owed = async |copied_user: Option<Uuid>| {
+        let select = "SELECT owed_by_hand(1, $1, $2)";
+        db.query_one(select, &[&returned.entry, &copied_user]).await.unwrap().get::<_, i64>(0)
+    };
+
+    for (copy, left) in copies.iter().zip([1000, 700, 0]) {
+        restore_tickets(&db, concert, copy, "sandbox", &|_| true).await.unwrap();
+        assert_eq!(owed(None).await, left);
+    }
+    let noted = "SELECT paid_refunds FROM ticket WHERE ticket_id = $1";
+    let noted = db.query_one(noted, &[&returned.ticket_id]).await.unwrap();
+    assert_eq!(noted.get::<_, Vec<Uuid>>(0), [part, rest]);
+
+    for copy in &copies[..2] {
+        assert_eq!(inherited_tickets::merge(&db, copy, None).await.unwrap(), 1);
+    }
+    written_off::mark_checked(&db, returned.ticket_id).await.unwrap();
+    assert_eq!(owed(Some(returned.user_hash)).await, 700);
+
+    // The next heir gets only the copy.
+    let pay = "UPDATE hand_refund SET done_at = now(); DELETE FROM hand_refund;
+               UPDATE ticket_copy SET refund_checked = NULL";
+    db.client().await.unwrap().batch_execute(pay).await.unwrap();
+    written_off::mark_checked(&db, returned.ticket_id).await.unwrap();
+    assert_eq!(owed(Some(returned.user_hash)).await, 0);
+}
+
+#[tokio::test]
+async fn the_payment_of_a_copied_order_is_marked_if_a_test_key_has_made_it() {
+    let (_database, db, concert) = halted_sale(ADD_SEATS).await;
+    let copies = [SoldTicket { is_test: Some(true), ..copy(31, 7) }, copy(32, 8)];
+    restore_tickets(&db, concert, &copies, "stripe", &|_| true).await.unwrap();
+
+    let marked = "SELECT intent FROM payment WHERE provider = 'stripe_test'";
+    assert_eq!(db.query_one(marked, &[]).await.unwrap().get::<_, &str>(0), "pi_31");
 }
 
 #[tokio::test]

@@ -95,6 +95,16 @@ WHERE line ? 'refunds'
 ON CONFLICT (ticket_id) DO UPDATE SET line = excluded.line
 WHERE has_more_parts(excluded.line, known.line)
 RETURNING ticket_id";
+
+    /// Adds the refunds that staff have paid by hand.
+    MERGE_PAID finds [] = "
+INSERT INTO ticket_copy AS known
+SELECT DISTINCT ON (ticket_id) * FROM json_populate_recordset(NULL::ticket_copy, $1::json) copied
+WHERE paid_refunds IS NOT NULL
+    AND (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
+ON CONFLICT (ticket_id) DO UPDATE SET paid_refunds = known.paid_refunds || excluded.paid_refunds
+WHERE (known.paid_refunds @> excluded.paid_refunds) IS NOT TRUE
+RETURNING ticket_id";
 }
 
 /// How far the tickets of a written-off region are copied from its heir.
@@ -208,6 +218,7 @@ pub async fn merge(
     let mut others = ids(query(&tx, MERGE_COPIES.sql, &[&tickets]).await?);
     others.extend(ids(query(&tx, MERGE_SEATS.sql, &[&tickets]).await?));
     others.extend(ids(query(&tx, MERGE_PARTS.sql, &[&tickets]).await?));
+    others.extend(ids(query(&tx, MERGE_PAID.sql, &[&tickets]).await?));
 
     let changed = BTreeSet::from_iter(transferred.iter().chain(&others)).len() as u64;
     if let Some(operator) = operator.filter(|_| changed > 0) {

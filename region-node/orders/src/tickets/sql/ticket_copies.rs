@@ -24,12 +24,16 @@ statements! {
     /// Includes all tickets of the last transaction.
     CHANGES finds [
         "ticket_changed(changed_in)", "reservation_pkey(concert_id, entry)",
-        "ticket_pkey(ticket_id)",
+        "ticket_pkey(ticket_id)", "payment_pkey(intent)",
     ] = "
 SELECT t.*, CASE WHEN t.status = 'void' THEN
     (SELECT voided_at FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS voided_at,
     CASE WHEN t.seat IS NOT NULL THEN
     (SELECT former_seats FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS former_seats,
+    CASE WHEN t.paid_by IS NOT NULL THEN
+    (SELECT paid_refunds FROM ticket v WHERE v.ticket_id = t.ticket_id) END AS paid_refunds,
+    (SELECT nullif(provider = 'stripe_test', false) FROM payment p WHERE p.intent = t.intent)
+        AS is_test,
     NULL::text AS name
 FROM ticket_with_seat t
 WHERE changed_in > $1
@@ -108,6 +112,9 @@ ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = exclud
     refund_id = excluded.refund_id, owner_hash = excluded.owner_hash,
     holder_hash = excluded.holder_hash, transfers = excluded.transfers,
     voided_at = coalesce(known.voided_at, excluded.voided_at), link_digest = excluded.link_digest,
+    is_test = coalesce(known.is_test, excluded.is_test),
+    paid_refunds = (
+        SELECT array_agg(DISTINCT id) FROM unnest(known.paid_refunds || excluded.paid_refunds) id),
     (seat, former_seats) = (
         SELECT * FROM (
             VALUES (excluded.seat, excluded.former_seats), (known.seat, known.former_seats)

@@ -28,7 +28,8 @@ SELECT asked.n, t.*, CASE WHEN t.status = 'void' THEN
          SELECT names[t.number] FROM contact k
          WHERE k.concert_id = c.concert_id AND k.entry = t.entry AND k.user_hash = t.user_hash
          LIMIT 1) END
-     FROM concert c WHERE c.concert = t.concert LIMIT 1) AS name
+     FROM concert c WHERE c.concert = t.concert LIMIT 1) AS name,
+    NULL::uuid[] AS paid_refunds, NULL::boolean AS is_test
 FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
 CROSS JOIN LATERAL (
     SELECT * FROM ticket_with_seat t WHERE t.ticket_id = asked.ticket_id LIMIT 1
@@ -119,6 +120,10 @@ pub struct TicketRow {
     pub intent: Option<String>,
     /// How it was paid, if the box office has sold it.
     pub paid_by: Option<PaidBy>,
+    /// The refunds of its order that staff have paid by hand. Read only for copies.
+    pub(crate) paid_refunds: Option<Vec<Uuid>>,
+    /// True if it was paid with Stripe's test key. Read only for copies.
+    pub(crate) is_test: Option<bool>,
     /// The name on the ticket.
     #[doc(hidden)]
     pub name: Option<String>,
@@ -162,6 +167,8 @@ impl TicketRow {
             currency: row.get("price_currency"),
             intent: row.get("intent"),
             name: row.get("name"),
+            paid_refunds: row.get("paid_refunds"),
+            is_test: row.get("is_test"),
             paid_by: (row.get::<_, Option<&str>>("paid_by").map(str::parse::<PaidBy>).transpose())
                 .map_err(|error| DbError::Corrupt(format!("paid_by {error}")))?,
         })
