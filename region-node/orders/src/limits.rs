@@ -222,9 +222,9 @@ pub(crate) const LIST_MAILS_PER_MAILBOX: BurstAndRate =
 /// for the dates of a tour.
 pub(crate) const UNCONFIRMED_MAILS_PER_MAILBOX: BurstAndRate =
     BurstAndRate { burst: 8, every: Duration::from_secs(3 * 3_600) };
-/// Mails about a win may go further in that limit, so that a stranger who fills it with cheaper
-/// mails does not take a winner's tickets.
-pub(crate) const WIN_MAILS_PER_MAILBOX: BurstAndRate =
+/// Mails about a win, or about a hold after a long queue, may go further in that limit. Their
+/// buyers rely on them, so cheaper mails must not use up their room.
+pub(crate) const AWAITED_MAILS_PER_MAILBOX: BurstAndRate =
     BurstAndRate { burst: 16, ..UNCONFIRMED_MAILS_PER_MAILBOX };
 /// First mails that one user causes in one list, by correcting the address.
 pub(crate) const LIST_MAILS_PER_USER: BurstAndRate =

@@ -151,6 +151,13 @@ async fn unpaid_holds_and_entries_share_the_limit_of_a_mailbox_and_tickets_pass_
         "one mail is free again"
     );
     assert_eq!(super::list_entries::enter(&first[0].1, ADDRESS, Value::Null).await.status, 200);
+
+    // The page of the queue has promised a mail, and after a long wait its buyer relies on that.
+    let wait_long = "UPDATE reservation SET arrival_ms = arrival_ms - 600000 WHERE state = 'held'";
+    region.sql().await.unwrap().batch_execute(wait_long).await.unwrap();
+    run_ops(&region, &["mail", "replay", "--failed"]).await;
+    let of_holds = "event = 'tickets.held' AND state = 'delivered'";
+    wait_until("a mail beyond the limit leaves", async || count(of_holds).await > 8).await;
 }
 
 /// Pays on the provider's page for a hold that the database lacks. `more` must name the concert.

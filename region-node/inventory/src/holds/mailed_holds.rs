@@ -22,6 +22,15 @@ macro_rules! is_recipient_blamed {
     };
 }
 
+/// SQL: whether the buyer of the hold `r` has queued for so long that they may have left the page.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! has_queued_long {
+    () => {
+        "(to_timestamp(r.arrival_ms / 1000.0) < r.held_at - interval '5 min')"
+    };
+}
+
 /// SQL: the end of the hold `r` if its time began now. NULL unless it waits for a late mail.
 ///
 /// - A mail is late after a minute, or after a tenth of a shorter hold.
@@ -58,7 +67,9 @@ macro_rules! restarted_hold_end {
             THEN (c.settings ->> 'waiting_list_hold_ms')::bigint END, c.hold_ms) AS length
     ) h
     WHERE mail.since < now() - least(h.length / 10, interval '1 min') AND c.gate IS NULL
-        AND (e.is_offer OR to_timestamp(r.arrival_ms / 1000.0) < r.held_at - interval '5 min'
+        AND (e.is_offer OR ",
+            $crate::has_queued_long!(),
+            "
             OR (SELECT true FROM draw_place p
                 WHERE p.concert_id = r.concert_id AND p.entry = r.entry
                     AND p.region = (SELECT region FROM region WHERE only_row) LIMIT 1)))"

@@ -317,6 +317,7 @@ mod tests {
             is_cancelled: false,
             has_invoice: false,
             is_draw_win: false,
+            has_queued_long: false,
             is_reissued: false,
             is_of_box_office: false,
             card_charge: None,

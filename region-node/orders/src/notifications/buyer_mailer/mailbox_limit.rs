@@ -5,7 +5,7 @@
 //! count nor wait.
 
 use super::BuyerMailer;
-use crate::limits::{BurstAndRate, UNCONFIRMED_MAILS_PER_MAILBOX, WIN_MAILS_PER_MAILBOX};
+use crate::limits::{AWAITED_MAILS_PER_MAILBOX, BurstAndRate, UNCONFIRMED_MAILS_PER_MAILBOX};
 use crate::list_entries::mail_limit;
 use crate::notifications::sql::delivery::{ClaimedNotification, DeliveryResult};
 use crate::notifications::sql::order::{self, ReservedOrder};
@@ -63,7 +63,7 @@ impl BuyerMailer {
     ) -> Result<Option<BurstAndRate>, DbError> {
         let limit = match order.state {
             ReservationState::Sold | ReservationState::Refunded => return Ok(None),
-            _ if order.is_draw_win => WIN_MAILS_PER_MAILBOX,
+            _ if order.is_draw_win || order.has_queued_long => AWAITED_MAILS_PER_MAILBOX,
             _ => UNCONFIRMED_MAILS_PER_MAILBOX,
         };
         let entry = self.find_offered_entry(concert_id, order).await?;

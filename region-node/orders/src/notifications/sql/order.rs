@@ -3,6 +3,7 @@
 
 use documents::texts::PageLanguage;
 use inventory::catalog::status::CardChargeState;
+use inventory::has_queued_long;
 use region_api::wire::ticket_schedule::{OwnTimes, TicketSchedule};
 use region_api::wire::{Contact, OrderLine, Translations};
 use region_api::{Currency, Money, TicketSeat, Timestamp, VenueZone};
@@ -20,7 +21,7 @@ statements! {
         "refund_pkey(refund_id)", "card_charge_pkey(concert_id, entry)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
         "draw_place_entry(concert_id, region, entry)",
-    ] = "
+    ] = concat!("
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
        r.state::text, r.quantity, r.amount, r.lines, c.time_zone, c.version AS concert_version,
        c.seat_map, r.first_seat, r.changed_seats, t.wheelchair IS TRUE AS wheelchair,
@@ -48,6 +49,7 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
        (SELECT tier FROM draw_place p
         WHERE p.concert_id = $1 AND p.region = (SELECT region FROM region) AND p.entry = $2)
            IS NOT NULL AS is_draw_win,
+       ", has_queued_long!(), " IS TRUE AS has_queued_long,
        (SELECT state FROM card_charge h WHERE h.concert_id = $1 AND h.entry = $2) AS card_charge,
        ARRAY(SELECT ticket_id FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry
              ORDER BY i.number) AS tickets,
@@ -70,7 +72,7 @@ CROSS JOIN LATERAL (
     SELECT * FROM contact k
     WHERE k.concert_id = r.concert_id AND k.entry = r.entry AND k.user_hash = r.user_hash
     LIMIT 1
-) k";
+) k");
 
     ADDRESS finds [
         "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
@@ -143,6 +145,8 @@ pub struct ReservedOrder {
     pub has_invoice: bool,
     /// Whether the tickets were won in a draw.
     pub is_draw_win: bool,
+    /// Whether the buyer has waited for so long that a mail may be the only notice of the hold.
+    pub has_queued_long: bool,
     /// Whether it was lost in a restore, and issued again.
     pub is_reissued: bool,
     /// Whether the box office has sold it, so that no refund sends money.
@@ -254,6 +258,7 @@ impl ReservedOrder {
             is_of_box_office: row.get("is_of_box_office"),
             is_reissued: row.get("is_reissued"),
             is_draw_win: row.get("is_draw_win"),
+            has_queued_long: row.get("has_queued_long"),
             card_charge: CardChargeState::read(row),
             signed_id: row.get("signed_id"),
             contact: Contact { name: row.get("name"), email: row.get("email") },
