@@ -3,6 +3,7 @@
 use super::command::{ConcertSelection, fetch_from_any};
 use super::save::{fetch_stored_definition, save_change, wait_until_gone};
 use super::show::print_defined;
+use crate::backup::ArchiveStore;
 use crate::clock::now;
 use crate::confirmation::Confirmation;
 use crate::{CommandContext, output};
@@ -66,9 +67,18 @@ pub(super) async fn delete(
         let region = cluster.region(selection.region.as_ref())?;
         let _: Value = AdminClient::of(region)?.delete(&path).await?;
     } else {
+        let stored = fetch_stored_definition(cluster, None, name).await?;
+        let is_draft = stored.is_some_and(|definition| definition.draft);
+        let store = ArchiveStore::of(&context.home)?;
         let _: CommandReply = ArbiterClient::of(cluster)?.delete(&path).await?;
         wait_until_gone(cluster, name).await;
-        output::note("Unless it was a draft, make a new backup of the arbiters now.");
+
+        // Arbiters from an older backup would miss the deleted rows, and halt the regions.
+        match store {
+            _ if is_draft => {}
+            Some(store) => store.renew_daily_backup().await,
+            None => output::note("This home has no backups. Back up the arbiters now."),
+        }
     }
     if context.json {
         return output::json(&json!({"concert": name, "deleted": true}));

@@ -123,8 +123,8 @@ pub(crate) async fn ask_to_delete(
         back: format!("/console/concerts/{concert}/overview"),
     };
     if !head.order.definition.draft {
-        let advice = "Afterwards, ask your engineer to make a new backup of the arbiters, because \
-                      earlier backups still have this concert's tickets.";
+        let advice = "If your shop has only daily backups, ask your engineer for a new one \
+                      afterwards, because earlier ones still have this concert's tickets.";
         question.lines.push(advice.to_owned());
     }
     Ok(page(StatusCode::OK, &question))

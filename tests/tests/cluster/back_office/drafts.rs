@@ -1,6 +1,7 @@
 //! A draft is previewed and published, and only a concert without orders is deleted.
 
 use super::office::Office;
+use crate::archive_support::OpsProgram;
 use crate::support::{run_ops, run_ops_json, wait_until_stocked};
 use serde_json::json;
 
@@ -13,6 +14,19 @@ async fn ask_shops(office: &Office, path: &str) -> Vec<(u16, String)> {
         answers.push((answer.status().as_u16(), answer.text().await.unwrap()));
     }
     answers
+}
+
+/// Without a continuous backup, the command itself saves the arbiters' new state.
+async fn delete_with_daily_backups(office: &Office, concert: &str) {
+    let cluster = office.cluster.cluster_file();
+    let ops = OpsProgram::of(&cluster);
+    let regions = Vec::from_iter(cluster.regions.iter().map(|it| it.region.as_str()));
+    let plan = json!({"folder": ops.path("daily"), "keep_days": 1, "skip_regions": regions});
+    std::fs::write(ops.path("backup.json"), plan.to_string()).unwrap();
+    ops.run_script("mkdir -p secrets && age-keygen > secrets/backup.key").await;
+
+    ops.json(&format!("concert delete {concert} --yes")).await;
+    ops.run_script("age -d -i secrets/backup.key daily/*/arbiters.age > arbiters").await;
 }
 
 pub(super) async fn run(office: &mut Office) {
@@ -61,7 +75,7 @@ pub(super) async fn run(office: &mut Office) {
     let create = ["concert", "create", "mistake", "--tier=A=30@20.00EUR"];
     run_ops_json(cluster, &create).await;
     console.get("/console/concerts/mistake/delete").await.assert_shows(200, "cannot be undone");
-    run_ops_json(cluster, &["concert", "delete", "mistake", "--yes"]).await;
+    delete_with_daily_backups(office, "mistake").await;
     tests::wait_until("no shop has the deleted concert", async || {
         ask_shops(office, "/v1/concerts/mistake").await.iter().all(|(status, _)| *status == 404)
     })
