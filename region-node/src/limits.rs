@@ -235,6 +235,8 @@ pub(crate) const HUMAN_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 pub(crate) const HUMAN_CHECK_TRIED_EVERY: Duration = Duration::from_secs(60);
 /// Failed tokens in a row that raise an alarm. Buyers' own mistakes are rare.
 pub(crate) const HUMAN_CHECK_FAILURES_MIN: u32 = 20;
+/// Client networks that they must come from, because the alarm advises turning the check off.
+pub(crate) const HUMAN_CHECK_FAILED_CLIENTS_MIN: usize = 5;
 /// How long they count after the last one, so that a bot's visit to a quiet shop is forgotten.
 pub(crate) const HUMAN_CHECK_FAILURES_KEPT: Duration = Duration::from_secs(600);
 /// How long a spent token is remembered: longer than those of both providers last.

@@ -7,6 +7,7 @@
 
 use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
+use common::connections::ClientNetwork;
 use common::http::Refusal;
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
@@ -14,7 +15,7 @@ use parking_lot::Mutex;
 use region_api::Code;
 use region_api::wire::session::HumanCheckWidget;
 use serde::Deserialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::net::IpAddr;
 use std::time::Instant;
 use tokio::sync::Semaphore;
@@ -50,13 +51,18 @@ pub(crate) struct HumanCheckClient {
 #[derive(Default)]
 struct FailedTokens {
     by_cause: BTreeMap<String, u32>,
+    /// Only as many as the alarm needs.
+    clients: HashSet<Option<ClientNetwork>>,
     last_at: Option<Instant>,
 }
 
 impl FailedTokens {
-    fn add(&mut self, cause: String, now: Instant) {
+    fn add(&mut self, cause: String, buyer: Option<IpAddr>, now: Instant) {
         self.forget_if_old(now);
         self.last_at = Some(now);
+        if self.clients.len() < limits::HUMAN_CHECK_FAILED_CLIENTS_MIN {
+            self.clients.insert(buyer.map(ClientNetwork::of));
+        }
         if self.by_cause.len() < limits::HUMAN_CHECK_FAILURES_MIN as usize
             || self.by_cause.contains_key(&cause)
         {
@@ -73,8 +79,9 @@ impl FailedTokens {
     fn find_fault(&mut self, now: Instant) -> Option<String> {
         self.forget_if_old(now);
         let (cause, _) = self.by_cause.iter().max_by_key(|(_, count)| **count)?;
-        (self.by_cause.values().sum::<u32>() >= limits::HUMAN_CHECK_FAILURES_MIN)
-            .then(|| format!("no token of a buyer passes, mostly because {cause}"))
+        let is_fault = self.by_cause.values().sum::<u32>() >= limits::HUMAN_CHECK_FAILURES_MIN
+            && self.clients.len() >= limits::HUMAN_CHECK_FAILED_CLIENTS_MIN;
+        is_fault.then(|| format!("no token of a buyer passes, mostly because {cause}"))
     }
 }
 
@@ -149,7 +156,7 @@ impl HumanCheckClient {
         let busy = |_| Refusal::overloaded("too many checks for humans wait for their provider");
         let _permit = self.calls.try_acquire().map_err(busy)?;
         let refused = |why: &str| Err(Refusal::new(Code::Forbidden, format!("human_check: {why}")));
-        let failed = |cause| self.failed_tokens.lock().add(cause, Instant::now());
+        let failed = |cause| self.failed_tokens.lock().add(cause, buyer, Instant::now());
         let (result, outcome) = match self.ask(token, buyer).await {
             Ok(TokenVerdict::Passed) => {
                 *self.failed_tokens.lock() = FailedTokens::default();
@@ -183,8 +190,8 @@ impl HumanCheckClient {
         Ok(())
     }
 
-    /// Why buyers cannot pass the check: many tokens have failed and none has passed, or two calls
-    /// of the node's own have failed.
+    /// Why buyers cannot pass the check: many tokens of several clients have failed and none has
+    /// passed, or two calls of the node's own have failed.
     pub(crate) async fn find_fault(&self) -> Option<String> {
         let of_buyers = self.failed_tokens.lock().find_fault(Instant::now());
         if of_buyers.is_some() {
@@ -267,13 +274,23 @@ mod tests {
     #[test]
     fn many_failed_tokens_are_a_fault_with_their_commonest_cause_until_they_are_old() {
         let (mut failed, now) = (FailedTokens::default(), Instant::now());
-        failed.add("rare".to_owned(), now);
-        for _ in 1..limits::HUMAN_CHECK_FAILURES_MIN {
+        failed.add("rare".to_owned(), None, now);
+        for number in 1..limits::HUMAN_CHECK_FAILURES_MIN {
             assert_eq!(failed.find_fault(now), None);
-            failed.add("common".to_owned(), now);
+            failed.add("common".to_owned(), Some(IpAddr::from(number.to_be_bytes())), now);
         }
         assert!(failed.find_fault(now).unwrap().ends_with("because common"));
         assert_eq!(failed.find_fault(now + limits::HUMAN_CHECK_FAILURES_KEPT), None);
+    }
+
+    #[test]
+    fn the_tokens_of_one_client_are_no_fault_whichever_of_its_addresses_they_come_from() {
+        let (mut failed, now) = (FailedTokens::default(), Instant::now());
+        for number in 0..100_u16 {
+            let address = IpAddr::from([0x2001, 0xdb8, 0, 0, 0, 0, 0, number]);
+            failed.add("junk".to_owned(), Some(address), now);
+        }
+        assert_eq!(failed.find_fault(now), None);
     }
 
     #[test]

@@ -158,8 +158,12 @@ async fn alarms_advise_the_check_against_unpaid_holds_and_its_end_while_the_prov
 
     // Only the tokens of buyers show that the secret is wrong.
     set_check(&region, true).await;
-    for _ in 0..20 {
-        assert_eq!(send_token(&region, &new_token(&region).await).await.status, 503);
+    for number in 1..=20 {
+        let body = json!({ "human_check": new_token(&region).await }).to_string();
+        let client = format!("192.0.2.{number}");
+        let headers = [("x-forwarded-for", client.as_str())];
+        let answer = ask(region.public(), "POST", "/v1/session", &headers, body.as_bytes()).await;
+        assert_eq!(answer.status, 503);
     }
     let said = advice_for(&region, ServerFindingKind::HumanCheck).await;
     assert!(said.contains("invalid-input-secret"), "{said}");
