@@ -42,6 +42,11 @@ pub async fn correct_address(
     // An older copy of the database may lack a transfer or a refund.
     check_may_write(&tx, concert_id, fencing).await?;
 
+    // A simultaneous request may have made the same correction, and mailed its codes.
+    if store_contact(db, &tx, given, SoldAddress::Keep).await? {
+        tx.commit().await?;
+        return Ok(true);
+    }
     if !store_contact(db, &tx, given, SoldAddress::Replace).await? {
         return Ok(false);
     }
