@@ -252,6 +252,23 @@ async fn the_box_office_issues_each_request_once_and_its_money_stays_apart() {
     assert!(String::from_utf8_lossy(&wrong.stdout).contains("invariant_box_office"), "{wrong:?}");
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_undone_sale_is_paid_back_and_an_earlier_refund_of_it_stays_open() {
+    let region = &region_with_spec(TestRegionSpec::default(), 5, json!({})).await;
+    let order = order_of(&issue(region, "demo", &request(json!({ "quantity": 2 }))).await, "10000");
+    let refund = ["ticket", "refund", "demo", &order, "--ticket=2", "--reason=ill", "--yes"];
+    run_ops(region, &refund).await;
+
+    let (node, token) = (region.nodes[0].admin, region.admin().unwrap().token);
+    let path = format!("/v1/concerts/demo/orders/{order}/undo");
+    let undone = call(node, &token, "POST", &path, &Value::Null).await;
+    assert_eq!(undone.status, 200, "{}", undone.text());
+    let refunds = "SELECT count(*) FROM hand_refund h JOIN ticket t USING (refund_id)";
+    for state in ["t.number = 1 AND h.done_at IS NOT NULL", "t.number = 2 AND h.done_at IS NULL"] {
+        assert_eq!(query_number(region, &format!("{refunds} WHERE {state}")).await, 1, "{state}");
+    }
+}
+
 /// Asks without `anytime`, which the refusal must name, and then with it.
 async fn check_lifted(region: &TestRegion, concert: &str, more: Value, amount: &str) {
     let mut body = request(more);

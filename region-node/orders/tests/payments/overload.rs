@@ -163,6 +163,12 @@ async fn a_hold_whose_payment_does_not_open_lasts_longer_and_ends_without_a_laps
         "SELECT count(*) FROM reservation WHERE hold_expires_at > now() + interval '8 min'";
     assert_eq!(region.query_number(renewed).await, 10, "all but the idle one");
 
+    let day = "UPDATE tier SET admits_from = now(), admits_until = now() + interval '5 min'";
+    region.sql.batch_execute(&format!("{age}; {day}")).await.unwrap();
+    region.payments.start(region.concert_id, tried, ID_TEXT).await.unwrap_err();
+    let capped = "SELECT count(*) FROM reservation, tier WHERE hold_expires_at = admits_until";
+    assert_eq!(region.query_number(capped).await, 1, "no hold outlasts its day");
+
     let refuse_card = "UPDATE reservation SET last_payment = 'refused', last_payment_at = now()
         WHERE entry = $1";
     region.sql.execute(refuse_card, &[&idle.to_i64()]).await.unwrap();
