@@ -3,6 +3,7 @@
 
 use crate::CommandFailure;
 use anyhow::{Context as _, Result, anyhow, bail};
+use arbiter_api::copied_sales::{PoolCopies, check_count};
 use clap::Parser as _;
 use quota_protocol::command::CountedSales;
 use quota_protocol::{PoolId, SeatSet, Tickets};
@@ -81,42 +82,15 @@ impl RegionCount {
     /// Fails if the count lacks the seat of an unrefunded copy, which would be sold again. The
     /// error has the corrected options.
     pub(crate) fn check_seats(&self, copied: &CopiedSales) -> Result<()> {
-        let (mut missing, mut corrected, mut added) = (Vec::new(), Vec::new(), 0);
+        let mut copies = BTreeMap::new();
         for tier in &copied.tiers {
-            let Some(copied_seats) = &tier.seats else { continue };
+            let Some(seats) = tier.seats.clone() else { continue };
             let pool: PoolId = format!("{}/{}", tier.concert, tier.tier).parse()?;
-            let counted = self.sales.iter().find(|counted| counted.pool == pool);
-            let listed = counted.and_then(|counted| counted.seats.clone()).unwrap_or_default();
-            if listed.contains_all(copied_seats) {
-                continue;
-            }
-
-            let [sold_before, refunded] =
-                counted.map_or([0, 0], |counted| [counted.sold.get(), counted.refunded.get()]);
-            let (seats, refunded) = (listed.union(copied_seats), refunded.max(tier.refunded));
-            // A count without seats may have more sales than were copied. They must not get lost.
-            let sold = sold_before.max(refunded + seats.count());
-            added += sold - sold_before;
-            missing.push(format!("{pool}: {}", copied_seats.difference(&listed)));
-            corrected.push(format!(
-                "--sold {pool}={sold} --refunded {pool}={refunded} --seats {pool}={seats}"
-            ));
+            let (tickets, refunded) = (seats.count(), tier.refunded);
+            copies.insert(pool, PoolCopies { tickets, refunded, seats: Some(seats) });
         }
-        if missing.is_empty() {
-            return Ok(());
-        }
-
-        let total = self.sold_in_total.map(|total| total.get() + added);
-        corrected.extend(total.map(|total| format!("--sold-in-total {total}")));
-        Err(CommandFailure::Check(format!(
-            "the backup region has tickets for seats that --seats lacks, and these would be sold \
-             twice:\n  {}\nThe region is not written off. If they were refunded, add --tickets. \
-             Otherwise count again with --database on a newer database, or replace these \
-             options:\n{}",
-            missing.join("\n  "),
-            corrected.join("\n")
-        ))
-        .into())
+        check_count(&self.sales, self.sold_in_total, &copies)
+            .map_err(|why| CommandFailure::Check(format!("--seats is incomplete: {why}")).into())
     }
 }
 

@@ -5,11 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use arbiter_api::WriteOffRequest;
-use axum::extract::{Query, rejection::QueryRejection};
-use quota_protocol::{
-    Issuer, PoolId, QuotaCommand, RegionId, SeatSet, Tickets, command::CountedSales,
+use arbiter_api::{
+    WriteOffRequest,
+    copied_sales::{PoolCopies, check_count},
 };
+use axum::extract::{Query, rejection::QueryRejection};
+use quota_protocol::{Issuer, PoolId, QuotaCommand, RegionId, SeatSet, command::CountedSales};
 use region_api::{Code, RegionName, wire::ticket_copies::CopiedSales};
 use serde::Deserialize;
 
@@ -119,17 +120,9 @@ async fn check_with_backup(
     let read = context.node.read(ReadConsistency::Linearizable, move |view| {
         copies_in_slices(view.state().issuer(), &region, &copied)
     });
-    check_count(&count, &read.await?).map_err(|detail| Refusal::new(Code::Conflict, detail))?;
+    check_count(&count.sales, count.sold_in_total, &read.await?)
+        .map_err(|detail| Refusal::new(Code::Conflict, detail))?;
     Ok(count)
-}
-
-/// The copies of one pool.
-struct PoolCopies {
-    /// Copies that are not refunded.
-    tickets: u64,
-    refunded: u64,
-    /// The seats of `tickets`, if the pool has seats.
-    seats: Option<SeatSet>,
 }
 
 /// Leaves out the places that the region has given back after a refund which was not copied. No
@@ -156,53 +149,6 @@ fn copies_in_slices(
         Some((id, PoolCopies { tickets, refunded: tier.refunded, seats }))
     });
     pools.collect()
-}
-
-/// Fails if the count would free the place of a copy. The error has the corrected options.
-fn check_count(
-    count: &WriteOffRequest,
-    copies: &BTreeMap<PoolId, PoolCopies>,
-) -> Result<(), String> {
-    let counted = BTreeMap::from_iter(count.sales.iter().map(|row| (row.pool, row)));
-    let (mut missing, mut corrected, mut added) = (Vec::new(), Vec::new(), 0);
-    for (pool, copied) in copies {
-        let row = counted.get(pool);
-        let [sold, refunded] = row.map_or([0, 0], |it| [it.sold, it.refunded].map(Tickets::get));
-        let listed = row.and_then(|it| it.seats.clone()).unwrap_or_default();
-        let kept = sold.saturating_sub(refunded);
-        missing.push(match &copied.seats {
-            Some(seats) if !listed.contains_all(seats) => {
-                format!("{pool}: the seats {}", seats.difference(&listed))
-            }
-            None if kept < copied.tickets => {
-                format!("{pool}: {} tickets, of which {kept} are counted", copied.tickets)
-            }
-            _ => continue,
-        });
-
-        let seats = copied.seats.as_ref().map(|seats| seats.union(&listed));
-        let refunded = refunded.max(copied.refunded);
-        // A count without seats may have more sales than were copied. They must not get lost.
-        let raised = sold.max(refunded + seats.as_ref().map_or(copied.tickets, SeatSet::count));
-        added += raised - sold;
-        let seats = seats.map(|seats| format!(" --seats {pool}={seats}")).unwrap_or_default();
-        corrected.push(format!("--sold {pool}={raised} --refunded {pool}={refunded}{seats}"));
-    }
-    if missing.is_empty() {
-        return Ok(());
-    }
-
-    let total = count.sold_in_total.map(|total| total.get() + added);
-    corrected.extend(total.map(|total| format!("--sold-in-total {total}")));
-    Err(format!(
-        "the backup region has copies of tickets that the count lacks, and their places would be \
-         sold twice:\n  {}\nThe region is not written off. If they were refunded, add --tickets to \
-         `{} region write-off`. Otherwise count again with --database on a newer database, or \
-         replace these options:\n{}\n",
-        missing.join("\n  "),
-        common::program_name::name(),
-        corrected.join("\n")
-    ))
 }
 
 #[cfg(test)]
@@ -246,7 +192,8 @@ mod tests {
         let sales = Vec::from_iter(counted.map(row));
         let count = json!({"fenced": "wiped", "request_id": "", "sales": sales,
             "sold_in_total": counted.map_or(0, |it| it.1) + 10});
-        let refusal = check_count(&serde_json::from_value(count).unwrap(), &copies).err()?;
+        let count: WriteOffRequest = serde_json::from_value(count).unwrap();
+        let refusal = check_count(&count.sales, count.sold_in_total, &copies).err()?;
         let options =
             refusal.split_once("options:").unwrap().1.replace(&format!("demo/{tier}="), "");
         Some(Vec::from_iter(options.split_whitespace()).join(" "))

@@ -200,6 +200,8 @@ impl SeatedSale {
         std::fs::write(self.ops.path("count"), wrong).unwrap();
         let corrected = format!("--seats play/A={}", listed.union(&unsold));
         self.ops.refused(&format!("{write_off} --accept-loss"), &corrected).await;
+        // The command checks for itself where the arbiters may go on without the copies.
+        self.ops.refused(&format!("{write_off} --accept-loss"), "--seats is incomplete").await;
 
         std::fs::write(self.ops.path("count"), counted).unwrap();
         self.ops.text(write_off).await;
