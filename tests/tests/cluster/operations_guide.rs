@@ -26,7 +26,9 @@ pub(crate) const ARCHIVE: &str = "Archive of the log";
 pub(crate) fn commands_by_section() -> BTreeMap<&'static str, String> {
     let section = |text: &'static str| {
         let blocks = text.split("```sh\n").skip(1).map(|rest| rest.split("```").next().unwrap());
-        (text.lines().next().unwrap(), blocks.collect::<String>())
+        // The example's concert must not have begun, in whatever year the test runs.
+        let commands = blocks.collect::<String>().replace("--starts 2031-", "--starts 2099-");
+        (text.lines().next().unwrap(), commands)
     };
     GUIDE.split("\n## ").map(section).filter(|(_, commands)| !commands.is_empty()).collect()
 }
