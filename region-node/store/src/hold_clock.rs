@@ -30,6 +30,19 @@ macro_rules! hold_time {
     };
 }
 
+/// SQL: whether the clock has stopped before the end of the hold `r`, which will get that time
+/// back. 5 s is `HOLD_OUTAGE_MIN`. The clock also rests while there is no hold, hence `held_at`.
+#[macro_export]
+macro_rules! is_owed_time {
+    () => {
+        "(r.state = 'held' AND (
+            SELECT running_at < r.hold_expires_at
+                AND greatest(running_at, r.held_at) < now() - interval '5 s'
+            FROM hold_clock WHERE only_row
+        )) IS TRUE"
+    };
+}
+
 /// SQL: when the day or trip of the hold `r` can no longer be sold, or NULL. `c` is its concert.
 #[macro_export]
 macro_rules! product_sale_end {

@@ -72,6 +72,10 @@ pub enum PaymentStartError {
     /// The reservation is not held, or its hold has expired: 409 `conflict`. Nothing was stored.
     #[error("only a held reservation can be paid")]
     NotHeld,
+    /// The hold's time ran out in an outage, and the clock of holds is about to give it back: 503
+    /// `unavailable`. A retry is safe.
+    #[error("the hold has not got the time of an outage back yet")]
+    OwedTime,
     /// So many buyers want to pay that the provider would refuse: 503 `overloaded`. Contains the
     /// time until this one can. Nothing was stored.
     #[error("your tickets are on hold; you can pay at `pay_opens_at`")]
@@ -305,6 +309,9 @@ impl PaymentService {
         entry: i64,
     ) -> Result<PayableReservation, PaymentStartError> {
         let payable = self.0.payables.run((concert_id, entry)).await??;
+        if payable.as_ref().is_some_and(|it| !it.held && it.is_owed_time) {
+            return Err(PaymentStartError::OwedTime);
+        }
         let can_be_paid =
             |payable: &PayableReservation| payable.held || payable.sold && payable.amount == 0;
         payable.filter(can_be_paid).ok_or(PaymentStartError::NotHeld)
@@ -411,6 +418,9 @@ impl From<PaymentStartError> for Refusal {
             | PaymentStartError::ChargingCard => Self::new(Code::Conflict, error.to_string()),
             PaymentStartError::NotOpenYet(wait) => {
                 Self::overloaded(error.to_string()).retry(wait.min(OPENING_RETRY_MAX))
+            }
+            PaymentStartError::OwedTime => {
+                Self::unavailable("your tickets are still on hold; try again in a moment", error)
             }
             PaymentStartError::Refused(_) => Self::internal(error),
             PaymentStartError::Unavailable(_) => {

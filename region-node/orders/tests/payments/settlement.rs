@@ -4,6 +4,7 @@ use super::payment_region::{ANNOUNCEMENT, AVAILABLE, ID_TEXT, LONG_HOLD_MS, PRIC
 use orders::payments::sql::settle::QueueTail;
 use orders::payments::{PaymentStartError, WebhookError};
 use serde_json::json;
+use store::hold_clock::HoldClock;
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -80,6 +81,24 @@ async fn only_held_reservations_can_be_paid() {
         );
     }
     assert!(region.provider_payments().await.is_empty());
+}
+
+#[tokio::test]
+async fn a_hold_whose_time_ran_out_in_an_outage_is_not_refused_as_ended() {
+    let region = PaymentRegion::without_background(10, |_| {}).await;
+    let (ended, owed) = (region.hold(1, -120_000.0).await, region.hold(1, 0.0).await);
+    let outage = "UPDATE hold_clock SET running_at = now() - interval '1 min';
+        UPDATE reservation
+        SET held_at = now() - interval '5 min', changed_at = now() - interval '5 min'";
+    region.sql.batch_execute(outage).await.unwrap();
+
+    let refused = region.payments.start(region.concert_id, ended, ID_TEXT).await;
+    assert!(matches!(refused, Err(PaymentStartError::NotHeld)), "{refused:?}");
+    let early = region.payments.start(region.concert_id, owed, ID_TEXT).await;
+    assert!(matches!(early, Err(PaymentStartError::OwedTime)), "{early:?}");
+
+    HoldClock::default().round(&region.db, true).await.unwrap();
+    region.start_payment(owed).await;
 }
 
 #[tokio::test]

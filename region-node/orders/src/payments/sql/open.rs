@@ -8,6 +8,7 @@ use std::time::Duration;
 use store::concerts::concert_lock::{FencingSource, check_permission, permission_columns};
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, query};
+use store::is_owed_time;
 use time::OffsetDateTime;
 use tokio_postgres::Row;
 use uuid::Uuid;
@@ -27,6 +28,7 @@ WITH request AS MATERIALIZED (
 )
 SELECT request.n, r.entry,
        r.state = 'held' AND r.hold_expires_at > now() AS held, r.state = 'sold' AS sold,
+       ", is_owed_time!(), " AS is_owed_time,
        extract(epoch FROM r.pay_opens_at - now())::double precision AS opens_after_s,
        r.hold_expires_at, coalesce(r.amount, 0) AS amount, r.prices_id,
        r.quantity, r.first_seat, r.lines,
@@ -98,6 +100,8 @@ pub struct PayableReservation {
     pub entry: i64,
     /// The hold exists and has not expired.
     pub held: bool,
+    /// The hold has not got the time of an outage back yet.
+    pub is_owed_time: bool,
     /// The reservation is sold.
     pub sold: bool,
     /// Time until the buyer can pay, if it has not come yet.
@@ -169,6 +173,7 @@ impl PayableReservation {
             entry: row.get("entry"),
             opens_after: opens_after_s.map(Duration::from_secs_f64),
             held: row.get("held"),
+            is_owed_time: row.get("is_owed_time"),
             sold: row.get("sold"),
             hold_expires_at: row.get("hold_expires_at"),
             amount: row.get("amount"),
