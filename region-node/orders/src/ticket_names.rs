@@ -67,7 +67,7 @@ ON CONFLICT (concert_id, entry, user_hash) DO UPDATE SET names[$5] = $6,
     ] returns ReceivedTicket { concert_id: i32, entry: i64, number: i32 } = concat!("
 SELECT concert_id, entry, number::integer AS number FROM (", received_tickets!(), ") t");
 
-    /// Leaves the names of new owners. Unlike a deletion, an update also changes passes at Google.
+    /// Leaves the names of new owners.
     CLEAR_BOUGHT finds [
         "contact_email(lower(email))", "contact_pkey(user_hash)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",

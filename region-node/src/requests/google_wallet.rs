@@ -88,9 +88,10 @@ impl GoogleSession {
         self.store("eventTicketObject", object).await?.accepted("the ticket").map(drop)
     }
 
-    /// Changes only these fields of an object, if Google has it.
-    pub(crate) async fn patch_object(&self, id: &str, fields: &Value) -> anyhow::Result<()> {
-        let answer = self.call(Method::PATCH, &format!("eventTicketObject/{id}"), fields).await?;
+    /// Replaces all fields of an object, if Google has it.
+    pub(crate) async fn replace_object(&self, object: &Value) -> anyhow::Result<()> {
+        let path = format!("eventTicketObject/{}", id_of(object));
+        let answer = self.call(Method::PUT, &path, object).await?;
         if answer.status == StatusCode::NOT_FOUND {
             return Ok(());
         }

@@ -59,6 +59,14 @@ async fn update_due(app: &AppState) -> anyhow::Result<NextRound> {
 
 /// Calls Google if it has something else than the ticket and its concert say now.
 async fn update(app: &AppState, due: &DueResource) -> anyhow::Result<()> {
+    if due.is_archived {
+        let ended = describe_ended(&due.id);
+        if !due.is_class && due.digest != Some(digest_of(&ended)) {
+            app.wallets.open_google_session().await?.replace_object(&ended).await?;
+        }
+        return Ok(due.forget(&app.db).await?);
+    }
+
     let Some(sold) = load_ticket(app, due.ticket).await? else {
         return Ok(due.forget(&app.db).await?);
     };
@@ -77,11 +85,11 @@ async fn update(app: &AppState, due: &DueResource) -> anyhow::Result<()> {
         // The ticket's tier has got or lost its own times, so it no longer stands for this class.
         (true, _) if id_of(&class) != due.id => return Ok(due.forget(&app.db).await?),
         (true, _) => class,
-        (false, true) => json!({ "state": "INACTIVE" }),
+        (false, true) => describe_ended(&due.id),
         (false, false) => {
             // A new key of the region changes the code, and with it the id.
             object["id"] = json!(due.id);
-            object["classId"] = json!(due.id.rsplit_once('-').map(|(class, _)| class));
+            object["classId"] = json!(class_of(&due.id));
             object
         }
     };
@@ -91,7 +99,7 @@ async fn update(app: &AppState, due: &DueResource) -> anyhow::Result<()> {
         let google = app.wallets.open_google_session().await?;
         match (due.is_class, has_ended) {
             (true, _) => google.store_class(wanted).await?,
-            (false, true) => google.patch_object(&due.id, &wanted).await?,
+            (false, true) => google.replace_object(&wanted).await?,
             (false, false) => google.store_object(&wanted).await?,
         }
     }
@@ -110,6 +118,15 @@ fn describe_pass(app: &AppState, order: &TicketPdf) -> anyhow::Result<GooglePass
     let (brand, site) = (app.pages.brand(), app.public_url.as_str());
     let content = PassContent::new(order, brand.name(), site).context("no ticket")?;
     app.wallets.describe_for_google(&content, brand.picture_of(&order.concert, site).as_deref())
+}
+
+/// Google cannot delete an object, so an ended pass keeps only the required fields, and no name.
+fn describe_ended(object_id: &str) -> Value {
+    json!({ "id": object_id, "classId": class_of(object_id), "state": "INACTIVE" })
+}
+
+fn class_of(object_id: &str) -> Option<&str> {
+    object_id.rsplit_once('-').map(|(class, _)| class)
 }
 
 fn digest_of(resource: &Value) -> Vec<u8> {

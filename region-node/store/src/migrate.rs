@@ -118,6 +118,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V49__account_holders_compatible",
         include_str!("../../../migrations/V49__account_holders_compatible.sql"),
     ),
+    (
+        "V50__erased_passes_compatible",
+        include_str!("../../../migrations/V50__erased_passes_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

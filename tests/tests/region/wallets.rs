@@ -64,18 +64,13 @@ async fn answer_as_google(
         return (StatusCode::TOO_MANY_REQUESTS, r#"{"error": {"status": "RESOURCE_EXHAUSTED"}}"#);
     }
 
-    let mut resource: Value = serde_json::from_str(&body).unwrap();
+    let resource: Value = serde_json::from_str(&body).unwrap();
     let path = uri.path().strip_prefix("/walletobjects/v1/eventTicket").unwrap();
     let (kind, id) = path.split_once('/').unwrap_or_else(|| (path, text(&resource["id"])));
     let id = id.to_owned();
     match (method.as_str(), google.resources.get(&id)) {
         ("POST", Some(_)) => return (StatusCode::CONFLICT, "{}"),
-        ("PUT" | "PATCH", None) => return (StatusCode::NOT_FOUND, "{}"),
-        ("PATCH", Some(stored)) => {
-            let mut fields = stored.as_object().unwrap().clone();
-            fields.append(resource.as_object_mut().unwrap());
-            resource = fields.into();
-        }
+        ("PUT", None) => return (StatusCode::NOT_FOUND, "{}"),
         _ => assert_eq!(path.contains('/'), method == Method::PUT),
     }
     assert_eq!(resource["id"], id);
@@ -240,7 +235,8 @@ async fn only_the_holder_of_a_valid_ticket_gets_signed_passes_in_any_region() {
     buyer.give(ticket, &friend).await;
     assert_no_pass(&buyer, ticket, 410).await;
     let given = wallets.wait_for_google(&object, "/state", "INACTIVE").await;
-    assert_eq!(given["barcode"]["value"], code, "the buyer's phone has got the new code");
+    let emptied = json!({ "id": object["id"], "classId": class["id"], "state": "INACTIVE" });
+    assert_eq!(given, emptied, "an ended pass has no name and no code");
     check_busy_google(&wallets, &friend, ticket).await;
     let [_, received] = wallets.add_to_google(&friend, ticket).await;
     assert_eq!(received["barcode"]["value"], code_of(&friend, ticket).await);
@@ -345,4 +341,18 @@ async fn passes_have_the_present_names_and_seats_of_their_tickets() {
     run_ops(&region, &["people", "forget", "--yes", "--email", ADDRESS]).await;
     let stored = || wallets.google.lock().resources[text(&received["id"])].to_string();
     wait_until("Google has lost the name", async || !stored().contains("Kim Friend")).await;
+
+    // Contacts expire by a deletion.
+    let sql = region.sql().await.unwrap();
+    let stored = || wallets.google.lock().resources[text(&object["id"])].to_string();
+    assert!(stored().contains("王小明"));
+    sql.batch_execute("DELETE FROM contact").await.unwrap();
+    wait_until("Google has lost the expired name", async || !stored().contains("王小明")).await;
+    assert!(stored().contains("barcode"));
+
+    let archive = "UPDATE concert SET archived_at = now(); UPDATE google_pass SET due_at = now()";
+    sql.batch_execute(archive).await.unwrap();
+    let rows = "SELECT count(*) FROM google_pass";
+    wait_until("no pass is left", async || query_number(&region, rows).await == 0).await;
+    assert!(stored().contains("INACTIVE") && !stored().contains("barcode"));
 }

@@ -1,7 +1,8 @@
 //! Deletes the rows of archived concerts, but keeps their invoices, revenue and payment ids.
 //!
 //! Every batch is a transaction of its own and can be repeated, also by several nodes at once. The
-//! concert's own row stays as its summary, and `deleted_at` there says that nothing else is left.
+//! concert's own row stays as its summary, and `deleted_at` there says that nothing else is left,
+//! except for the ids of passes that Google Wallet still has to empty.
 
 use crate::limits::{ARCHIVED_PAYMENT_MONTHS, DELETION_BATCH_ROWS, DELETION_CONCERTS_MAX};
 use crate::notifications::sql::contact::keep_invoice_recipients;
@@ -114,7 +115,17 @@ SELECT count(*) FROM batch");
     BUYER_QUESTIONS finds ["buyer_question_pkey(concert)"] =
         delete_batch!("buyer_question", by_name!());
     DOOR_EVENTS finds ["door_event_concert(concert)"] = delete_batch!("door_event", by_name!());
-    GOOGLE_PASSES finds ["google_pass_concert(concert_id)"] = delete_batch!("google_pass");
+    /// Such a row loses its ticket here, and is deleted when Google has emptied its pass.
+    GOOGLE_PASSES finds ["google_pass_concert(concert_id)"] = "
+WITH batch AS MATERIALIZED (
+    SELECT ctid FROM google_pass
+    WHERE concert_id = ANY ($1) AND ticket_id <> '00000000-0000-0000-0000-000000000000' LIMIT $2
+), due AS (
+    UPDATE google_pass
+    SET ticket_id = '00000000-0000-0000-0000-000000000000', holder_hash = NULL, due_at = now()
+    WHERE ctid = ANY (ARRAY(SELECT ctid FROM batch))
+)
+SELECT count(*) FROM batch";
     HOLD_INTENTS finds ["hold_intent_pkey(concert_id)"] = delete_batch!("hold_intent");
     CARD_CHARGES finds ["card_charge_pkey(concert_id)"] = delete_batch!("card_charge");
     DRAW_ENTRIES finds ["draw_entry_pkey(concert_id)"] = delete_batch!("draw_entry");

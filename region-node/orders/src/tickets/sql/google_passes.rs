@@ -31,12 +31,13 @@ WHERE concert_version > 0 AND due_at IS NULL
     AND concert_version <> (SELECT version FROM concert c WHERE c.concert_id = p.concert_id)";
 
     CLAIM finds ["google_pass_due(due_at)", "google_pass_pkey(id)"] = "
-UPDATE google_pass SET due_at = now() + make_interval(secs => $2)
+UPDATE google_pass p SET due_at = now() + make_interval(secs => $2)
 WHERE id = ANY (ARRAY(
     SELECT id FROM google_pass WHERE due_at <= now() ORDER BY due_at LIMIT $1
     FOR NO KEY UPDATE SKIP LOCKED))
 RETURNING id, ticket_id, holder_hash, language, concert_version IS NOT NULL AS is_class, digest,
-          due_at";
+          due_at, (SELECT archived_at FROM concert c WHERE c.concert_id = p.concert_id)
+              IS NOT NULL AS is_archived";
 
     /// `$3` is NULL without a call to Google. A call that has met another one may have come first.
     FINISH finds ["google_pass_pkey(id)"] = "
@@ -69,6 +70,8 @@ pub struct DueResource {
     pub language: String,
     /// Otherwise it is an object.
     pub is_class: bool,
+    /// Whether its concert is archived. `ticket` then means nothing.
+    pub is_archived: bool,
     /// Of what Google has, if that is known.
     pub digest: Option<Vec<u8>>,
     claimed_until: OffsetDateTime,
@@ -116,6 +119,7 @@ pub async fn claim(db: &Db, most: u64, lease: Duration) -> Result<Vec<DueResourc
         holder_hash: row.get("holder_hash"),
         language: row.get("language"),
         is_class: row.get("is_class"),
+        is_archived: row.get("is_archived"),
         digest: row.get("digest"),
         claimed_until: row.get("due_at"),
     })))
