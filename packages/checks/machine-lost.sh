@@ -167,7 +167,7 @@ buyers before-last-loss
 inside "$tools"'; await_segment "SELECT pg_switch_wal()"'
 destroy
 install_continuous
-inside "$continue_region 2>&1 | grep 'late'"
+inside "$continue_region 2>&1 | grep 'late/A, which the arbiters do not know'"
 inside "$tools; create late --tier A=10@20.00EUR; $continue_region"
 inside 'boxoffice --json verify >verify.json || jq .problems verify.json'
 give_world /srv/verify.json
