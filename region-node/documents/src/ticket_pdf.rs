@@ -335,7 +335,9 @@ mod tests {
         for is_test in [true, false] {
             let seller = Seller { is_test, ..Seller::default() };
             let text = read_text(&render_for(seller, "en", &concert, &tickets));
-            assert_eq!(["[Test]", "test mode"].map(|it| text.contains(it)), [is_test; 2], "{text}");
+            // Text beyond the edge of the paper is not read.
+            let marks = ["[Test]", "test mode", "are paid"];
+            assert_eq!(marks.map(|it| text.contains(it)), [is_test; 3], "{text}");
         }
     }
 

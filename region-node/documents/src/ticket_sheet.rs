@@ -174,11 +174,10 @@ impl TicketSheet<'_> {
             TicketAdmission::Code { code, how_to_use } => {
                 let left = (PAGE_WIDTH - CODE_SIDE) / 2.0;
                 draw_code(surface, code, left, top);
-                TextBlock::fit(how_to_use, 14.0..=18.0, 30.0).draw(
-                    surface,
-                    left,
-                    top + CODE_SIDE + BLOCK_GAP,
-                );
+                let hint = TextBlock::fit(how_to_use, 14.0..=18.0, 30.0);
+                let is_short = how_to_use.break_lines(CODE_SIDE / hint.size).len() == 1;
+                let left = if is_short { left } else { MARGIN + PADDING };
+                hint.draw(surface, left, top + CODE_SIDE + BLOCK_GAP);
             }
             TicketAdmission::Refused(why) => {
                 TextBlock::fit(why, 16.0..=22.0, 34.0).draw(surface, MARGIN + PADDING, top);
