@@ -205,11 +205,11 @@ fn done_text(query: &str) -> Option<&'static str> {
         "name" => "The name is changed, and the ticket is being sent.",
         "name-unmailed" => "The name is changed. No mail was sent: tell the owner yourself.",
         "refund" => "The tickets are refunded.",
-        "refund-by-hand" => "The tickets are refunded. No money is sent: pay it back by hand.",
+        "refund-by-hand" => "The tickets are refunded. No money is sent: use “Pay back” for that.",
         "undo" => "The sale is undone. No money is sent: pay it back yourself now.",
         "paid-back" => "The money counts as paid back, out of your till.",
         "amount" => "The amount is being sent back. The tickets stay valid.",
-        "amount-by-hand" => "The refund is recorded. No money is sent: pay it back by hand.",
+        "amount-by-hand" => "The refund is recorded. No money is sent: use “Pay back” for that.",
         "void" => "The tickets are void. No money goes back.",
         "seats" => "The seats are changed, and the tickets are being sent.",
         "seats-unmailed" => {
