@@ -36,12 +36,14 @@ async fn enter_to_lose(region: &TestRegion, buyer: &Buyer) -> RawAnswer {
 }
 
 /// Closes the entry before the sale opens. Operators cannot move the times of an open draw.
-async fn close_entry(region: &TestRegion) {
+async fn close_entry(region: &TestRegion, other: &TestRegion) {
     let [closes_at, draw_at] = [1, 2].map(|later_ms| Timestamp::from_ms(now_ms() + later_ms));
     let times = json!({ "entry_closes_at": closes_at, "draw_at": draw_at });
     let close = "UPDATE concert SET draw = draw || $1, draw_totals = '{0,0}', version = version + 1
                  WHERE concert = 'gala'";
-    region.sql().await.unwrap().execute(close, &[&times]).await.unwrap();
+    for region in [region, other] {
+        region.sql().await.unwrap().execute(close, &[&times]).await.unwrap();
+    }
     wait_until("the list is sealed", async || {
         let concert = region.public_concert("gala").await.unwrap();
         concert.draw.unwrap().entry_closes_at == closes_at
@@ -86,8 +88,7 @@ async fn an_entry_is_ranked_found_again_and_proven_through_any_region() {
     let server = MailServer::start().await.unwrap();
     let (east, west) = east_and_west_with(&mail_config(&server.url()), json!({})).await;
     let [now, tomorrow] = [0, 86_400_000].map(|later_ms| Timestamp::from_ms(now_ms() + later_ms));
-    let draw =
-        json!({ "entry_opens_at": now, "draw_at": tomorrow.plus_ms(60_000), "wait_ms": 1_000 });
+    let draw = json!({ "entry_opens_at": now, "draw_at": tomorrow.plus_ms(60_000) });
     let mut gala = definition(0, json!({ "draw": draw, "sale_opens_at": tomorrow }));
     gala["tiers"][1]["total"] = 0.into();
     gala["waiting_list_hold_ms"] = 3_600_000.into();
@@ -106,7 +107,7 @@ async fn an_entry_is_ranked_found_again_and_proven_through_any_region() {
     assert_refused(&get(&east, FILE).await, 409, "conflict", "no winners");
 
     west.withhold_beacon(true).await.unwrap();
-    close_entry(&east).await;
+    close_entry(&east, &west).await;
     let newcomer = enter(&Buyer::new(&east).await).await;
     assert_refused(&newcomer, 409, "sale_not_open", "a join between close and opening");
     assert_eq!(reservation(&enter(&buyer).await), id);
