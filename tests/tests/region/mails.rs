@@ -399,7 +399,10 @@ async fn every_buyer_hears_once_of_a_new_date_or_venue() {
         assert!(mails[0].content.contains(text), "{text}: {}", mails[0].content);
     }
     assert!(!mails[1].content.contains("application/pdf"));
-    assert_eq!(query_number(&region, "SELECT count(mailed_to_entry) FROM concert").await, 0);
+    // The waiting list has a batch of its own, after those of the buyers.
+    let unfinished = "SELECT count(mailed_to_entry) FROM concert";
+    wait_until("all batches are stored", async || query_number(&region, unfinished).await == 0)
+        .await;
     assert_eq!(query_number(&region, "SELECT count(*) FROM notification").await, 3);
 }
 
