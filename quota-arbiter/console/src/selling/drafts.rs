@@ -123,7 +123,7 @@ pub(crate) async fn ask_to_delete(
         back: format!("/console/concerts/{concert}/overview"),
     };
     if !head.order.definition.draft {
-        let advice = "If your shop has only daily backups, ask your engineer for a new one \
+        let advice = "If your shop is backed up only daily, ask your engineer for a new backup \
                       afterwards, because earlier ones still have this concert's tickets.";
         question.lines.push(advice.to_owned());
     }
