@@ -41,7 +41,7 @@ async fn a_sale_closes_when_the_concert_starts_and_rejected_buyers_join_again_af
     let refused = try_ops(&test_region, &["concert", "reopen", "demo"]).await;
     let said = String::from_utf8_lossy(&refused.stderr);
     assert!(!refused.status.success() && said.contains("give a later closing time"), "{said}");
-    let reopen = ["concert", "reopen", "demo", "--closes", "2047-01-01T00:00:00Z"];
+    let reopen = ["concert", "reopen", "demo", "--closes", "2047-01-01T00:00:00Z", "--yes"];
     assert_eq!(run_ops(&test_region, &reopen).await["state"], "open");
     operate(&test_region, "/v1/concerts/demo/resume").await;
     buyer.buy(&test_region, 1).await;
