@@ -22,14 +22,19 @@ const CHECK_BEFORE_MS = 1800000;
 const RESEND_AFTER_S = 5;
 /** Interval at which a page without refresh looks for a moved opening. */
 const WATCH_MS = 20000;
-/** Longest wait for an answer. */
-const PATIENCE_MS = 30000;
+/**
+ * Longest wait for an answer. After the first, DNS names another site if this one is lost. The next
+ * request waits longer, because an overloaded node delays a handshake by up to 25 s.
+ */
+const FIRST_PATIENCE_MS = 15000, PATIENCE_MS = 30000;
+/** Random addition to the pause after a join without an answer. */
+const UNANSWERED_SPREAD_MS = 2000;
 
 /** @type {Promise<void> | undefined} */
 let preparation;
 /** Ends with the last request for a session. They take turns, because each replaces the cookie. */
 let sessionRequests = Promise.resolve();
-let isSending = false, resendTimeout = 0;
+let isSending = false, resendTimeout = 0, patienceMs = FIRST_PATIENCE_MS;
 /** Whether the button was pressed while the widget of the check was open. */
 let joinsAfterCheck = false;
 
@@ -54,9 +59,18 @@ export const lacksForm = (page) => !!joinForm() && isAnnounced(page)
 /** @param {string} address @param {RequestInit} [options] */
 async function fetchText(address, options) {
   const patience = new AbortController();
-  setTimeout(() => patience.abort(), PATIENCE_MS);
-  const answer = await fetch(address, { cache: 'no-cache', ...options, signal: patience.signal });
-  return { answer, text: await answer.text() };
+  const timer = setTimeout(() => {
+    patienceMs = PATIENCE_MS;
+    patience.abort();
+  }, patienceMs);
+  try {
+    const answer = await fetch(address, { cache: 'no-cache', ...options, signal: patience.signal });
+    const text = await answer.text();
+    patienceMs = FIRST_PATIENCE_MS;
+    return { answer, text };
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** @param {string} address @param {RequestInit} [options] */
@@ -157,11 +171,15 @@ function resendIn(delayMs) {
   }, delayMs);
 }
 
-/** @param {number} seconds that the server asks for */
-function resendLater(seconds) {
+/** @param {number} delayMs */
+function announceResend(delayMs) {
   document.getElementById('resending')?.removeAttribute('hidden');
-  resendIn(Math.max(seconds || 0, RESEND_AFTER_S) * 1000 * (1 + Math.random()));
+  resendIn(delayMs);
 }
+
+/** @param {number} seconds that the server asks for */
+const resendLater = (seconds) =>
+  announceResend(Math.max(seconds || 0, RESEND_AFTER_S) * 1000 * (1 + Math.random()));
 
 /** @param {HTMLFormElement} form @param {URLSearchParams} body */
 async function postForm(form, body) {
@@ -203,12 +221,13 @@ async function sendForm(form, isJoin) {
   clearTimeout(resendTimeout);
   [isSending, resendTimeout] = [true, 0];
   updateButton();
+  await sessionRequests;
+  const resendAt = performance.now() + RESEND_AFTER_S * 1000 + Math.random() * UNANSWERED_SPREAD_MS;
   try {
-    await sessionRequests;
     await postForm(form, body);
   } catch {
     // Perhaps only the answer was lost. The same session gets the same place again.
-    if (isJoin) resendLater(0);
+    if (isJoin) announceResend(resendAt - performance.now());
     else document.getElementById('offline')?.removeAttribute('hidden');
   }
   isSending = false;

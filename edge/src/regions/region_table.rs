@@ -319,9 +319,9 @@ impl RegionTable {
 mod tests {
     use super::*;
 
-    /// The regions in use after their checks: `+` ready, `.` overdue, `-` not ready, `d` draining,
+    /// The regions' states after their checks: `+` ready, `.` overdue, `-` not ready, `d` draining,
     /// `x` no answer.
-    fn used_after(checks: [&str; 3]) -> Vec<usize> {
+    fn states_after(checks: [&str; 3]) -> Vec<RegionAvailability> {
         let south = "[[region]]\nname = 'south'\naddresses = ['127.0.13.1']\ncountry = 'JP'";
         let text = [include_str!("../../edge.example.toml"), south].concat();
         let config: EdgeSettings = toml::from_str(&text).unwrap();
@@ -339,7 +339,32 @@ mod tests {
                 table.record_outcome(RegionIndex(region), outcome, 0);
             }
         }
-        (0..3).filter(|at| table.availability()[*at].is_usable()).collect()
+        table.availability()
+    }
+
+    fn used_after(checks: [&str; 3]) -> Vec<usize> {
+        let states = states_after(checks);
+        (0..3).filter(|at| states[*at].is_usable()).collect()
+    }
+
+    /// A silent region fails its first check up to a second later. That still stays below the 15 s
+    /// after which the shop's page repeats a join.
+    #[test]
+    fn by_default_no_answer_names_a_lost_region_for_more_than_12_s() {
+        let ttl_min_s = u64::from(crate::config::AnswerConfig::default().ttl_min_s);
+        for (loss, checks) in [("killed", "xxxxxxxxxx"), ("silent", ".......x..")] {
+            let state = |failed: usize| {
+                states_after([&format!("+{}", &checks[..failed]), "+", "+"]).swap_remove(0)
+            };
+            assert!(!state(10).is_usable(), "{loss}");
+
+            // The last of these answers leaves just before the next check fails.
+            let expiry_s = |failed: usize| {
+                failed as u64 + 1 + (state(failed).change_ms / 1_000).max(ttl_min_s)
+            };
+            let expected = [11, 11, 11, 11, 11, 11, 11, 11, 11, 12];
+            assert_eq!(Vec::from_iter((0..10).map(expiry_s)), expected, "{loss}");
+        }
     }
 
     #[test]
