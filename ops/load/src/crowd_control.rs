@@ -3,7 +3,7 @@
 use crate::limits::{DISMISSAL_READ_INTERVAL, RATE_READ_INTERVAL};
 use parking_lot::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 use tokio::time::{Instant, sleep};
 
 /// Shared by one crowd and its owner. By default, buyers arrive as the crowd's options say.
@@ -16,6 +16,19 @@ pub struct CrowdControl {
     pub(crate) arrived: AtomicU64,
     pub(crate) sold: AtomicU64,
     pub(crate) left: AtomicU64,
+    /// `None` until [`Self::keep_payments`].
+    payments: Mutex<Option<Vec<CrowdPayment>>>,
+}
+
+/// A payment that the provider has completed at once.
+#[derive(Debug)]
+pub struct CrowdPayment {
+    /// Index of the buyer's region.
+    pub region: usize,
+    /// Payment intent at the provider.
+    pub intent: String,
+    /// Time of the provider's answer.
+    pub paid_at: SystemTime,
 }
 
 impl CrowdControl {
@@ -58,6 +71,23 @@ impl CrowdControl {
     /// Buyers who have arrived and not left.
     pub fn present(&self) -> u64 {
         self.arrived().saturating_sub(self.left.load(Relaxed))
+    }
+
+    /// Records the crowd's payments from now on.
+    pub fn keep_payments(&self) {
+        *self.payments.lock() = Some(Vec::new());
+    }
+
+    /// Ends that record, and returns it.
+    pub fn take_payments(&self) -> Vec<CrowdPayment> {
+        self.payments.lock().take().unwrap_or_default()
+    }
+
+    pub(crate) fn note_payment(&self, region: usize, intent: &str) {
+        if let Some(payments) = self.payments.lock().as_mut() {
+            let (intent, paid_at) = (intent.to_owned(), SystemTime::now());
+            payments.push(CrowdPayment { region, intent, paid_at });
+        }
     }
 
     pub(crate) fn has_rate(&self) -> bool {

@@ -276,7 +276,11 @@ fn postgres_drills() -> Vec<Drill> {
     vec![
         Drill::new("postgres-kill", AsynchronousCommits)
             .breaks("the PostgreSQL of east is killed together with all its connections")
-            .must_hold("west and south sell; no hold, payment or ticket of east is lost")
+            .must_hold(
+                "west and south sell; no hold, payment or ticket of east is lost, and no place of \
+                 a buyer who has left",
+            )
+            .preparation(&[Call("send buyers who leave", |run| Box::pin(run.send_leavers()))])
             .fault(&[Kill(&["east-postgres"])])
             .may_stop(EAST)
             .shows("east is not ready: postgres"),
@@ -412,7 +416,8 @@ fn region_drills() -> Vec<Drill> {
         Drill::new("region-lost", NoRedisLog)
             .breaks("all servers of east are killed at once")
             .must_hold("its buyers continue in west and south; east returns and has lost nothing")
-            .fault(&[Kill(EAST_SERVERS)])
+            .fault(&[Call("kill east", |run| Box::pin(run.kill_east_before_lone_buyer()))])
+            .probes(&[Call("a lone buyer joins", |run| Box::pin(run.wait_for_lone_buyer()))])
             .with_dns()
             .may_stop(EAST)
             .shows("east is silent"),

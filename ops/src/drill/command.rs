@@ -6,7 +6,7 @@ use super::drill_run::{DrillOptions, DrillRun};
 use super::judge::{self, DrillReport};
 use super::machine::{MachineRecord, describe_processor};
 use super::results::{self, DrillOutcome, DrillResult};
-use super::{books, lost_machine, report};
+use super::{books, lone_buyer, lost_machine, report};
 use crate::docker;
 use crate::full_cluster::session_priority::SessionPriority;
 use crate::full_cluster::{FullCluster, RunMode};
@@ -46,6 +46,9 @@ enum DrillSubcommand {
         /// Folder of the run, with its report.json
         folder: PathBuf,
     },
+    /// The process of the lone buyer, which `region-lost` starts
+    #[command(hide = true)]
+    LoneBuyer,
 }
 
 #[derive(Debug, clap::Args)]
@@ -90,6 +93,7 @@ pub async fn run(context: &CommandContext, args: DrillArgs) -> Result<()> {
     match args.command {
         DrillSubcommand::List => list(context),
         DrillSubcommand::Run(args) => run_selected(context, args).await,
+        DrillSubcommand::LoneBuyer => lone_buyer::run(&context.home).await,
         DrillSubcommand::Judge { folder } => {
             let report = judge_again(&folder)?;
             if !context.json {

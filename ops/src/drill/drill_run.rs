@@ -13,6 +13,7 @@
 
 use super::catalogue::Drill;
 use super::door_check::AcceptedLoss;
+use super::lone_buyer::LoneBuyer;
 use super::machine::{DrillPhase, PhaseClock};
 use super::overload_judge::OverloadRecord;
 use super::progress::{WaitLimits, WaitProgress, wait_while_progressing};
@@ -52,6 +53,9 @@ const LAST_BUYERS_PERIODS_MAX: u32 = 8;
 const LAST_BUYERS_STALL_MAX: Duration = Duration::from_secs(120);
 /// Time over which the buyers of the scarce concert arrive, and later a herd.
 const RUSH: Duration = Duration::from_secs(3);
+/// Mean patience of buyers who leave. Some then leave before, during and after the fault, and all
+/// comebacks are within [`LAST_BUYERS_STALL_MAX`].
+const PATIENCE: Duration = Duration::from_secs(60);
 /// Undisturbed time after the recovery. The speed is measured at its end, after the backlog.
 const CALM: Duration = Duration::from_secs(11);
 /// Ends a drill in which a command or a query hangs.
@@ -114,6 +118,7 @@ pub(super) struct DrillRun<'a> {
     pub(super) killed_ms: i64,
     /// See [`DrillRecord::sold_while_stopped`].
     pub(super) sold_while_stopped: Option<u64>,
+    pub(super) lone_buyer: Option<LoneBuyer>,
     /// See [`DrillRecord::violations`].
     violations: Vec<String>,
     /// Returns and scans of the steady buyers.
@@ -161,6 +166,7 @@ impl<'a> DrillRun<'a> {
             broken_ms: None,
             killed_ms: 0,
             sold_while_stopped: None,
+            lone_buyer: None,
             violations: Vec::new(),
             ticket_uses: Arc::new(TicketUses::new(door_tokens)),
             accepted_losses: Vec::new(),
@@ -204,6 +210,8 @@ impl<'a> DrillRun<'a> {
         let arrivals_end_ms = self.timeline.now_ms();
         let buyers = self.serve_last_buyers().await?;
 
+        let overload = self.finish_overload_record().await?;
+
         self.phases.begin(DrillPhase::Doors);
         let door = Some(self.check_tickets().await?);
         self.phases.begin(DrillPhase::Audit);
@@ -233,12 +241,13 @@ impl<'a> DrillRun<'a> {
             wrong_figures,
             regions: books::read_sales(cluster, self.timeline.start_ms).await?,
             timeline: self.timeline.events(),
-            overload: self.overload.take(),
+            overload,
             machine: self.phases.record(),
             claims,
             fault,
             waiting_at_fault,
             sold_while_stopped: self.sold_while_stopped,
+            lone_buyer_ms: self.lone_buyer.as_ref().and_then(|buyer| buyer.joined_after_ms),
             violations: self.violations.clone(),
             arrivals_end_ms,
             buyers,
@@ -247,8 +256,10 @@ impl<'a> DrillRun<'a> {
 
     /// Ends the arrivals once the speed after the recovery is measured and enough buyers have come.
     async fn finish_arrivals(&mut self) -> Result<()> {
-        // The judge reports a region that does not recover.
-        if let Err(error) = self.wait_for_recovery().await {
+        // The judge reports a region that does not recover. An overload has waited already.
+        if !self.drill.is_overload()
+            && let Err(error) = self.wait_for_recovery().await
+        {
             self.timeline.act(format!("{error:#}"));
         }
 
@@ -370,6 +381,13 @@ impl<'a> DrillRun<'a> {
         self.spawn_crowd(options, Some(self.ticket_uses.clone()), self.steady.clone());
     }
 
+    /// Sends further buyers to the scarce concert, most of whom fall silent before it opens.
+    pub(super) async fn send_leavers(&mut self) -> Result<()> {
+        let crowd = self.crowd(SCARCE, self.waiting_buyers() / 5);
+        self.send_crowd(LoadOptions { patience: Some(PATIENCE), ..crowd });
+        Ok(())
+    }
+
     /// Sends buyers at 20 times the steady rate.
     pub(super) fn send_herd(&mut self) {
         let buyers = (20.0 * self.steady.rate() * RUSH.as_secs_f64()) as u64;
@@ -429,6 +447,9 @@ impl<'a> DrillRun<'a> {
             double: 0.1,
             poll_every: (!self.drill.is_overload())
                 .then(|| self.hold_time(concert) / POLLS_PER_HOLD),
+            patience: None,
+            say_goodbye: false,
+            pay_after: Duration::ZERO,
             codes: None,
             waiting_list: None,
             touts: 0,

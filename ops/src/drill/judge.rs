@@ -2,7 +2,8 @@
 //!
 //! Every drill has the same checks with the same limits. Speeds are measured over a few seconds
 //! before the fault, during it, and after the recovery. A region has
-//! recovered when a buyer who joined after the start of the repair has tickets there.
+//! recovered when a buyer who joined after the start of the repair has tickets there. After an
+//! overload, such a buyer waits behind its queue, so an order that was paid since then counts.
 
 use super::record::{DrillRecord, FaultTimes, RecordedSale, RegionSales};
 use super::verdict::DrillVerdict;
@@ -19,6 +20,8 @@ const SCARCE_SOLD_MIN: f64 = 0.9;
 /// Longest time from the start of the repair to the recovery. Edges take most of it: they want 20
 /// good checks before they send buyers to a region again.
 const RECOVERY_MAX_MS: i64 = 60_000;
+/// Longest time from the loss of a site until a lone buyer has joined elsewhere.
+const LONE_BUYER_MAX_MS: i64 = 20_000;
 /// Least speed after the recovery as a share of the speed before the fault. Both vary, because the
 /// buyers and all servers share one machine.
 const SPEED_AFTER_MIN: f64 = 0.5;
@@ -27,6 +30,7 @@ const SPEED_AFTER_MIN: f64 = 0.5;
 pub(super) const STOPPED_REGIONS: &str = "regions that stopped unexpectedly";
 pub(super) const TIME_TO_DETECT: &str = "time to detect";
 pub(super) const TIME_TO_RECOVER: &str = "time to recover";
+pub(super) const LONE_BUYER: &str = "time until a lone buyer joins elsewhere";
 pub(super) const SCARCE_SOLD: &str = "scarce tickets sold";
 pub(super) const SPEED_AFTER: &str = "speed after ÷ before";
 /// The measured time of an event that did not happen.
@@ -147,6 +151,7 @@ fn check_times(figures: &DrillFigures, record: &DrillRecord) -> Vec<DrillCheck> 
     if record.claims.symptom.is_some() {
         checks.push(within(TIME_TO_DETECT, figures.detection_ms, DETECTION_MAX_MS));
     }
+    checks.extend(record.lone_buyer_ms.map(|ms| within(LONE_BUYER, Some(ms), LONE_BUYER_MAX_MS)));
     checks.push(within(TIME_TO_RECOVER, figures.recovery_ms, RECOVERY_MAX_MS));
     let (sold, least) =
         (record.books.scarce_sold, (record.books.scarce_total as f64 * SCARCE_SOLD_MIN) as i64);
@@ -176,12 +181,15 @@ impl DrillFigures {
             !sales.iter().any(|sale| during(sale.sold_ms))
                 || !sales.iter().any(|sale| during(sale.held_ms))
         });
-        let recovery_ms = record
-            .regions
-            .iter()
-            .filter(|region| !claims.written_off_regions().contains(&region.region.as_str()))
-            .map(|region| first_sale_after(region, repair_ms).map(|sold| sold - repair_ms))
-            .try_fold(0, |longest, recovery| Some(recovery?.max(longest)));
+        let recovered_ms = match &record.overload {
+            Some(overload) => overload.recovered_ms(),
+            None => record
+                .regions
+                .iter()
+                .filter(|region| !claims.written_off_regions().contains(&region.region.as_str()))
+                .map(|region| first_sale_after(region, repair_ms))
+                .try_fold(repair_ms, |last, sold_ms| Some(sold_ms?.max(last))),
+        };
         let broken_ms = broken_ms.unwrap_or(begun_ms);
         let mut reports = record.timeline.iter().filter(|it| it.is_report && it.at_ms >= begun_ms);
         let detection = claims
@@ -193,7 +201,7 @@ impl DrillFigures {
             speed_before: tickets_per_second(all(), begun_ms - WINDOW_MS, begun_ms),
             speed_during: tickets_per_second(all(), begun_ms, repair_ms),
             speed_after: tickets_per_second(all(), end_ms - WINDOW_MS, end_ms),
-            recovery_ms,
+            recovery_ms: recovered_ms.map(|at_ms| at_ms - repair_ms),
             pause_ms: must_sell().map(|it| longest_pause(it, begun_ms, end_ms)).max().unwrap_or(0),
             stopped_regions: stopped.map(|region| region.region.clone()).collect(),
         }
@@ -274,6 +282,8 @@ mod tests {
         assert_eq!(failed_checks(wrong), ["errors in metrics and console"]);
         let violates = |run: &mut DrillRecord| run.violations.push("sold twice: 1".to_owned());
         assert_eq!(failed_checks(violates), ["failed checks of single steps"]);
+        assert!(failed_checks(|run| run.lone_buyer_ms = Some(20_000)).is_empty());
+        assert_eq!(failed_checks(|run| run.lone_buyer_ms = Some(20_001)), [LONE_BUYER]);
         let sells = |run: &mut DrillRecord| run.sold_while_stopped = Some(1);
         assert_eq!(failed_checks(sells), ["sales while east must wait"]);
     }

@@ -14,6 +14,7 @@ mod door_check;
 mod drill_run;
 pub mod judge;
 mod killed_draw;
+mod lone_buyer;
 mod lost_machine;
 mod machine;
 mod overload;

@@ -1,25 +1,24 @@
 //! The drill `overload`: buyers arrive at three times the rate that the machine sells, while
 //! webhooks are a minute late. [`super::overload_judge`] has its limits.
 //!
-//! The rate first rises in steps until the sales stay behind twice; the highest sales are the full
+//! The rate first rises in steps until the sales stay behind for 30 s; these sales are the full
 //! load. Regions find a late payment only when its hold ends, so the first half of the overload
-//! does not count. Then the load falls below the full load, and in rounds one new buyer pays in
-//! each region. The buyers share the processors with the servers, which lowers the ratios on a
-//! small machine.
+//! does not count. Then the load falls below the full load, and the crowd's orders are timed from
+//! payment to ticket. A new buyer would show nothing: the fair queue puts all others first. The
+//! buyers share the processors with the servers, which lowers the ratios on a small machine.
 
 use super::catalogue::Drill;
-use super::drill_run::{DrillRun, STEADY, UNPAID_SHARE, wait_for};
-use super::overload_judge::{OverloadRecord, PaymentRound, QUICK_PAYMENT};
-use super::restore_payments::open_payment;
+use super::drill_run::{DrillRun, UNPAID_SHARE, wait_for};
+use super::overload_judge::{OverloadRecord, TimedPayment};
 use super::sabotage::Sabotage;
 use super::steps::DrillStep::Call;
 use super::warm_up::count_orders;
 use anyhow::{Context as _, Result};
 use cluster::layout::REGIONS;
-use futures::future::try_join_all;
 use serde_json::json;
-use std::time::Duration;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use std::collections::HashMap;
+use std::time::{Duration, UNIX_EPOCH};
+use tokio::time::{Instant, sleep};
 use tokio_postgres::Client;
 
 pub(super) const NAME: &str = "overload";
@@ -35,6 +34,8 @@ const RATES: [f64; 10] = [50.0, 70.0, 100.0, 140.0, 200.0, 280.0, 400.0, 560.0, 
 /// Time until a new rate shows in the sales: buyers pay after their first poll.
 const RATE_SHOWS_AFTER: Duration = Duration::from_secs(7);
 const RATE_MEASURED_FOR: Duration = Duration::from_secs(7);
+/// Sales come in waves, because buyers poll. A few seconds of them can be far off the mean.
+const FULL_LOAD_MEASURED_FOR: Duration = Duration::from_secs(30);
 /// The load is full if a smaller share of the paying buyers gets tickets.
 const SERVED_SHARE_MIN: f64 = 0.85;
 
@@ -44,10 +45,8 @@ const WEBHOOK_DELAY_MS: u64 = 60_000;
 const OVERLOAD_TIME: Duration = Duration::from_secs(70);
 /// Share of the full load that goes on afterwards. At full load, no backlog could shrink.
 const LOAD_SHARE_AFTER: f64 = 0.7;
-/// Time after which the drill stops trying payments: four times their limit.
-const ROUNDS_TIME_MAX: Duration = Duration::from_secs(120);
-/// Time in which the buyers of a round must get their holds and open their payments.
-const OPENED_WITHIN: Duration = Duration::from_secs(15);
+/// Duration of that load: until the last late webhook, and twice the limit for quick payments.
+const RECOVERY_TIME: Duration = Duration::from_millis(WEBHOOK_DELAY_MS);
 
 pub(super) fn drills() -> Vec<Drill> {
     let drill = Drill::new(NAME, Sabotage::NO_STATUS_CHECK)
@@ -61,19 +60,19 @@ pub(super) fn drills() -> Vec<Drill> {
 }
 
 impl DrillRun<'_> {
-    /// Raises the rate of buyers until the sales stay behind, and records the highest sales.
+    /// Raises the rate of buyers until the sales stay behind, and records these sales.
     pub(super) async fn find_full_load(&mut self) -> Result<()> {
         let (ledgers, mut record) = (self.connect_to_ledgers().await?, OverloadRecord::default());
-        for rate in RATES {
+        for (step, rate) in (1..).zip(RATES) {
             self.steady.set_rate(rate);
             sleep(RATE_SHOWS_AFTER).await;
             let served_min = rate * (1.0 - UNPAID_SHARE) * SERVED_SHARE_MIN;
-            let mut sales = self.measure_sales(&ledgers).await?;
-            if sales < served_min {
-                // A passing delay would understate the full load, and make the drill too easy.
-                sales = sales.max(self.measure_sales(&ledgers).await?);
+            let keeps_up = self.measure_sales(&ledgers, RATE_MEASURED_FOR).await? >= served_min;
+            if keeps_up && step < RATES.len() {
+                continue;
             }
 
+            let sales = self.measure_sales(&ledgers, FULL_LOAD_MEASURED_FOR).await?;
             record.full_sales_per_s = record.full_sales_per_s.max(sales);
             record.has_found_limit = sales < served_min;
             if record.has_found_limit {
@@ -84,13 +83,13 @@ impl DrillRun<'_> {
         Ok(())
     }
 
-    async fn measure_sales(&self, ledgers: &[Client]) -> Result<f64> {
+    async fn measure_sales(&self, ledgers: &[Client], time: Duration) -> Result<f64> {
         let (begun, before) = (Instant::now(), count_orders(ledgers, 0).await?);
-        sleep(RATE_MEASURED_FOR).await;
+        sleep(time).await;
         let seconds = begun.elapsed().as_secs_f64();
         let (rate, sales) =
             (self.steady.rate(), (count_orders(ledgers, 0).await? - before) / seconds);
-        self.timeline.act(format!("{rate:.0} buyers and {sales:.0} sales per second"));
+        self.timeline.act(format!("{rate:.0} buyers and {sales:.0} sales per second for {time:?}"));
         Ok(sales)
     }
 
@@ -99,47 +98,35 @@ impl DrillRun<'_> {
         self.send_times_full_sales(OVERLOAD_FACTOR)
     }
 
-    /// Ends the fault, and tries payments until they are quick. Webhooks on their way stay late.
+    /// Ends the fault, and records the payments from then on. Webhooks on their way stay late.
     async fn end_overload(&mut self) -> Result<()> {
         self.send_times_full_sales(LOAD_SHARE_AFTER / (1.0 - UNPAID_SHARE))?;
         self.delay_webhooks(0).await?;
-
-        let (ledgers, begun) = (self.connect_to_ledgers().await?, Instant::now());
-        while self.overload_record()?.quick_since_ms().is_none()
-            && begun.elapsed() < ROUNDS_TIME_MAX
-        {
-            let next_round = Instant::now() + QUICK_PAYMENT;
-            let paid = self.pay_in_each_region(&ledgers).await;
-            self.timeline.act(match &paid {
-                Ok(_) => format!("in each region, a payment was a ticket within {QUICK_PAYMENT:?}"),
-                Err(error) => format!("payments are still slow: {error}"),
-            });
-            let is_quick = paid.is_ok();
-            let paid_ms = paid.unwrap_or(self.timeline.now_ms());
-            self.overload_record()?.rounds.push(PaymentRound { paid_ms, is_quick });
-            sleep_until(next_round).await;
-        }
+        self.steady.keep_payments();
+        sleep(RECOVERY_TIME).await;
         Ok(())
     }
 
-    /// Lets a new buyer pay in each region. Returns the time of the payments if all were quick.
-    async fn pay_in_each_region(&self, ledgers: &[Client]) -> Result<i64> {
-        const SOLD: &str = "SELECT FROM payment p JOIN reservation r USING (concert_id, entry) \
-                            WHERE p.intent = $1 AND r.state = 'sold'";
-        let clients: Vec<_> = (0..ledgers.len()).map(|region| self.buyer_client(region)).collect();
-        let opened = try_join_all(clients.iter().map(|client| open_payment(client, STEADY)));
-        let buyers = timeout(OPENED_WITHIN, opened).await.context("a buyer could not pay")??;
-        try_join_all(buyers.iter().zip(&clients).map(|(buyer, client)| buyer.pay(client))).await?;
+    /// Completes the record of an overload with the sale of each recorded payment.
+    pub(super) async fn finish_overload_record(&mut self) -> Result<Option<OverloadRecord>> {
+        const SALES: &str = "SELECT p.intent, (extract(epoch FROM l.at) * 1000)::bigint \
+             FROM ledger l JOIN payment p USING (concert_id, entry) WHERE l.kind = 'sell'";
+        let Some(mut record) = self.overload.take() else { return Ok(None) };
+        let (start_ms, mut sales) = (self.timeline.start_ms, HashMap::<String, i64>::new());
+        for sql in self.connect_to_ledgers().await? {
+            for row in sql.query(SALES, &[]).await? {
+                sales.insert(row.get(0), row.get::<_, i64>(1) - start_ms);
+            }
+        }
 
-        let paid_ms = self.timeline.now_ms();
-        let sales =
-            buyers.iter().zip(ledgers).zip(REGIONS).map(|((buyer, sql), region)| async move {
-                let look = async || Ok(sql.query_opt(SOLD, &[&buyer.intent]).await?);
-                let sold = timeout(QUICK_PAYMENT, wait_for("the payment is a ticket", look)).await;
-                sold.with_context(|| format!("no ticket in {region} after {QUICK_PAYMENT:?}"))?
+        for payment in self.steady.take_payments() {
+            record.payments.push(TimedPayment {
+                region: payment.region,
+                paid_ms: payment.paid_at.duration_since(UNIX_EPOCH)?.as_millis() as i64 - start_ms,
+                sold_ms: sales.get(&payment.intent).copied(),
             });
-        try_join_all(sales).await?;
-        Ok(paid_ms)
+        }
+        Ok(Some(record))
     }
 
     fn send_times_full_sales(&mut self, factor: f64) -> Result<()> {

@@ -4,14 +4,18 @@ use super::drill_run::UNPAID_SHARE;
 use super::judge::{DrillCheck, NEVER, WINDOW_MS};
 use super::overload::HOLD;
 use super::record::{DrillRecord, RegionSales};
+use cluster::layout::REGIONS;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
-use std::time::Duration;
 
 /// Longest time from a payment to its ticket in a cluster that has recovered.
-pub(super) const QUICK_PAYMENT: Duration = Duration::from_secs(2);
+const QUICK_PAYMENT_MS: i64 = 2_000;
+/// The payments after the overload are judged in rounds of this length.
+const ROUND_MS: i64 = 2_000;
+/// A round is quick if this share of each region's payments is.
+const QUICK_SHARE_MIN: f64 = 0.95;
 /// Quick rounds in a row that show the recovery. A single one may be luck.
-const QUICK_ROUNDS_MIN: usize = 3;
+const QUICK_ROUNDS_MIN: i64 = 3;
 /// Longest time from the end of the overload to the first of these rounds.
 const QUICK_AFTER_MAX_MS: i64 = 30_000;
 /// Least sales during the overload as a share of those at full load.
@@ -28,28 +32,58 @@ const UNMEASURED_MS: i64 = HOLD.as_millis() as i64 + 5_000;
 #[doc(hidden)]
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct OverloadRecord {
-    /// Highest sales per second before the overload.
+    /// Sales per second at full load, before the overload.
     pub(super) full_sales_per_s: f64,
     /// False if the machine served even the drill's highest rate.
     pub(super) has_found_limit: bool,
-    pub(super) rounds: Vec<PaymentRound>,
+    /// The crowd's payments from the end of the overload on.
+    #[serde(default)]
+    pub(super) payments: Vec<TimedPayment>,
 }
 
-/// One payment in each region, after the overload.
+/// One order of the crowd, from its payment to its tickets.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct PaymentRound {
-    /// Time of the payments; for a slow round, its end.
+pub(super) struct TimedPayment {
+    /// Index in [`REGIONS`].
+    pub(super) region: usize,
     pub(super) paid_ms: i64,
-    /// Whether all were tickets within [`QUICK_PAYMENT`].
-    pub(super) is_quick: bool,
+    /// `None` if the payment has bought no tickets.
+    pub(super) sold_ms: Option<i64>,
 }
 
 impl OverloadRecord {
-    /// Time from which payments were quick again.
-    pub(super) fn quick_since_ms(&self) -> Option<i64> {
-        let mut series = self.rounds.windows(QUICK_ROUNDS_MIN);
-        series.find(|rounds| rounds.iter().all(|it| it.is_quick)).map(|rounds| rounds[0].paid_ms)
+    /// Time by which each region had sold an order that was paid after the overload.
+    pub(super) fn recovered_ms(&self) -> Option<i64> {
+        let first_sale = |region| self.payments_in(region).filter_map(|it| it.sold_ms).min();
+        (0..REGIONS.len()).try_fold(0, |last: i64, region| Some(first_sale(region)?.max(last)))
     }
+
+    /// Start of the first series of quick rounds in a period.
+    fn quick_since_ms(&self, period_ms: &Range<i64>) -> Option<i64> {
+        let is_quick = |from_ms: i64| {
+            (0..REGIONS.len()).all(|region| {
+                let round = from_ms..from_ms + ROUND_MS;
+                let paid = self.payments_in(region).filter(|it| round.contains(&it.paid_ms));
+                quick_share(paid) >= QUICK_SHARE_MIN
+            })
+        };
+        let mut starts = period_ms.clone().step_by(ROUND_MS as usize);
+        starts.find(|start| (0..QUICK_ROUNDS_MIN).all(|round| is_quick(start + round * ROUND_MS)))
+    }
+
+    fn payments_in(&self, region: usize) -> impl Iterator<Item = &TimedPayment> {
+        self.payments.iter().filter(move |payment| payment.region == region)
+    }
+}
+
+/// Share of the payments that were tickets within [`QUICK_PAYMENT_MS`]; 0 of none.
+fn quick_share<'a>(payments: impl Iterator<Item = &'a TimedPayment>) -> f64 {
+    let (mut quick, mut all) = (0_u32, 0_u32);
+    for TimedPayment { paid_ms, sold_ms, .. } in payments {
+        quick += u32::from(sold_ms.is_some_and(|sold_ms| sold_ms - paid_ms <= QUICK_PAYMENT_MS));
+        all += 1;
+    }
+    f64::from(quick) / f64::from(all.max(1))
 }
 
 /// The checks of an overload; none for other drills.
@@ -77,7 +111,7 @@ pub(super) fn checks(record: &DrillRecord) -> Vec<DrillCheck> {
     };
 
     let (period, after) = (measured_period(record), record.fault.repair_ms..record.arrivals_end_ms);
-    let quick_ms = overload.quick_since_ms().map(|since| since - record.fault.repair_ms);
+    let quick_ms = overload.quick_since_ms(&after).map(|since| since - after.start);
     let unpaid = record.buyers.unpaid as f64 / record.buyers.arrived as f64 / UNPAID_SHARE;
     vec![
         keeps_speed("sales in overload ÷ at full load", &period, SALES_RATIO_MIN),
@@ -110,12 +144,15 @@ pub(super) fn summary(record: &DrillRecord) -> Option<String> {
     Some(format!(
         "Sales (orders) per second: {:.0} at {load}, {:.0} during the overload without its first \
          {} s, and {:.0} with fewer buyers afterwards. From the start of the overload to the end \
-         of the repair: {:.0}.",
+         of the repair: {:.0}. Of {} payments after the overload, {:.1} % were tickets \
+         within 2 s.",
         overload.full_sales_per_s,
         sales_per_s(record, &measured_period(record)),
         UNMEASURED_MS / 1_000,
         sales_per_s(record, &(end_ms - WINDOW_MS..end_ms)),
         sales_per_s(record, &(record.fault.struck_ms..record.fault.ready_ms)),
+        overload.payments.len(),
+        quick_share(overload.payments.iter()) * 100.0,
     ))
 }
 
@@ -141,10 +178,13 @@ mod tests {
     use crate::drill::report;
     use crate::drill::sample_run::recorded_run;
 
-    /// Rounds every 10 s from the end of the overload; `q` is a quick one.
-    fn rounds(pattern: &str) -> Vec<PaymentRound> {
-        let rounds = pattern.chars().zip((75_000..).step_by(10_000));
-        rounds.map(|(kind, paid_ms)| PaymentRound { paid_ms, is_quick: kind == 'q' }).collect()
+    /// Ten payments a second in each region after the overload. Those before `quick_ms` take 5 s.
+    fn payments(quick_ms: i64) -> Vec<TimedPayment> {
+        let in_each_region = |paid_ms: i64| {
+            let sold_ms = Some(paid_ms + if paid_ms < quick_ms { 5_000 } else { 2_000 });
+            [0, 1, 2].map(|region| TimedPayment { region, paid_ms, sold_ms })
+        };
+        (75_000..140_000).step_by(100).flat_map(in_each_region).collect()
     }
 
     /// An overload from 5 s to 75 s. Each region makes ten sales a second, but for the first hold.
@@ -157,9 +197,9 @@ mod tests {
         for region in &mut run.regions {
             region.sales = (0..5_000).chain(35_000..140_000).step_by(100).map(sale).collect();
         }
-        let rounds = rounds("---qqq");
+        let payments = payments(105_000);
         run.overload =
-            Some(OverloadRecord { full_sales_per_s: 32.0, has_found_limit: true, rounds });
+            Some(OverloadRecord { full_sales_per_s: 32.0, has_found_limit: true, payments });
         run
     }
 
@@ -178,6 +218,7 @@ mod tests {
         let sales = "32 at full load, 30 during the overload without its first 35 s, and 30 with";
         assert!(text.contains(sales), "{text}");
         assert!(text.contains("to the end of the repair: 20."), "{text}");
+        assert!(text.contains("Of 1950 payments after the overload, 53.8 % were"), "{text}");
         assert!(checks(&recorded_run()).is_empty());
     }
 
@@ -213,11 +254,33 @@ mod tests {
         assert_eq!(failed, ["unpaid holds ÷ planned: 4.20"]);
     }
 
+    fn failed_after_payments(change: impl FnOnce(&mut Vec<TimedPayment>)) -> Vec<String> {
+        failed_checks(|run| change(&mut run.overload.as_mut().unwrap().payments))
+    }
+
     #[test]
-    fn payments_have_recovered_at_the_first_of_three_quick_rounds() {
-        let after = |it| failed_checks(|run| run.overload.as_mut().unwrap().rounds = rounds(it));
-        assert!(after("qqq").is_empty());
-        assert_eq!(after("-qq-qqq"), ["time until payments take 2 s: 40.0 s"]);
-        assert_eq!(after("q-qq"), ["time until payments take 2 s: never"]);
+    fn payments_have_recovered_at_the_first_of_three_quick_rounds_in_all_regions() {
+        let failed = failed_after_payments(|all| *all = payments(107_000));
+        assert_eq!(failed, ["time until payments take 2 s: 32.0 s"]);
+
+        // West has 20 payments in a round, and the third round begins at 109 s.
+        let without_tickets = |paid_ms: Range<i64>| {
+            failed_after_payments(|all| {
+                let of_west = all.iter_mut().filter(|it| it.region == 1);
+                of_west.filter(|it| paid_ms.contains(&it.paid_ms)).for_each(|it| it.sold_ms = None);
+            })
+        };
+        assert!(without_tickets(109_000..109_100).is_empty());
+        assert_eq!(without_tickets(109_000..109_200), ["time until payments take 2 s: 36.0 s"]);
+    }
+
+    #[test]
+    fn a_region_has_recovered_with_a_paid_order_however_long_its_buyer_has_queued() {
+        let mut run = overloaded_run();
+        run.regions.iter_mut().flat_map(|it| &mut it.sales).for_each(|sale| sale.joined_ms = 0);
+        assert_eq!(judge(run).figures.recovery_ms, Some(5_000));
+
+        let failed = failed_after_payments(|all| all.retain(|it| it.region != 2));
+        assert_eq!(failed, ["time to recover: never", "time until payments take 2 s: never"]);
     }
 }

@@ -14,7 +14,7 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 /// Time in which the cluster must pass a probe, also on a busy machine.
-const PROBE_TIME_MAX: Duration = Duration::from_secs(45);
+pub(super) const PROBE_TIME_MAX: Duration = Duration::from_secs(45);
 /// Enough for several buyers in each region.
 const PROBE_BUYERS: u64 = 20;
 /// Just below the rate of polls that voids a reservation.
@@ -100,11 +100,11 @@ impl DrillRun<'_> {
     }
 }
 
-async fn wait_for_session(client: &BuyerClient) -> Result<String> {
+pub(super) async fn wait_for_session(client: &BuyerClient) -> Result<String> {
     wait_for("a session begins", async || Ok(Some(client.begin_session().await?.session))).await
 }
 
-fn one_ticket() -> JoinParameters<'static> {
+pub(super) fn one_ticket() -> JoinParameters<'static> {
     JoinParameters {
         concert: STEADY,
         request_id: uuid::Uuid::new_v4(),

@@ -77,6 +77,9 @@ pub struct BuyerAnswers {
     pub unpaid: u64,
     /// Buyers whose accepted requests ended without tickets on hold.
     pub rejected: u64,
+    /// Buyers who fell silent in the queue for good.
+    #[serde(default)]
+    pub left: u64,
     /// Buyers whose requests were refused for good.
     pub refused: u64,
     /// Requests that were repeated, because they got no answer or a temporary refusal.
@@ -138,6 +141,10 @@ pub struct DrillRecord {
     /// New buyers who got tickets in east while it had to wait; `None` if the drill sends none.
     #[serde(default)]
     pub sold_while_stopped: Option<u64>,
+    /// Time from the loss of east until a lone buyer had joined elsewhere; only in `region-lost`.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub lone_buyer_ms: Option<i64>,
     /// Failed checks of single steps.
     #[serde(default)]
     pub violations: Vec<String>,
@@ -182,6 +189,7 @@ impl BuyerAnswers {
         self.sold += tally.count(Sold);
         self.unpaid += tally.count(Cancelled) + tally.count(Expired) + tally.count(Refunded);
         self.rejected += tally.count(Rejected) + tally.count(Voided);
+        self.left += tally.count(Left);
         self.refused += tally.count(Refused);
         self.repeated += tally.repeats.load(Relaxed);
         self.stranded += tally.count(Waiting);

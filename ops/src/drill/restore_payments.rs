@@ -34,15 +34,15 @@ const EAST_NODES: &[&str] = &["east-node-1", "east-node-2"];
 
 /// A buyer with a hold and its payment.
 #[derive(Serialize, Deserialize)]
-pub(super) struct PayingBuyer {
+struct PayingBuyer {
     session: String,
     reservation: String,
-    pub(super) intent: String,
+    intent: String,
     client_secret: String,
 }
 
 impl PayingBuyer {
-    pub(super) async fn pay(&self, client: &BuyerClient) -> Result<()> {
+    async fn pay(&self, client: &BuyerClient) -> Result<()> {
         let (intent, client_secret) = (self.intent.clone(), self.client_secret.clone());
         let payment = StartedPayment { intent, client_secret };
         let is_paid = client.confirm(&payment, "pm_card_visa").await?;
@@ -245,7 +245,7 @@ impl DrillRun<'_> {
 }
 
 /// Takes a new buyer of one ticket as far as the provider's form.
-pub(super) async fn open_payment(client: &BuyerClient, concert: &str) -> Result<PayingBuyer> {
+async fn open_payment(client: &BuyerClient, concert: &str) -> Result<PayingBuyer> {
     let begun = wait_for("a session begins", async || Ok(Some(client.begin_session().await?)));
     let session = begun.await?.session;
     let join = JoinParameters {

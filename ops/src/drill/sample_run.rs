@@ -28,6 +28,7 @@ pub(super) fn recorded_run() -> DrillRecord {
         setup: DrillSetup { mode: RunMode::Processes, seed: 1, links: String::new(), waiting: 100 },
         waiting_at_fault: 100,
         sold_while_stopped: None,
+        lone_buyer_ms: None,
         violations: Vec::new(),
         arrivals_end_ms: 19_000,
         timeline: vec![TimelineEvent {

@@ -62,7 +62,7 @@ fn phases_of(check: &DrillCheck) -> &'static [DrillPhase] {
     match check.what {
         // Unsold tickets may be stranded in a region.
         judge::SCARCE_SOLD => &[],
-        judge::TIME_TO_DETECT | judge::STOPPED_REGIONS => &[Fault],
+        judge::TIME_TO_DETECT | judge::STOPPED_REGIONS | judge::LONE_BUYER => &[Fault],
         judge::TIME_TO_RECOVER => &[Repair],
         judge::SPEED_AFTER => &[Calm],
         _ => &[Fault, Repair, Calm],

@@ -4,6 +4,7 @@ use super::Buyer;
 use crate::buyer_client::{CallError, PolledReservation, StartedPayment, card_number};
 use crate::crowd_journal::CrowdRecord;
 use crate::crowd_orders::PaidOrder;
+use rand::RngExt;
 use serde_json::{Value, json};
 
 impl Buyer<'_> {
@@ -19,11 +20,15 @@ impl Buyer<'_> {
             self.fill_in(reservation, "names", &json!({"names": Vec::from_iter(names)})).await?;
         }
         if crowd.needs.codes_before_ms.is_some() {
-            let name = format!("Buyer {number}");
-            let contact = json!({"name": name, "email": crowd.people.address(number)});
+            let contact = self.contact();
             self.fill_in(reservation, "contact", &contact).await?;
         }
         Ok(())
+    }
+
+    pub(super) fn contact(&self) -> Value {
+        let number = self.user.number;
+        json!({"name": format!("Buyer {number}"), "email": self.crowd.people.address(number)})
     }
 
     pub(super) async fn fill_in(
@@ -70,6 +75,13 @@ impl Buyer<'_> {
         if payment.is_free() {
             return Ok(());
         }
+        if !self.crowd.pay_after.is_zero() {
+            let pause = self.crowd.pay_after.mul_f64(self.retries.rng.random_range(0.75..1.25));
+            if self.must_leave_within(pause) {
+                return Ok(());
+            }
+            self.control.pause(pause).await;
+        }
         self.may_leave = false;
         let (people, number) = (&self.crowd.people, self.user.number);
         let card = people.shared_card(number).map(card_number).unwrap_or_default();
@@ -82,6 +94,9 @@ impl Buyer<'_> {
             match retry!(self, self.client.confirm_as(&payment, method, payer)) {
                 Ok(true) => {
                     self.crowd.tally.record_payment(self.joined_at.elapsed());
+                    if *method != "pm_card_processing" {
+                        self.control.note_payment(self.region, &payment.intent);
+                    }
                     self.record(CrowdRecord::Paid {
                         reservation: reservation.into(),
                         intent: payment.intent.clone(),
@@ -98,9 +113,13 @@ impl Buyer<'_> {
         Ok(())
     }
 
-    /// Keeps an order for the report about touts.
+    /// Keeps an order for the reports about the sell-out and about touts.
     pub(super) fn note_if_paid(&self, seen: &PolledReservation) {
-        if self.crowd.people.has_touts() && seen.status == "sold" {
+        if seen.status != "sold" {
+            return;
+        }
+        self.crowd.tally.record_sale(self.crowd.started, seen.quantity);
+        if self.crowd.people.has_touts() {
             self.crowd.orders.paid.lock().push(PaidOrder {
                 is_of_tout: self.crowd.people.is_tout(self.user.number),
                 region: self.region,
