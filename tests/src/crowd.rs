@@ -29,6 +29,9 @@ pub fn crowd(concert: &str, users: u64, over: Duration) -> LoadOptions {
         // Holds are short in tests. The poll interval that the region recommends is made for holds
         // of minutes.
         poll_every: Some(Duration::from_millis(700)),
+        patience: None,
+        say_goodbye: false,
+        pay_after: Duration::ZERO,
         codes: None,
         waiting_list: None,
         touts: 0,

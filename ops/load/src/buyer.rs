@@ -19,10 +19,12 @@ use crate::crowd_draw::CrowdDraw;
 use crate::crowd_journal::{CrowdJournal, CrowdRecord};
 use crate::crowd_list::CrowdList;
 use crate::crowd_orders::CrowdOrders;
+use crate::crowd_patience::CrowdPatience;
 use crate::crowd_people::CrowdPeople;
 use crate::crowd_plan::{BuyerBehaviour, PlannedBuyer};
 use crate::crowd_tally::{BuyerOutcome, CrowdTally};
 use crate::dns_routing::DnsRouting;
+use crate::limits::SESSION_RENEWED_AFTER;
 use crate::ticket_uses::{TicketAction, TicketUse, TicketUses};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -54,6 +56,10 @@ pub struct CrowdState {
     pub expects_drain: bool,
     /// The draw that the buyers enter, if there is one.
     pub draw: Option<CrowdDraw>,
+    /// `None` for buyers who wait as long as it takes.
+    pub(crate) patience: Option<CrowdPatience>,
+    /// Mean time from the start of a payment to its confirmation.
+    pub(crate) pay_after: Duration,
     pub(crate) codes: CrowdCodes,
     pub(crate) list: Option<CrowdList>,
     pub(crate) needs: ConcertNeeds,
@@ -90,6 +96,7 @@ struct Buyer<'a> {
     /// Index of the region that began the session.
     home_region: usize,
     session: String,
+    session_renewed_at: Instant,
     joined_at: Instant,
     /// Ids of the joins that this buyer made before the current one.
     earlier_request_ids: Vec<String>,
@@ -129,6 +136,7 @@ macro_rules! retry {
 }
 
 // Below the macro, which they use.
+mod leaving;
 mod payment;
 pub(crate) mod tour_visit;
 mod waiting_list;
@@ -225,6 +233,7 @@ impl<'a> Buyer<'a> {
             client,
             home_region: user.region,
             session: String::new(),
+            session_renewed_at: now,
             joined_at: now,
             earlier_request_ids: Vec::new(),
             reservations: Vec::new(),
@@ -331,7 +340,16 @@ impl<'a> Buyer<'a> {
         if self.crowd.draw.is_some_and(|draw| draw.saves_card) {
             Box::pin(self.save_card(&joined.reservation)).await?;
         }
-        let ended = self.poll_until_final(joined).await?;
+        let mut known = None;
+        let is_tout = self.crowd.people.is_tout(self.user.number);
+        if let Some(patience) = self.crowd.patience.filter(|_| !is_tout) {
+            let (id, contact) = (&joined.reservation, self.contact());
+            let pause_ms = joined.poll_after_ms;
+            let waited = Box::pin(self.wait_impatiently(patience, id, pause_ms, contact));
+            let Some(seen) = waited.await? else { return Ok(BuyerOutcome::Left) };
+            known = Some(seen);
+        }
+        let ended = self.poll_until_final(joined, known).await?;
         self.control.sold.fetch_add(u64::from(ended.status == "sold"), Relaxed);
         // Boxed, so that the tasks of crowds without ticket uses stay small.
         if let (Some(uses), "sold") = (self.uses, ended.status.as_str()) {
@@ -441,14 +459,26 @@ impl<'a> Buyer<'a> {
     }
 
     async fn poll(&mut self, reservation: &str) -> Result<PolledReservation, CallError> {
+        self.keep_session().await?;
         self.crowd.tally.polls.fetch_add(1, Relaxed);
         retry!(self, self.client.poll(&self.session, reservation))
     }
 
-    /// Polls until the state is final. Acts once, when the tickets are on hold.
+    /// Renews the session in time. A buyer who came with the key of a hold has none.
+    async fn keep_session(&mut self) -> Result<(), CallError> {
+        if self.session_renewed_at.elapsed() > SESSION_RENEWED_AFTER && !self.session.is_empty() {
+            let renewed = retry!(self, Box::pin(self.client.renew_session(&self.session)))?;
+            (self.session, self.session_renewed_at) = (renewed.session, Instant::now());
+        }
+        Ok(())
+    }
+
+    /// Polls until the state is final. Acts once, when the tickets are on hold. `known` is an
+    /// answer that has just arrived.
     async fn poll_until_final(
         &mut self,
         joined: JoinResponse,
+        mut known: Option<PolledReservation>,
     ) -> Result<PolledReservation, CallError> {
         let mut wait_ms = joined.poll_after_ms.unwrap_or(1_000);
         let mut acted = false;
@@ -462,8 +492,13 @@ impl<'a> Buyer<'a> {
             if self.must_leave_within(wait) {
                 return self.poll(&joined.reservation).await.inspect(|it| self.note_if_paid(it));
             }
-            sleep(wait).await;
-            let mut seen = self.poll(&joined.reservation).await?;
+            let mut seen = match known.take() {
+                Some(seen) => seen,
+                None => {
+                    sleep(wait).await;
+                    self.poll(&joined.reservation).await?
+                }
+            };
             if seen.status == "held" && !acted {
                 acted = true;
                 Box::pin(self.fill_in_forms(&joined.reservation, seen.quantity)).await?;

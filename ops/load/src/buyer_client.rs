@@ -14,6 +14,8 @@ use crate::connection_pool::ConnectionPool;
 use crate::join_timer::JoinTimer;
 use crate::limits::BUYER_REQUEST_TIMEOUT;
 use common::errors::root_cause;
+use region_api::Timestamp;
+use region_api::wire::{ProgressLink, QueueProgress};
 use reqwest::{Client, Method, StatusCode};
 use serde::Deserialize;
 use serde_json::json;
@@ -124,6 +126,12 @@ pub struct PolledReservation {
     /// Ticket ids, once sold.
     #[serde(default)]
     pub tickets: Vec<String>,
+    /// Buyers ahead, while queued.
+    pub position: Option<u64>,
+    /// Set far back in the queue.
+    pub progress: Option<Box<ProgressLink>>,
+    /// Time of the data.
+    pub as_of: Option<Timestamp>,
 }
 
 impl PolledReservation {
@@ -292,6 +300,13 @@ impl BuyerClient {
         reservation: &str,
     ) -> Result<PolledReservation, CallError> {
         self.request_reservation(Method::GET, session, reservation).await
+    }
+
+    /// Reads the progress document of a queue.
+    pub(crate) async fn read_progress(&self, path: &str) -> Result<QueueProgress, CallError> {
+        let request = BuyerRequest::get(format!("{}{path}", self.region_url));
+        let (status, body) = self.call(&self.places.polls, &request).await?;
+        parse_expected(status, &[StatusCode::OK], &body)
     }
 
     /// Cancels a reservation.

@@ -13,6 +13,7 @@ use crate::crowd_draw::CrowdDraw;
 use crate::crowd_journal::CrowdJournal;
 use crate::crowd_list::{CrowdList, ListTally};
 use crate::crowd_orders::{CrowdOrders, ToutTally};
+use crate::crowd_patience::CrowdPatience;
 use crate::crowd_people::CrowdPeople;
 use crate::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
 use crate::crowd_tally::{BuyerOutcome, CrowdReport, CrowdTally};
@@ -102,6 +103,17 @@ pub struct LoadOptions {
     /// Share of buyers who send every join twice at once with the same request id
     #[arg(long, default_value_t = 0.1, value_parser = parse_share)]
     pub double: f64,
+    /// Mean time after which a waiting buyer falls silent. A tenth of them come back once
+    /// [default: buyers stay]
+    #[arg(long, value_name = "DURATION", value_parser = humantime::parse_duration)]
+    pub patience: Option<Duration>,
+    /// Buyers whose patience ends cancel their place, instead of falling silent
+    #[arg(long, requires = "patience")]
+    pub say_goodbye: bool,
+    /// Mean time that a buyer needs to pay
+    #[arg(long, value_name = "DURATION", default_value = "0s",
+        value_parser = humantime::parse_duration)]
+    pub pay_after: Duration,
     /// Polling interval, instead of the one that the server asks for (more than 20 polls in 10 s
     /// void a reservation)
     #[arg(long, value_parser = humantime::parse_duration)]
@@ -207,13 +219,7 @@ pub(crate) async fn run_crowd(
     if options.lapse + options.cancel > 1.0 {
         bail!("--lapse and --cancel must not exceed 1 together");
     }
-    let dns_routing = match (options.via, &target.dns) {
-        (None, _) => None,
-        (Some(RegionLookup::Dns), Some(via)) => Some(DnsRouting::new(via.clone())?),
-        (Some(RegionLookup::Dns), None) => {
-            bail!("--via dns needs a cluster with an edge, and a position for every region")
-        }
-    };
+    let dns_routing = choose_routing(target, options)?;
     let files = raise_open_files_limit();
     let idle_max = files / 4 / (target.regions.len() + 1);
     let http = build_http_client(idle_max)?;
@@ -245,6 +251,9 @@ pub(crate) async fn run_crowd(
         poll_every: options.poll_every,
         expects_drain: options.expects_drain,
         draw,
+        // Entrants of a draw may leave, and do so anyway.
+        patience: describe_patience(options).filter(|_| draw.is_none()),
+        pay_after: options.pay_after,
         codes,
         list,
         needs: concert.needs,
@@ -264,6 +273,16 @@ pub(crate) async fn run_crowd(
     Ok(LoadResult { crowd, record, elapsed, touts: (options.touts > 0).then_some(kept) })
 }
 
+fn choose_routing(target: &LoadTarget, options: &LoadOptions) -> Result<Option<DnsRouting>> {
+    Ok(match (options.via, &target.dns) {
+        (None, _) => None,
+        (Some(RegionLookup::Dns), Some(via)) => Some(DnsRouting::new(via.clone())?),
+        (Some(RegionLookup::Dns), None) => {
+            bail!("--via dns needs a cluster with an edge, and a position for every region")
+        }
+    })
+}
+
 /// The buyers that [`run`] sends with these options.
 pub async fn fetch_plan(target: &LoadTarget, options: &LoadOptions) -> Result<Vec<PlannedBuyer>> {
     let spread = parse_spread(target, options.spread.as_deref())?;
@@ -271,6 +290,15 @@ pub async fn fetch_plan(target: &LoadTarget, options: &LoadOptions) -> Result<Ve
     let concert = fetch_concert(&http, &target.regions, &spread, &options.concert, &codes).await?;
     let spec = describe_crowd(options, spread, &concert, concert.plan_draw(options.until)?);
     Ok(describe_people(options, &concert).plan(&spec))
+}
+
+fn describe_patience(options: &LoadOptions) -> Option<CrowdPatience> {
+    Some(CrowdPatience {
+        mean: options.patience?,
+        says_goodbye: options.say_goodbye,
+        allows_addresses: options.mail_viewer.is_some(),
+        pause_max: Duration::MAX,
+    })
 }
 
 fn describe_people(options: &LoadOptions, concert: &ConcertAnswer) -> CrowdPeople {
@@ -406,10 +434,11 @@ async fn show_progress(crowd: &CrowdState, users: u64) {
     loop {
         bar.set_position(crowd.tally.ended_total());
         bar.set_message(format!(
-            "{} accepted, {} sold, {} rejected, {} errors",
+            "{} accepted, {} sold, {} rejected, {} left, {} errors",
             crowd.tally.accepted.load(Relaxed),
             crowd.tally.count(BuyerOutcome::Sold),
             crowd.tally.count(BuyerOutcome::Rejected),
+            crowd.tally.count(BuyerOutcome::Left),
             crowd.tally.count(BuyerOutcome::Error),
         ));
         tokio::time::sleep(Duration::from_millis(200)).await;

@@ -3,12 +3,13 @@
 use crate::buyer_client::{CallError, PolledReservation};
 use crate::dns_routing::RoutingReport;
 use crate::join_timer::JoinTimer;
+use crate::sell_out::{SeenSale, SellOutMinutes};
 use hdrhistogram::Histogram;
 use parking_lot::Mutex;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// How a buyer ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,6 +26,8 @@ pub enum BuyerOutcome {
     Voided,
     /// Paid too late or returned the tickets, and was refunded.
     Refunded,
+    /// Ran out of patience in the queue, and left for good.
+    Left,
     /// Still queued or holding when the crowd stopped.
     Waiting,
     /// The join was refused.
@@ -61,6 +64,11 @@ pub struct CrowdTally {
     pub(crate) unready_regions: Mutex<BTreeSet<usize>>,
     /// Polls sent.
     pub polls: AtomicU64,
+    pub(crate) progress_reads: AtomicU64,
+    /// Buyers who fell silent, and returned to their reservation.
+    pub(crate) came_back: AtomicU64,
+    /// In the order of their times.
+    sales: Mutex<Vec<SeenSale>>,
     ended: Mutex<BTreeMap<BuyerOutcome, u64>>,
     problems: Mutex<BTreeMap<String, (u64, String)>>,
     /// Like `problems`, for the errors after which a request was repeated.
@@ -81,6 +89,9 @@ impl Default for CrowdTally {
             repeats: AtomicU64::new(0),
             unready_regions: Mutex::default(),
             polls: AtomicU64::new(0),
+            progress_reads: AtomicU64::new(0),
+            came_back: AtomicU64::new(0),
+            sales: Mutex::default(),
             ended: Mutex::default(),
             problems: Mutex::default(),
             repeat_causes: Mutex::default(),
@@ -113,6 +124,14 @@ impl CrowdTally {
     /// Records the time from an accepted join to its payment at the provider.
     pub fn record_payment(&self, after_join: Duration) {
         self.join_to_payment_us.lock().saturating_record(after_join.as_micros() as u64);
+    }
+    pub(crate) fn record_sale(&self, started: Instant, tickets: u16) {
+        let mut sales = self.sales.lock();
+        sales.push(SeenSale { after: started.elapsed(), tickets });
+    }
+    /// When the concert sold out. Of its `total` tickets, `unsold` are left after the crowd.
+    pub fn time_sell_out(&self, total: u64, unsold: u64) -> SellOutMinutes {
+        SellOutMinutes::of(&self.sales.lock(), total, unsold)
     }
     /// Number of buyers with this outcome.
     pub fn count(&self, outcome: BuyerOutcome) -> u64 {
@@ -149,11 +168,14 @@ impl CrowdTally {
             cancelled: self.count(BuyerOutcome::Cancelled),
             voided: self.count(BuyerOutcome::Voided),
             refunded: self.count(BuyerOutcome::Refunded),
+            left: self.count(BuyerOutcome::Left),
+            came_back: self.came_back.load(Relaxed),
             waiting: self.count(BuyerOutcome::Waiting),
             refused: self.count(BuyerOutcome::Refused),
             errors: self.count(BuyerOutcome::Error),
             repeats: self.repeats.load(Relaxed),
             polls: self.polls.load(Relaxed),
+            progress_reads: self.progress_reads.load(Relaxed),
             latency_ms: LatencyQuantiles::of(&self.latency_us.lock()),
             join_to_payment_ms: LatencyQuantiles::of(&self.join_to_payment_us.lock()),
             elapsed_ms: elapsed.as_millis() as u64,
@@ -182,6 +204,10 @@ pub struct CrowdReport {
     pub voided: u64,
     /// Buyers who were refunded.
     pub refunded: u64,
+    /// Buyers who left the queue for good.
+    pub left: u64,
+    /// Buyers who left and came back. Each also counts by the outcome of the second visit.
+    pub came_back: u64,
     /// Buyers still queued or holding at the end.
     pub waiting: u64,
     /// Buyers whose join was refused.
@@ -192,6 +218,8 @@ pub struct CrowdReport {
     pub repeats: u64,
     /// Polls sent.
     pub polls: u64,
+    /// Reads of the progress document.
+    pub progress_reads: u64,
     /// Latency of joins, including the wait for a free connection of the generator.
     pub latency_ms: LatencyQuantiles,
     /// Time from an accepted join to its payment at the provider.

@@ -3,6 +3,7 @@
 //! - [`run`] sends a crowd. [`crowd_plan`] plans its buyers, [`buyer`] is one of them,
 //!   [`crowd_tally`] counts their outcomes, and [`crowd_journal`] records them for `ops verify`.
 //!   For a concert with a draw, [`crowd_draw`] has their times. `crowd_people` adds touts.
+//!   `crowd_patience` plans when waiting buyers leave, and [`sell_out`] times the end of the sale.
 //! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
 //! - [`opening`] sends new guests on connections of their own, who return in [`opening_visits`].
 //! - `visit` sends buyers who act like Chromium, from the first page through the wait.
@@ -29,6 +30,7 @@ pub mod crowd_journal;
 pub mod crowd_list;
 #[doc(hidden)]
 pub mod crowd_orders;
+mod crowd_patience;
 mod crowd_people;
 pub mod crowd_plan;
 pub mod crowd_tally;
@@ -42,6 +44,7 @@ pub mod opening;
 mod opening_client;
 pub mod opening_visits;
 pub mod sample_networks;
+pub mod sell_out;
 pub mod shared_connections;
 pub mod sql_batches;
 pub mod ticket_uses;

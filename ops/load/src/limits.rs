@@ -21,6 +21,9 @@ pub(crate) const DISMISSAL_READ_INTERVAL: Duration = Duration::from_secs(1);
 pub(crate) const LIST_READ_INTERVAL: Duration = Duration::from_secs(1);
 /// Wait for the mail that confirms an entry. The viewer may have dropped it for newer ones.
 pub(crate) const LIST_MAIL_WAIT: Duration = Duration::from_secs(120);
+/// Age at which a buyer renews the session. The other half of its 30 minutes covers the longest
+/// time between two polls, and a payment.
+pub(crate) const SESSION_RENEWED_AFTER: Duration = Duration::from_secs(15 * 60);
 /// Orders that a crowd with touts reads at once at its end: one query of a node, and no overload.
 pub(crate) const ORDER_READS_AT_ONCE: usize = 64;
 

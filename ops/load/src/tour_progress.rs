@@ -24,6 +24,10 @@ pub struct TourProgress {
     pub tickets: u64,
     /// Holds that expired or were cancelled.
     pub lapsed: u64,
+    /// Visits whose buyer left the queue for good.
+    pub left: u64,
+    /// Visits whose buyer left the queue and came back.
+    pub came_back: u64,
     /// Returned tickets.
     pub returned: u64,
     /// Entries in waiting lists.

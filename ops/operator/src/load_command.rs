@@ -7,11 +7,13 @@ use arbiter_api::checks::OperatorCheck;
 use cluster::ClusterFile;
 use load::crowd_list::ListTally;
 use load::crowd_orders::ToutTally;
-use load::crowd_tally::{CrowdReport, JoinTimes};
+use load::crowd_tally::{CrowdReport, CrowdTally, JoinTimes};
 use load::dns_routing::RoutingReport;
+use load::sell_out::SellOutMinutes;
 use load::{LoadOptions, LoadTarget};
 use region_api::ConcertName;
 use serde::Serialize;
+use verify::AuditVerdict;
 
 /// The output with `--json`.
 #[derive(Serialize)]
@@ -24,6 +26,9 @@ struct LoadOutput<'a> {
     waiting_list: Option<ListTally>,
     #[serde(skip_serializing_if = "Option::is_none")]
     tickets: Option<ToutTally>,
+    /// Absent if the books were not read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    minutes_until_sold: Option<SellOutMinutes>,
 }
 
 /// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
@@ -47,11 +52,20 @@ pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
         format!("{} buyers, {} errors, books {}", report.users, report.errors, report.books);
     crate::readiness::report(&cluster, OperatorCheck::LoadTest, passed, summary).await;
     let join_times = done.crowd.tally.join_times();
+    let minutes_until_sold = verdict.as_ref().ok().map(|it| time_sell_out(&done.crowd.tally, it));
     if context.json {
         let (waiting_list, tickets) = (done.list_tally(), done.touts);
-        output::json(&LoadOutput { report: &report, join_times, waiting_list, tickets })?;
+        let report = &report;
+        output::json(&LoadOutput {
+            report,
+            join_times,
+            waiting_list,
+            tickets,
+            minutes_until_sold,
+        })?;
     } else {
         print_report(&report, join_times, done.list_tally(), done.touts);
+        print_ending(&report, minutes_until_sold);
     }
     for (code, count, first) in done.crowd.tally.problems() {
         output::note(format_args!("{count} × {code}, such as: {first}"));
@@ -81,6 +95,14 @@ pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     } else {
         Err(CommandFailure::Check("the books are wrong".to_owned()).into())
     }
+}
+
+/// `verdict` is the audit of the crowd's concert alone.
+fn time_sell_out(tally: &CrowdTally, verdict: &AuditVerdict) -> SellOutMinutes {
+    let total: u64 = verdict.concerts.iter().map(|tier| tier.total).sum();
+    let rows = verdict.concerts.iter().flat_map(|tier| tier.regions.values());
+    let sold: i64 = rows.map(|row| row.sold - row.refunded).sum();
+    tally.time_sell_out(total, total.saturating_sub(sold.unsigned_abs()))
 }
 
 /// Changes to the release build if the servers have it, so that the buyers are not the slower part.
@@ -142,6 +164,7 @@ fn print_report(
         ("cancelled", report.cancelled),
         ("voided for polling too often", report.voided),
         ("refunded", report.refunded),
+        ("left the queue for good", report.left),
         ("still waiting", report.waiting),
         ("refused at once", report.refused),
         ("without a valid response", report.errors),
@@ -193,6 +216,22 @@ fn print_report(
             payment.p50 / 1e3,
             payment.p99 / 1e3,
             payment.max / 1e3
+        ));
+    }
+}
+
+fn print_ending(report: &CrowdReport, sell_out: Option<SellOutMinutes>) {
+    if report.came_back + report.progress_reads > 0 {
+        output::line(format_args!(
+            "{} buyers left and came back; {} reads of the progress document",
+            report.came_back, report.progress_reads
+        ));
+    }
+    if let Some(SellOutMinutes { percent_99, percent_99_9, all }) = sell_out {
+        let [most, nearly_all, all] = [percent_99, percent_99_9, all]
+            .map(|minutes| minutes.map_or_else(|| "never".to_owned(), |it| format!("{it:.1}")));
+        output::line(format_args!(
+            "minutes until sold: {most} (99 %), {nearly_all} (99.9 %), {all} (all tickets)"
         ));
     }
     output::line(format_args!("books: {}", report.books));

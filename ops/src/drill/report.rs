@@ -145,6 +145,9 @@ fn summary(report: &DrillReport) -> Vec<String> {
             buyers.repeated
         ),
     ];
+    if buyers.left > 0 {
+        lines.push(format!("{} buyers fell silent in the queue for good.", buyers.left));
+    }
     lines.extend(record.door.iter().map(|DoorResult { returned, scanned, kept, lost, .. }| {
         format!(
             "At the door, {returned} returned tickets were void, {scanned} scanned ones admitted \

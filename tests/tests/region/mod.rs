@@ -45,6 +45,7 @@ mod joins;
 mod key_ring;
 mod languages;
 mod late_codes;
+mod leaving_crowd;
 mod list_codes;
 mod list_crowd;
 mod list_ends;

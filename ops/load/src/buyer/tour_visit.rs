@@ -10,7 +10,7 @@ use crate::crowd_tally::BuyerOutcome;
 use crate::tour_progress::TourProgress;
 use parking_lot::Mutex;
 use rand::RngExt;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::time::Duration;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::sleep;
@@ -54,6 +54,12 @@ pub(crate) struct PlannedVisit {
     pub(crate) email: String,
     pub(crate) returns_ticket: bool,
     pub(crate) enters_list: bool,
+}
+
+impl PlannedVisit {
+    fn contact(&self) -> Value {
+        json!({"name": self.name, "email": self.email})
+    }
 }
 
 /// A visit in progress.
@@ -178,6 +184,7 @@ impl TourVisit<'_> {
     }
 
     /// Polls until the state is final, and records it. Acts once, when the tickets are on hold.
+    /// Returns the state `queued` if the buyer has left for good.
     async fn follow(
         &mut self,
         buyer: &mut Buyer<'_>,
@@ -185,6 +192,16 @@ impl TourVisit<'_> {
     ) -> Result<PolledReservation, CallError> {
         let mut has_acted = false;
         let mut seen = buyer.poll(reservation).await?;
+        if let Some(patience) = buyer.crowd.patience.filter(|_| seen.status == "queued") {
+            drop(self.active.take());
+            let (pause_ms, contact) = (seen.poll_after_ms, self.plan.contact());
+            let waited = Box::pin(buyer.wait_impatiently(patience, reservation, pause_ms, contact));
+            let Some(after) = waited.await? else {
+                self.progress.lock().left += 1;
+                return Ok(seen);
+            };
+            seen = after;
+        }
         while !seen.is_final() {
             if seen.status == "queued" {
                 drop(self.active.take());
@@ -225,10 +242,7 @@ impl TourVisit<'_> {
             BuyerBehaviour::Lapses | BuyerBehaviour::StartsAndLapses => drop(self.active.take()),
             BuyerBehaviour::Cancels => {}
             _ if is_offer => {}
-            _ => {
-                let contact = json!({"name": plan.name, "email": plan.email});
-                buyer.fill_in(reservation, "contact", &contact).await?;
-            }
+            _ => buyer.fill_in(reservation, "contact", &plan.contact()).await?,
         }
         buyer.act_on_hold(reservation).await
     }

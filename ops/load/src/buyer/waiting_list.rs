@@ -36,7 +36,7 @@ impl Buyer<'_> {
         self.joined_at = Instant::now();
         let (status, region) = ("held".to_owned(), String::new());
         let offer = JoinResponse { reservation, status, poll_after_ms: Some(0), region };
-        let seen = self.poll_until_final(offer).await?;
+        let seen = self.poll_until_final(offer, None).await?;
         BuyerOutcome::of(&seen)
     }
 
@@ -70,6 +70,7 @@ impl Buyer<'_> {
         let leaves_at = Instant::now().checked_add(list.stay).unwrap_or(crowd.ends_at);
         let mut offer = None;
         while offer.is_none() && self.pause_before(leaves_at).await {
+            self.keep_session().await?;
             offer = retry!(self, self.client.read_offer(&self.session, &crowd.concert))?;
         }
         Ok(offer)

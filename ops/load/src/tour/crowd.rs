@@ -14,6 +14,7 @@ use crate::connection_pool::ConnectionPool;
 use crate::crowd::{build_http_client, raise_open_files_limit};
 use crate::crowd_codes::CrowdCodes;
 use crate::crowd_journal::CrowdJournal;
+use crate::crowd_patience::CrowdPatience;
 use crate::crowd_tally::CrowdTally;
 use crate::limits::{
     TOUR_BUYERS_PER_REQUEST, TOUR_CONFIRMATIONS_AT_ONCE, TOUR_POLL_PAUSE_MIN, TOUR_TIME_MAX,
@@ -69,16 +70,23 @@ impl TourCrowd {
         );
         std::fs::create_dir_all(records)
             .with_context(|| format!("creating {}", records.display()))?;
+        let pause_max = (spec.hold / 4).max(TOUR_POLL_PAUSE_MIN);
+        let patience = options.patience.map(|mean| CrowdPatience {
+            mean,
+            says_goodbye: false,
+            allows_addresses: true,
+            pause_max,
+        });
         let (mut audiences, mut crowds) = (Vec::new(), Vec::new());
         for (index, date) in spec.dates.iter().enumerate() {
             audiences.push(DateAudience::new(index, date, spec.regions.len(), options));
-            crowds.push(prepare_date(date, records)?);
+            crowds.push(prepare_date(date, records, patience)?);
         }
         let state = Arc::new(TourCrowdState {
             regions: prepare_regions(&spec)?,
             audiences,
             crowds,
-            pause_max: (spec.hold / 4).max(TOUR_POLL_PAUSE_MIN),
+            pause_max,
             progress: Mutex::default(),
             late_returns: Mutex::default(),
             requests: Arc::default(),
@@ -154,6 +162,8 @@ impl TourCrowd {
         let mut progress = self.state.progress.lock().clone();
         progress.present += links;
         progress.requests = self.state.requests.load(Relaxed);
+        progress.came_back =
+            self.state.crowds.iter().map(|crowd| crowd.tally.came_back.load(Relaxed)).sum();
         progress.errors =
             self.errors().into_iter().map(|(kind, (count, _))| (kind, count)).collect();
         progress
@@ -276,7 +286,11 @@ fn prepare_regions(spec: &TourSpec) -> Result<Vec<VisitedRegion>> {
     Ok(regions)
 }
 
-fn prepare_date(date: &TourDate, records: &Path) -> Result<CrowdState> {
+fn prepare_date(
+    date: &TourDate,
+    records: &Path,
+    patience: Option<CrowdPatience>,
+) -> Result<CrowdState> {
     let started = Instant::now();
     Ok(CrowdState {
         concert: date.concert.clone(),
@@ -288,6 +302,8 @@ fn prepare_date(date: &TourDate, records: &Path) -> Result<CrowdState> {
         poll_every: None,
         expects_drain: false,
         draw: None,
+        patience,
+        pay_after: Duration::ZERO,
         codes: CrowdCodes::default(),
         list: None,
         needs: Default::default(),

@@ -169,8 +169,14 @@ mod tests {
             holders: 1_000,
             others: 500,
         };
-        let options =
-            TourBuyerOptions { at_once: 1, lapse: 0.1, cancel: 0.0, returns: 0.0, list_share: 1.0 };
+        let options = TourBuyerOptions {
+            at_once: 1,
+            lapse: 0.1,
+            cancel: 0.0,
+            returns: 0.0,
+            list_share: 1.0,
+            patience: None,
+        };
         DateAudience::new(5, &date, 3, options)
     }
 

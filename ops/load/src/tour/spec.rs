@@ -59,4 +59,7 @@ pub struct TourBuyerOptions {
     /// Share of the buyers of `tour` without tickets who enter the waiting list
     #[arg(long, value_name = "SHARE", default_value_t = 1.0, value_parser = parse_share)]
     pub list_share: f64,
+    /// Mean time after which a waiting buyer of `tour` falls silent [default: buyers stay]
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
+    pub patience: Option<Duration>,
 }

@@ -8,7 +8,7 @@ use crate::opening::TICKETS_PER_GUEST;
 use anyhow::{Context as _, Result, ensure};
 use bytes::Bytes;
 use region_api::wire::QueueProgress;
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 /// A part of a buyer's time in the shop.
 #[derive(Debug, Clone, Copy)]
@@ -148,8 +148,7 @@ impl SimulatedBrowser {
             answer.headers().contains_key("age") || answer.headers().contains_key("cache-status");
         let progress: QueueProgress =
             serde_json::from_str(&read_text(answer)?).context("reading the progress document")?;
-        let age_ms = (UNIX_EPOCH.elapsed()?.as_millis() as u64).saturating_sub(progress.as_of.ms());
-        Ok(ProgressRead { progress, is_from_cache, age_ms })
+        Ok(ProgressRead::new(progress, is_from_cache))
     }
 
     /// Loads the files that are not in the cache: style sheets and scripts at once, then pictures.

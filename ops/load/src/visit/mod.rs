@@ -10,7 +10,7 @@ mod connection;
 mod crowd;
 mod html;
 mod request;
-mod waiting;
+pub(crate) mod waiting;
 
 pub use browser::VisitStep;
 pub use client::VisitCounts;

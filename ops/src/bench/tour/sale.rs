@@ -74,10 +74,13 @@ pub(super) async fn run(
     let (events, faults) = (Vec::new(), FaultTimes::default());
     let mut sale = RunningSale { cluster, watch: &watch, cut, events, faults };
 
+    // A buyer who comes back stays away for up to the mean patience.
+    let absence_max = options.tour.crowd.patience.unwrap_or_default();
+    let stall_max = STALL_MAX + options.tour.hold + cut + absence_max;
     let mut samples = vec![SaleSample::default()];
     let ended_s = tokio::select! {
         ended_s = sale.sell(calendar) => ended_s,
-        Err(error) = watch.record(&mut samples, STALL_MAX + options.tour.hold + cut) => Err(error),
+        Err(error) = watch.record(&mut samples, stall_max) => Err(error),
     };
     sale.cluster.partition_proxy.heal();
     let ended_s = report.check("the sale", ended_s).unwrap_or_else(|| watch.elapsed_s());
@@ -143,6 +146,10 @@ fn describe_crowd(
 fn report_buyers(progress: &TourProgress, report: &mut TourReport) {
     report.add("refused without a code", progress.refused as f64, "people");
     report.add("lapsed", progress.lapsed as f64, "holds");
+    if progress.left + progress.came_back > 0 {
+        report.add("left the queue for good", progress.left as f64, "visits");
+        report.add("left the queue and came back", progress.came_back as f64, "visits");
+    }
     report.add("returned", progress.returned as f64, "tickets");
     report.add("offers of waiting lists", progress.offers as f64, "offers");
     for (kind, count) in &progress.errors {
