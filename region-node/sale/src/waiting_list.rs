@@ -19,6 +19,9 @@ pub struct RegionList {
     pub wishes: Vec<ListWish>,
     /// The arbiters are in a recovery, and report whole totals.
     pub is_recovering: bool,
+    /// The tiers and passes that need no code there. `None` if the region does not tell.
+    #[serde(default)]
+    pub public_products: Option<BTreeSet<ProductNo>>,
 }
 
 /// One region's tickets of a tier.
@@ -236,6 +239,16 @@ impl ListSurvey {
             && !open.iter().any(|it| matches!(it, OpenTickets::AtMost(_)))
             && self.wishes().all(|wish| wish.stage != WishStage::Called);
         RoundPlan { calls, passed, open, is_quiet }
+    }
+
+    /// Whether a region with entries lacks a public product of this one. Its entries get that
+    /// product with its next definition.
+    pub fn has_outdated_entries(&self) -> bool {
+        let Some(own) = &self.own.public_products else { return false };
+        self.others.iter().any(|list| {
+            list.public_products.as_ref().is_some_and(|known| !own.is_subset(known))
+                && list.wishes.iter().any(|wish| wish.stage != WishStage::Queued)
+        })
     }
 
     /// Whether the return of `tickets` would serve a wish that the free tickets do not.

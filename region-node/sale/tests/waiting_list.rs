@@ -22,7 +22,7 @@ fn reported(unsold: u32) -> ListedStock {
 }
 
 fn list(stock: ListedStock, wishes: Vec<ListWish>) -> RegionList {
-    RegionList { tiers: vec![stock], wishes, is_recovering: false }
+    RegionList { tiers: vec![stock], wishes, ..RegionList::default() }
 }
 
 fn alone(stock: ListedStock, wishes: Vec<ListWish>) -> ListSurvey {
@@ -33,6 +33,24 @@ fn alone(stock: ListedStock, wishes: Vec<ListWish>) -> ListSurvey {
 fn outcome(survey: &ListSurvey) -> (Vec<u8>, OpenTickets) {
     let plan = survey.plan();
     (plan.calls.iter().map(|call| call.user[0]).collect(), plan.open[0])
+}
+
+#[test]
+fn entries_are_outdated_while_their_region_lacks_a_public_product() {
+    let knowing = |public: &[u16], wishes| RegionList {
+        public_products: Some(public.iter().copied().collect()),
+        ..list(reported(1), wishes)
+    };
+    for (other, is_outdated) in [
+        (knowing(&[0], vec![entry(1, 1)]), true),
+        (knowing(&[0], vec![in_stage(WishStage::Queued, 1)]), false),
+        (knowing(&[0, 1, 64], vec![entry(1, 1)]), false),
+        (list(reported(1), vec![entry(1, 1)]), false),
+    ] {
+        let own = knowing(&[0, 1], Vec::new());
+        let survey = ListSurvey { own, others: vec![other], ..ListSurvey::default() };
+        assert_eq!(survey.has_outdated_entries(), is_outdated, "{survey:?}");
+    }
 }
 
 #[test]
@@ -143,7 +161,7 @@ fn a_return_is_wanted_only_if_it_lets_a_wish_fit() {
 /// Tiers 0 and 1 with so many tickets, and an entry at place 1 for product 130, which takes both.
 fn with_pass_entry(unsold: [u32; 2]) -> ListSurvey {
     let wishes = vec![ListWish { tiers: pack_products([130]), ..entry(1, 1) }];
-    let own = RegionList { tiers: unsold.map(reported).into(), wishes, is_recovering: false };
+    let own = RegionList { tiers: unsold.map(reported).into(), wishes, ..RegionList::default() };
     ListSurvey { own, passes: PassPools::new([(130, vec![0, 1])]), ..ListSurvey::default() }
 }
 

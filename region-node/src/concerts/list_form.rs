@@ -123,7 +123,7 @@ impl<'a> WaitingListForm<'a> {
             address: request.link(&list_path(concert)),
             form,
             tiers: tiers.collect(),
-            offers_any_tier: (2..=TIERS_PER_REQUEST_MAX).contains(&offered.len()),
+            offers_any_tier: (1..=TIERS_PER_REQUEST_MAX).contains(&offered.len()),
             trip: TripChoice::of(concert, form),
             quantity: form.quantity.unwrap_or(1).max(1),
             most: largest_quantity(concert),

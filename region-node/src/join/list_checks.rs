@@ -32,6 +32,8 @@ pub(crate) struct CheckedListEntry {
     pub(crate) join: QueueItem,
     /// Its folded shared codes.
     pub(crate) codes: Vec<String>,
+    /// False in a presale that its codes do not open.
+    pub(crate) may_have_public_tiers: bool,
 }
 
 /// Checks an entry, and keeps its discounts for the hold.
@@ -77,7 +79,10 @@ pub(crate) async fn check_list_entry(
             app.discounts.keep_of_code(view.concert_id(), user, code.access).await;
         }
     }
-    Ok(CheckedListEntry { join, codes: codes.valid.texts() })
+    let now_ms = app.catalog.now_ms();
+    let may_have_public_tiers = codes.valid.iter().any(|code| code.access.presale)
+        || concert.definition.public_opens_at.is_none_or(|at| at.ms() <= now_ms);
+    Ok(CheckedListEntry { join, codes: codes.valid.texts(), may_have_public_tiers })
 }
 
 /// Adds the former codes that are still valid. An unknown one counts only for its own tiers, and

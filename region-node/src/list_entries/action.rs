@@ -84,7 +84,7 @@ pub(super) async fn store(
     }
     let (buyer, join) =
         (ListBuyer { user, session, former: kept }, request.to_join(Uuid::new_v4()));
-    let CheckedListEntry { mut join, codes } =
+    let CheckedListEntry { mut join, codes, may_have_public_tiers } =
         check_list_entry(app, parts, view, buyer, join).await?;
 
     // An entry that has ended without an offer passes its place on. After a sign-in, a place stays
@@ -101,6 +101,7 @@ pub(super) async fn store(
     let entry = RequestedListEntry {
         concert_id: view.concert_id(),
         join,
+        later_tiers: request.later_tiers && may_have_public_tiers,
         codes,
         contact: Contact { name: request.name.clone(), email },
         language,
@@ -114,6 +115,7 @@ pub(super) async fn store(
             since: Timestamp::from_ms(place_ms),
             quantity: entry.join.quantity.into(),
             tiers: view.product_names(&entry.join.tiers),
+            later_tiers: entry.later_tiers,
             reservation: None,
             reason: None,
         }));
@@ -179,6 +181,7 @@ pub(super) fn show(
         since: Timestamp::from_ms(entry.place_ms),
         quantity: entry.quantity,
         tiers: view.product_names(&entry.tiers),
+        later_tiers: entry.later_tiers,
         reservation: entry.signed_id.clone().filter(|_| is_offered),
         reason,
     }

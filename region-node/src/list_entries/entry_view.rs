@@ -73,6 +73,7 @@ pub(super) struct ListEntryFacts<'a> {
 struct ListedWish {
     asked_for: HtmlText,
     tiers: String,
+    later_tiers: bool,
     email: String,
 }
 
@@ -131,6 +132,7 @@ impl ListEntryFacts<'_> {
         let wish = entry.filter(|_| stage != ListEntryStage::Ended).map(|entry| ListedWish {
             asked_for: language.fill("asked-for", [("quantity", entry.quantity.into())]),
             tiers: list_titles(&concert, &view.product_names(&entry.tiers)),
+            later_tiers: entry.later_tiers && stage != ListEntryStage::Offered,
             email: entry.email.clone(),
         });
         let offer = entry.filter(|_| stage == ListEntryStage::Offered && link.is_none());

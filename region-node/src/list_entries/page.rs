@@ -14,6 +14,7 @@ use orders::list_entries::stored::StoredListEntry;
 use region_api::limits::TIERS_PER_REQUEST_MAX;
 use region_api::wire::{Concert, ConcertTier, WaitingListRequest, WaitingListStatus};
 use region_api::{Code, EmailAddress, RegionName, ReservationId, TierName};
+use sale::early_rejection::min_quantity;
 use std::sync::Arc;
 
 use super::action;
@@ -35,6 +36,9 @@ use crate::pages::frame::{PageRequest, redirect};
 use crate::requests::caller::is_from_peer;
 use crate::requests::handler_helpers::PathParam;
 use crate::sessions::visitor::{PageVisitor, check_same_site};
+
+/// The value of "Any tickets" in a form where the empty one means "As before". No tier has it.
+const ANY_TIER: &str = "*";
 
 /// A form, with the concert as its code shows it.
 struct OpenedListForm {
@@ -67,10 +71,10 @@ impl OpenedListForm {
         let quantity = form.quantity.filter(|it| (1..=largest_quantity(concert)).contains(it));
         let quantity = quantity.ok_or_else(|| language.say("choose-quantity"))?;
         let rejected = ReservationId::parse_unverified(&form.reservation).ok();
-        let kept = changed
-            .filter(|_| form.first.is_empty() && form.from.is_none())
-            .map(|entry| &entry.tiers[..]);
-        let tiers: Vec<TierName> = match rejected.as_ref().map(|id| &id.tiers[..]).or(kept) {
+        let unchanged = changed.filter(|_| form.first.is_empty() && form.from.is_none());
+        let is_any = rejected.is_none() && ["", ANY_TIER].contains(&form.first.as_str());
+        let kept = rejected.as_ref().map(|id| &id.tiers[..]).or(unchanged.map(|it| &it.tiers[..]));
+        let tiers: Vec<TierName> = match kept {
             Some(kept) => view.product_names(kept),
             None => {
                 if let Some(id) = TripChoice::mistake(concert, form) {
@@ -78,15 +82,15 @@ impl OpenedListForm {
                 }
                 let mut form = form.clone();
                 let offered = choose_trip(concert, &mut form);
-                let is_meant = |tier: &&ConcertTier| match form.first.as_str() {
-                    "" => is_meant_by_any(view, tier, if form.any_quantity { 1 } else { quantity }),
-                    first => tier.tier.as_str() == first,
+                let is_meant = |tier: &&ConcertTier| match is_any {
+                    true => is_meant_by_any(view, tier, min_quantity(quantity, form.any_quantity)),
+                    false => tier.tier.as_str() == form.first,
                 };
                 let tiers = offered.as_ref().unwrap_or(concert).tiers.iter().filter(is_meant);
                 tiers.map(|tier| tier.tier.clone()).collect()
             }
         };
-        if !(1..=TIERS_PER_REQUEST_MAX).contains(&tiers.len()) {
+        if tiers.is_empty() || kept.is_none() && tiers.len() > TIERS_PER_REQUEST_MAX {
             return Err(language.say("choose-tickets"));
         }
         form.email.parse::<EmailAddress>().map_err(|error| language.say(address_problem(error)))?;
@@ -102,6 +106,7 @@ impl OpenedListForm {
         Ok(WaitingListRequest {
             quantity,
             tiers: tiers.into_iter().collect(),
+            later_tiers: unchanged.map_or(is_any, |entry| entry.later_tiers),
             any_quantity: form.any_quantity,
             identity,
             code,
@@ -172,7 +177,8 @@ pub(crate) async fn show_entry(
             (view.parts().concert.definition.train(), view.product_names(&entry.tiers));
         if let Some(trip) = wished.first().and_then(|name| train.trip(name.as_str())) {
             (form.from, form.to) = (Some(trip.from + 1), Some(trip.to + 1));
-            form.first = if wished.len() == 1 { wished[0].to_string() } else { String::new() };
+            let is_named = wished.len() == 1 && !entry.later_tiers;
+            form.first = if is_named { wished[0].to_string() } else { String::new() };
         }
         if entry.status != WaitingListStatus::Ended {
             form.entry_region = app.config.region.to_string();

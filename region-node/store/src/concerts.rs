@@ -14,6 +14,7 @@ pub mod concert_lock;
 #[doc(hidden)]
 pub mod draft_tiers;
 pub mod draws;
+pub(crate) mod later_tiers;
 #[doc(hidden)]
 pub mod messages;
 mod pass_stock;
@@ -43,13 +44,13 @@ use region_api::body::Checked as _;
 use region_api::keys::KeyId;
 use region_api::wire::admission_days::{AdmissionDays, FormerWindow};
 use region_api::wire::{ConcertDefinition, DrawMember, DrawState, PassDefinition, TierDefinition};
-use region_api::{Code, ConcertName, InvalidField, SeatSet, TierName, Timestamp, VenueZone};
+use region_api::{Code, ConcertName, InvalidField, TierName, Timestamp, VenueZone};
 use seated_quota::SeatedQuota;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 use std::fmt::Display;
 use std::str::FromStr;
-use tier_rows::{store_passes, tier_definitions, upsert_passes, upsert_tier};
+use tier_rows::{store_passes, tier_definitions, tiers_of, upsert_passes, upsert_tier};
 use tokio_postgres::{Row, Transaction};
 
 /// A concert as stored in the database.
@@ -356,6 +357,7 @@ async fn write(
     }
     let (concert_id, mut changed) = upsert(&tx, concert, definition, shards, hash_key).await?;
     let existing_tiers = tiers_of(&tx, concert_id).await?;
+    let kept = later_tiers::add_to_entries(&tx, concert_id, definition, fencing.is_none()).await?;
     let mut moves = Vec::new();
     for (index, tier) in definition.tiers.iter().enumerate() {
         // Checked again under the row's lock, because another change may have come in between.
@@ -388,6 +390,7 @@ async fn write(
             move_total(&tx, concert_id, locked.commit_seq, number, change, tier).await?;
         }
     }
+    later_tiers::keep(&tx, concert_id, kept).await?;
     if changed {
         note_new_definition(&tx, concert_id, concert, operator).await?;
     }
@@ -489,25 +492,6 @@ async fn upsert(
     )
     .await?;
     Ok((concert_id, true))
-}
-
-/// What a new definition is compared with.
-struct StoredTier {
-    name: TierName,
-    total: i64,
-    seats: Option<SeatSet>,
-}
-
-/// Returns the tiers, by tier number.
-async fn tiers_of(tx: &Transaction<'_>, concert_id: i32) -> Result<Vec<StoredTier>, DbError> {
-    let select = "SELECT name, granted - returned AS total, seats
-                  FROM tier JOIN quota USING (concert_id, tier)
-                  WHERE concert_id = $1 ORDER BY tier";
-    let tier = |row: &Row| {
-        let name = TierName::new(row.get("name")).map_err(corrupt)?;
-        Ok(StoredTier { name, total: row.get("total"), seats: parse(row.get("seats"))? })
-    };
-    tx.query(select, &[&concert_id]).await?.iter().map(tier).collect()
 }
 
 /// Changes a tier's total and writes the ledger row. Requires the concert lock.

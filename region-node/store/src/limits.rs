@@ -128,6 +128,9 @@ pub(crate) const HOLDS_KEPT_AHEAD: Duration = Duration::from_secs(60);
 /// Holds that one statement moves: a few tenths of a second.
 pub(crate) const HOLDS_MOVED_MAX: i64 = 5_000;
 
+/// Entries of a waiting list that one statement gives a new tier: far below the statement timeout.
+pub(crate) const LIST_ENTRIES_PER_BATCH: i64 = 5_000;
+
 /// JSON of the seat maps in a node's memory: 16 stadiums, or 3,000 theatres. Reading triples it.
 pub const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;
 /// Days for which a map without a concert is kept: longer than a theatre's break between seasons.

@@ -122,6 +122,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V50__erased_passes_compatible",
         include_str!("../../../migrations/V50__erased_passes_compatible.sql"),
     ),
+    (
+        "V51__later_tiers_compatible",
+        include_str!("../../../migrations/V51__later_tiers_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

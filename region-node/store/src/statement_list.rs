@@ -12,6 +12,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("hold_clock::outage", crate::hold_clock::outage::STATEMENTS),
     ("holder", crate::holder::STATEMENTS),
     ("idle_watch", crate::db::idle_watch::sql::STATEMENTS),
+    ("later_tiers", crate::concerts::later_tiers::STATEMENTS),
     ("notifications::store", crate::notifications::store::STATEMENTS),
     ("payments::pace", crate::payment_pace::sql::STATEMENTS),
     ("payments::unused_openings", crate::payment_pace::unused_openings::STATEMENTS),

@@ -94,12 +94,12 @@ async fn enter_with(region: &TestRegion, server: &MailServer, number: u32, more:
     buyer
 }
 
-/// "Any tickets" are those of A: B is on sale, and W has wheelchair spaces.
-async fn check_any_tickets(region: &TestRegion) {
+/// "Any tickets" are those of A: B is on sale, and W has wheelchair spaces. C comes later.
+async fn check_any_tickets(region: &TestRegion, server: &MailServer) {
     let mut hall = definition(0, json!({ "waiting_list_hold_ms": 3_600_000 }));
     let spaces = json!({ "tier": "W", "price": hall["tiers"][0]["price"], "total": 0 });
     hall["tiers"].as_array_mut().unwrap().push(spaces);
-    region.create_concert("hall", hall).await.unwrap();
+    region.create_concert("hall", hall.clone()).await.unwrap();
     let mark = "UPDATE tier SET wheelchair = true WHERE name = 'W';
         UPDATE concert SET version = version + 1 WHERE concert = 'hall'";
     region.sql().await.unwrap().batch_execute(mark).await.unwrap();
@@ -108,11 +108,29 @@ async fn check_any_tickets(region: &TestRegion) {
     })
     .await;
 
-    let buyer = Buyer::new(region).await;
-    send_form(&buyer, "/concerts/hall/waiting-list", "first=&quantity=1&email=any@example.org")
-        .await;
+    let (buyer, form) = (Buyer::new(region).await, "/concerts/hall/waiting-list");
+    send_form(&buyer, form, "first=&quantity=1&email=any@example.org").await;
     let entry = buyer.call("GET", "/v1/concerts/hall/waiting-list", &Value::Null).await.json();
     assert_eq!(entry["tiers"], json!(["A"]), "{entry}");
+    let confirm = mailed_link(server, "any@example.org", "/confirm", 0).await;
+    assert_shows(&send(region, "POST", &confirm).await, 200, "that go on sale later");
+    for (first, later_tiers) in [("A", Value::Null), ("*", json!(true)), ("", json!(true))] {
+        let change = format!("entry_region=east&first={first}&quantity=1&email=any@example.org");
+        assert_eq!(send_form(&buyer, form, &change).await.header("location"), Some(form));
+        let entry = buyer.call("GET", "/v1/concerts/hall/waiting-list", &Value::Null).await.json();
+        assert_eq!(entry["later_tiers"], later_tiers, "{first:?}: {entry}");
+    }
+
+    // Only a seat map can have wheelchair spaces.
+    region.sql().await.unwrap().batch_execute("UPDATE tier SET wheelchair = NULL").await.unwrap();
+    let price = json!({ "amount": 7_700, "currency": "EUR" });
+    let added = json!({ "tier": "C", "title": "Balcony", "price": price, "total": 1 });
+    hall["tiers"].as_array_mut().unwrap().push(added);
+    region.create_concert("hall", hall).await.unwrap();
+    let offer = mailed_link(server, "any@example.org", "/r/", 0).await;
+    let mail = server.mails_to("any@example.org").pop().unwrap().text;
+    assert!(mail.contains("Balcony") && mail.contains("€77"), "{mail}");
+    assert_shows(&open(region, &offer).await, 200, "€77");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -153,5 +171,5 @@ async fn a_join_and_an_entry_take_two_codes_and_the_list_checks_them_again_at_it
     let again = enter(&tout, "fan3@example.org", json!({ "code": personal(6) })).await.json();
     assert_eq!(again["since"], since, "an entry without an offer passes its place on");
     verify_books(&region).await;
-    check_any_tickets(&region).await;
+    check_any_tickets(&region, &server).await;
 }

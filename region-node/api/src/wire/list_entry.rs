@@ -22,6 +22,10 @@ pub struct WaitingListRequest {
     /// 1 to 8 different tiers in order of preference.
     #[schema(value_type = Vec<TierName>, min_items = 1, max_items = 8)]
     pub tiers: SmallVec<[TierName; 4]>,
+    /// Whether the buyer also accepts tiers and passes that go on sale later, at any price. They
+    /// are appended to the entry's `tiers`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub later_tiers: bool,
     /// Whether the buyer also accepts fewer tickets, down to one.
     #[serde(default)]
     pub any_quantity: bool,
@@ -83,6 +87,9 @@ pub struct WaitingListEntry {
     pub quantity: u16,
     /// Tiers in order of preference.
     pub tiers: Vec<TierName>,
+    /// Whether tiers that go on sale later are appended to `tiers`. Absent if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub later_tiers: bool,
     /// Signed id of the hold; null unless `offered`.
     pub reservation: Option<String>,
     /// Why the entry does not get all that it asks for. Absent if it does.

@@ -6,6 +6,7 @@ list-why = Zurückgegebene Tickets gehen zuerst an die Warteliste.
 list-row = Ausverkauft · Warteliste
 list-missing = Ihre Wunschtickets sind ausverkauft?
 list-any-tier = Beliebige Tickets
+list-later-tiers = Wir bieten Ihnen auch andere Tickets an, die später in den Verkauf gehen. Den Preis sehen Sie vor dem Bezahlen.
 list-same-tiers = Wie bisher
 list-quantity = Tickets
 list-enter = Auf die Warteliste

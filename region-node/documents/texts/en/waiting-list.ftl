@@ -6,6 +6,7 @@ list-why = Tickets that come back go to the waiting list first.
 list-row = Sold out · Waiting list
 list-missing = Are your tickets sold out?
 list-any-tier = Any tickets
+list-later-tiers = We also offer you other tickets that go on sale later. You see their price before you pay.
 list-same-tiers = As before
 list-quantity = Tickets
 list-enter = Join the waiting list

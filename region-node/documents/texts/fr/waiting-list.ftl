@@ -6,6 +6,7 @@ list-why = Les billets rendus sont d’abord proposés à la liste d’attente.
 list-row = Complet · Liste d’attente
 list-missing = Vos billets sont épuisés ?
 list-any-tier = N’importe lesquels
+list-later-tiers = Nous vous proposons aussi d’autres billets mis en vente plus tard. Vous voyez leur prix avant de payer.
 list-same-tiers = Comme avant
 list-quantity = Billets
 list-enter = M’inscrire sur la liste d’attente

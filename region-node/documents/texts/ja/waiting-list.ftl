@@ -6,6 +6,7 @@ list-why = 戻ったチケットは、キャンセル待ちの方に優先して
 list-row = 完売・キャンセル待ち受付中
 list-missing = ご希望のチケットは完売ですか？
 list-any-tier = どのチケットでもよい
+list-later-tiers = 後から発売されるほかのチケットもご案内します。価格はお支払いの前にご確認いただけます。
 list-same-tiers = 変更しない
 list-quantity = 枚数
 list-enter = キャンセル待ちに登録する

@@ -6,6 +6,7 @@ list-why = Os ingressos devolvidos vão primeiro para a lista de espera.
 list-row = Esgotado · Lista de espera
 list-missing = Os ingressos que você quer esgotaram?
 list-any-tier = Qualquer ingresso
+list-later-tiers = Também oferecemos outros ingressos que forem colocados à venda depois. Você vê o preço antes de pagar.
 list-same-tiers = Os mesmos
 list-quantity = Ingressos
 list-enter = Entrar na lista de espera

@@ -13,6 +13,8 @@ const KEEP: &str = "SELECT note_list_due($1, ARRAY[$2::smallint], $3)";
 pub(super) struct DueTier {
     open_tickets: Option<u64>,
     version: i64,
+    /// The tier is new and kept, and the arbiters have not reported its tickets yet.
+    pub(super) awaits_report: bool,
 }
 
 /// The rows of one concert.
@@ -21,10 +23,16 @@ pub(super) type DueTiers = BTreeMap<TierNo, DueTier>;
 /// Loads all rows, by concert id.
 pub(super) async fn load(db: &Db) -> Result<BTreeMap<i32, DueTiers>, DbError> {
     let mut due: BTreeMap<i32, DueTiers> = BTreeMap::new();
-    let select = "SELECT concert_id, tier, open_tickets, version FROM list_due";
+    let select = "
+SELECT concert_id, tier, open_tickets, version,
+       (open_tickets = 0 AND (SELECT mode = 'arbiters' FROM region) AND NOT EXISTS (
+           SELECT FROM global_stock g WHERE g.concert_id = d.concert_id AND g.tier = d.tier OFFSET 0
+       )) IS TRUE AS awaits_report
+FROM list_due d";
     for row in db.query(select, &[]).await? {
         let open_tickets = row.number_or_null("open_tickets");
-        let tier = DueTier { open_tickets, version: row.get("version") };
+        let (version, awaits_report) = (row.get("version"), row.get("awaits_report"));
+        let tier = DueTier { open_tickets, version, awaits_report };
         due.entry(row.get("concert_id")).or_default().insert(row.small("tier") as TierNo, tier);
     }
     Ok(due)

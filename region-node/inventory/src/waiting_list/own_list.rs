@@ -147,7 +147,9 @@ async fn load_stored(
         entries.add(row, &check, &table)?;
     }
     let OwnEntries { wishes, hindered } = entries;
-    let mut list = RegionList { tiers, wishes, is_recovering: state.get("is_recovering") };
+    let public = products.listed().filter(|it| !it.body.hidden).map(|it| it.number);
+    let (is_recovering, public_products) = (state.get("is_recovering"), Some(public.collect()));
+    let mut list = RegionList { tiers, wishes, is_recovering, public_products };
     for call in calls.iter().map(ListCall::read) {
         let is_held = call.is_held();
         for &pool in products.get(call.tier).into_iter().flat_map(|it| &it.pools) {

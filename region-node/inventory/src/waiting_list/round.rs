@@ -85,6 +85,8 @@ pub struct ListRounds {
     kept_tiers: HashMap<i32, Vec<TierNo>>,
     /// Concerts that only wait for holds to end, with the time and the rows of their latest plan.
     quiet: HashMap<i32, (Instant, DueTiers)>,
+    /// Since when another region has lacked a tier or pass of each concert.
+    outdated_since: HashMap<i32, Instant>,
 }
 
 impl ListRounds {
@@ -99,6 +101,7 @@ impl ListRounds {
         let due = due_tiers::load(&services.db).await?;
         gauge!("boxoffice_list_due_concerts").set(due.len() as f64);
         self.kept_tiers.retain(|id, _| due.contains_key(id));
+        self.outdated_since.retain(|id, _| due.contains_key(id));
         self.silent_since
             .retain(|region, _| !due.is_empty() && peers.iter().any(|it| it.region == *region));
         let lease = &services.arbiter_lease;
@@ -199,12 +202,25 @@ impl ListRounds {
         let OwnList { list: own, hindered } =
             own_list::load(services, calls.concert, &calls.products).await?;
         let (lacks_region, passes) = (!self.silent_since.is_empty(), pass_pools(&calls.products));
-        let plan = ListSurvey { own, others, lacks_region, passes }.plan();
+        let survey = ListSurvey { own, others, lacks_region, passes };
+        // The first entry for a new tier may be in a region that has not stored that tier yet.
+        if !survey.has_outdated_entries() {
+            self.outdated_since.remove(&id);
+        } else if self.outdated_since.entry(id).or_insert_with(Instant::now).elapsed()
+            < PEER_SKIPPED_AFTER
+        {
+            return Ok(());
+        }
+
+        let plan = survey.plan();
         if plan.is_quiet {
             self.quiet.insert(id, (Instant::now(), due.clone()));
         }
 
         for (&open, tier) in plan.open.iter().zip(0_u8..) {
+            if due.get(&tier).is_some_and(|row| row.awaits_report) {
+                continue;
+            }
             due_tiers::store(&services.db, id, tier, due, open).await?;
             if open != OpenTickets::All {
                 self.kept_tiers.entry(id).or_default().push(tier);

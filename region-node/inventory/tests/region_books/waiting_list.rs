@@ -1,6 +1,6 @@
 //! Tests of a waiting list's rounds in one region.
 
-use super::sale_region::{SaleRegion, definition};
+use super::sale_region::{SaleRegion, definition, festival};
 use crate::allocator_steps::user_hash;
 use inventory::holds::release::expire_holds;
 use inventory::holds::{outbox, recycler};
@@ -110,6 +110,39 @@ async fn added_tickets_are_kept_at_once_and_offered_by_place() {
     assert_eq!(region.open_tickets().await, Some(0), "the pair has no hold yet");
     region.serve_list_until("offered ended offered").await;
     assert_eq!(region.open_tickets().await, Some(6));
+    region.audit(&[]).await;
+}
+
+#[tokio::test]
+async fn entries_for_any_tickets_get_what_goes_on_sale_later_before_any_join() {
+    let region = sold_out().await;
+    let put = async |concert: &ConcertDefinition| {
+        SaleRegion::put(&region.services, concert).await;
+        let wishes = "SELECT string_agg(tiers::text, ' ' ORDER BY place_ms) FROM list_entry";
+        let wishes: String = region.services.db.query_one(wishes, &[]).await.unwrap().get(0);
+        let stock = load_snapshot(&region.services.db, region.id()).await.unwrap().stock;
+        (wishes, stock.last().unwrap().open_tickets)
+    };
+    region.enter_list(vec![(1, 1), (2, 1), (3, 1), (4, 1)]).await;
+    region.exec("UPDATE list_entry SET later_tiers = place_ms > 1").await;
+
+    let mut concert = with_list(definition(&[1, 1]));
+    assert_eq!(put(&concert).await, ("{0} {0,1} {0,1} {0,1}".to_owned(), Some(0)));
+    region.serve_list_until("waiting offered waiting waiting").await;
+
+    // Neither a hidden tier nor a pass of known tiers has tickets for everybody.
+    concert = with_list(festival(&[1, 1, 2]));
+    concert.tiers[2].hidden = true;
+    assert_eq!(put(&concert).await.0, "{0} {0,1} {0,1} {0,1}");
+    region.list_round().await;
+    assert_eq!(region.count(&format!("{DUE} WHERE tier = 2")).await, 0);
+
+    let (price, takes) = (concert.tiers[2].price, vec![concert.tiers[2].tier.clone()]);
+    concert.passes.push(PassDefinition::new("lounge".parse().unwrap(), price, takes));
+    assert_eq!(put(&concert).await, ("{0} {0,1} {0,1,65} {0,1,65}".to_owned(), Some(0)));
+    concert.tiers[2].hidden = false;
+    assert_eq!(put(&concert).await.0, "{0} {0,1} {0,1,65,2} {0,1,65,2}");
+    region.serve_list_until("waiting offered offered offered").await;
     region.audit(&[]).await;
 }
 

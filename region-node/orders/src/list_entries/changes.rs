@@ -59,12 +59,12 @@ WITH mail AS (
     SELECT $12::uuid, 'mail', $13::text, $1::integer, -1 WHERE $12::uuid IS NOT NULL
 )
 INSERT INTO list_entry AS e (concert_id, user_hash, identity_hash, quantity, any_quantity, tiers,
-    name, email, language, place_ms, state, mail_id, codes)
-VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $14)
+    name, email, language, place_ms, state, mail_id, codes, later_tiers)
+VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $14, $15)
 ON CONFLICT (concert_id, user_hash) DO UPDATE
 SET identity_hash = $3, quantity = $4, any_quantity = $5, tiers = $6, name = $7, email = $8,
     language = $9, place_ms = least(e.place_ms, $10), state = $11, codes = $14, reason = NULL,
-    mail_id = coalesce($12, e.mail_id),
+    later_tiers = $15, mail_id = coalesce($12, e.mail_id),
     mailed_at = CASE WHEN $12 IS NULL THEN e.mailed_at ELSE now() END,
     link_key = CASE WHEN lower(e.email) = lower($8) THEN e.link_key ELSE excluded.link_key END,
     missed_supply =
@@ -136,6 +136,8 @@ pub struct RequestedListEntry<'a> {
     pub concert_id: i32,
     /// The buyer and the tickets. Its request id is not used.
     pub join: QueueItem,
+    /// Whether it also accepts tiers that go on sale later.
+    pub later_tiers: bool,
     /// The folded shared codes.
     pub codes: Vec<String>,
     /// Name and address, as they are stored.
@@ -217,7 +219,7 @@ async fn store_entry(
     mail: Option<Uuid>,
 ) -> Result<(), DbError> {
     let tiers: Vec<i16> = unpack_products(&new.join.tiers).map(to_i16).collect();
-    let values: [&(dyn ToSql + Sync); 14] = [
+    let values: [&(dyn ToSql + Sync); 15] = [
         &new.concert_id,
         &new.join.user.to_uuid(),
         &new.join.identity.map(|identity| identity.to_uuid()),
@@ -232,6 +234,7 @@ async fn store_entry(
         &mail,
         &NotificationEvent::ListEntered.as_str(),
         &new.codes,
+        &new.later_tiers,
     ];
     execute(tx, STORE.sql, &values).await.map(drop)
 }

@@ -36,9 +36,9 @@ WITH first AS MATERIALIZED (
     SELECT mail_id, 'mail', $4::text, concert_id, -1 FROM first
 )
 INSERT INTO list_entry (concert_id, user_hash, identity_hash, quantity, any_quantity, tiers, name,
-    email, language, place_ms, state, mail_id, codes)
+    email, language, place_ms, state, mail_id, codes, later_tiers)
 SELECT concert_id, user_hash, identity_hash, quantity, any_quantity, tiers, name, email, language,
-    place_ms, 'unconfirmed', mail_id, codes
+    place_ms, 'unconfirmed', mail_id, codes, later_tiers
 FROM first RETURNING mail_id";
 }
 
@@ -66,6 +66,7 @@ impl FirstListEntry {
             "place_ms": new.place_ms,
             "mail_id": mail_id,
             "codes": new.codes,
+            "later_tiers": new.later_tiers,
         });
         let subjects = mail_limit::subjects(new.concert_id, *user, &new.contact.email);
         Self { mail_id, columns, subjects }

@@ -16,7 +16,7 @@ macro_rules! select_entry {
         concat!(
             "SELECT concert_id, user_hash, quantity, any_quantity, tiers, email, language, place_ms,
                 state, identity_hash, link_key, signed_id, request_id IS NOT NULL AS is_called,
-                codes, reason,
+                codes, reason, later_tiers,
                 date_part('epoch', now() - mailed_at) AS mail_age_s, (SELECT region FROM region),
                 (SELECT concert FROM concert c WHERE c.concert_id = e.concert_id) ",
             $from
@@ -76,6 +76,8 @@ pub struct StoredListEntry {
     pub any_quantity: bool,
     /// Packed products in order of preference.
     pub tiers: Vec<TierNo>,
+    /// Whether products that go on sale later are appended to them.
+    pub later_tiers: bool,
     /// The address for mails.
     pub email: String,
     pub(crate) language: String,
@@ -107,6 +109,7 @@ impl StoredListEntry {
             quantity: row.small("quantity"),
             any_quantity: row.get("any_quantity"),
             tiers: row.tiers(),
+            later_tiers: row.get("later_tiers"),
             email: row.get("email"),
             language: row.get("language"),
             place_ms: row.number("place_ms"),

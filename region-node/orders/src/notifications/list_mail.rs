@@ -74,9 +74,11 @@ impl WaitingListMail<'_> {
 
         let say = |id: &str| language.say(id).to_plain_text();
         let tiers = list_titles(concert, wished);
+        let mut lines = vec![say(why)];
+        lines.extend(entry.later_tiers.then(|| say("list-later-tiers")));
         Some(BuyerMail {
             details: format!("{} × {tiers}", entry.quantity),
-            explanation: say(why),
+            explanation: lines.join("\n"),
             notes: vec![say(if button.is_some() { "list-mail-ignore" } else { "list-free" })],
             button,
             leave: Some(self.link(language, "leave")),

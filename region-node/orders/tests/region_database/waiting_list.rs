@@ -117,6 +117,7 @@ fn guest_entry(user: u8, mailbox: u8) -> RequestedListEntry<'static> {
             any_quantity: false,
             identity: None,
         },
+        later_tiers: false,
         codes: Vec::new(),
         contact: Contact { name: "Kim".to_owned(), email: format!("fan{mailbox}@example.org") },
         language: "en",

@@ -7,7 +7,7 @@ use super::concert_columns::{self, PASS_KEYS, TIER_COLUMNS, of_table};
 use super::{PutConcertError, corrupt, parse, seating};
 use crate::db::{Db, DbError, to_u64};
 use region_api::wire::{ConcertDefinition, Products, TierDefinition};
-use region_api::{ConcertName, Currency, Money, TierName, Timestamp};
+use region_api::{ConcertName, Currency, Money, SeatSet, TierName, Timestamp};
 use serde_json::{Value, json};
 use tokio_postgres::{Row, Transaction};
 
@@ -44,6 +44,28 @@ pub(super) fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError
         });
     }
     Ok(tiers)
+}
+
+/// What a new definition is compared with.
+pub(super) struct StoredTier {
+    pub(super) name: TierName,
+    pub(super) total: i64,
+    pub(super) seats: Option<SeatSet>,
+}
+
+/// Returns the tiers, by tier number.
+pub(super) async fn tiers_of(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+) -> Result<Vec<StoredTier>, DbError> {
+    let select = "SELECT name, granted - returned AS total, seats
+                  FROM tier JOIN quota USING (concert_id, tier)
+                  WHERE concert_id = $1 ORDER BY tier";
+    let tier = |row: &Row| {
+        let name = TierName::new(row.get("name")).map_err(corrupt)?;
+        Ok(StoredTier { name, total: row.get("total"), seats: parse(row.get("seats"))? })
+    };
+    tx.query(select, &[&concert_id]).await?.iter().map(tier).collect()
 }
 
 /// Inserts or updates a tier and its quota row. Returns whether the tier changed.

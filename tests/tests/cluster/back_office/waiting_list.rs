@@ -15,6 +15,7 @@ pub(super) async fn run(office: &Office) {
     tokio::join!(
         Box::pin(returns_go_to_the_longest_waiting(office)),
         Box::pin(expired_and_added_tickets_are_offered(office)),
+        Box::pin(a_later_tier_goes_to_the_list_first(office)),
         Box::pin(a_return_needs_an_entry_that_fits(office)),
         Box::pin(staff_write_to_the_list_and_remove_entries(office)),
     );
@@ -34,7 +35,7 @@ async fn returns_go_to_the_longest_waiting(office: &Office) {
         }
         is_over.set(true);
     };
-    tokio::join!(returns, sale.try_to_overtake(&is_over));
+    tokio::join!(returns, sale.try_to_overtake("A", &is_over));
 
     let offer = sale.read_entry(&entrants[1]).await;
     let id = offer["reservation"].as_str().unwrap();
@@ -69,6 +70,26 @@ async fn expired_and_added_tickets_are_offered(office: &Office) {
     let _: Value = office.cluster.operator().unwrap().put(path, &growth).await.unwrap();
     assert_eq!(sale.wait_for_offers(5).await, [0, 1, 2, 3, 4]);
     assert_eq!(sale.read_entry(&entrants[5]).await["status"], "waiting");
+    sale.end(&entrants).await;
+}
+
+/// East has no entry, and must keep the tier too.
+async fn a_later_tier_goes_to_the_list_first(office: &Office) {
+    let sale = SoldOutSale::start(office, "list-later", 1, false).await;
+    let entrants = sale.enter_in_turn(1..3, 1).await;
+    let (operator, path) = (office.cluster.operator().unwrap(), "/v1/concerts/list-later");
+    let mut stored: Value = operator.get(path).await.unwrap();
+    let mut definition = stored["definition"].take();
+    let added = json!({"tier": "B", "price": definition["tiers"][0]["price"], "total": 2});
+    definition["tiers"].as_array_mut().unwrap().push(added);
+
+    let is_over = Cell::new(false);
+    let offers = async {
+        let _: Value = operator.put(path, &definition).await.unwrap();
+        assert_eq!(sale.wait_for_offers(2).await, [1, 2]);
+        is_over.set(true);
+    };
+    tokio::join!(offers, sale.try_to_overtake("B", &is_over));
     sale.end(&entrants).await;
 }
 
@@ -198,7 +219,8 @@ impl<'a> SoldOutSale<'a> {
         let mut entrants = Vec::new();
         for number in numbers.clone() {
             let buyer = Buyer::at(node(number)).await;
-            let body = json!({"quantity": quantity, "tiers": ["A"], "email": self.address(number)});
+            let body = json!({"quantity": quantity, "tiers": ["A"], "later_tiers": true,
+                "email": self.address(number)});
             let entered = buyer.call("PUT", &self.list_path(), &body).await;
             assert_eq!(entered.status, 200, "{}", entered.text());
             entrants.push(buyer);
@@ -234,11 +256,11 @@ impl<'a> SoldOutSale<'a> {
     }
 
     /// Joins in all regions in turn. No join may get a hold.
-    async fn try_to_overtake(&self, is_over: &Cell<bool>) {
+    async fn try_to_overtake(&self, tier: &str, is_over: &Cell<bool>) {
         let regions = self.office.cluster.regions.iter();
         let rivals = futures::future::join_all(regions.map(|it| Buyer::at(it.node.public))).await;
         for rival in rivals.iter().cycle().take_while(|_| !is_over.get()) {
-            let answer = rival.ask_for(self.concert, "A", Uuid::new_v4(), 1).await;
+            let answer = rival.ask_for(self.concert, tier, Uuid::new_v4(), 1).await;
             if answer.status < 300 {
                 let decided = rival.until(&reservation(&answer), &["held", "rejected"]).await;
                 assert_eq!(decided["status"], "rejected", "a join has passed the list");
