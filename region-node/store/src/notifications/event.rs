@@ -117,10 +117,13 @@ pub enum NotificationEvent {
     /// An order was paid without an address, and the provider may have one. It is no mail itself.
     #[doc(hidden)]
     PayerAsked,
+    /// A waiting buyer is away, and still has a fair chance. The entry has no reservation.
+    #[doc(hidden)]
+    PlaceKept,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 35] = [
+    const ALL: [Self; 36] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::PayerAsked,
@@ -156,6 +159,7 @@ impl NotificationEvent {
         Self::ListPassed,
         Self::ListMoved,
         Self::ListMessage,
+        Self::PlaceKept,
     ];
 
     /// Name in the database and in logs.
@@ -196,6 +200,7 @@ impl NotificationEvent {
             Self::ListPassed => "list.passed",
             Self::ListMoved => "list.moved",
             Self::ListMessage => "list.message",
+            Self::PlaceKept => "place.kept",
         }
     }
 
@@ -237,7 +242,7 @@ impl NotificationEvent {
             Self::OwnerGave | Self::OwnerMoved | Self::OwnerVoided | Self::OwnerMessage => {
                 (true, false)
             }
-            Self::CodesReady | Self::OwnerCodesReady => (true, false),
+            Self::CodesReady | Self::OwnerCodesReady | Self::PlaceKept => (true, false),
             Self::AmountRefunded | Self::TicketsReseated => (true, true),
             Self::OwnerDayCancelled | Self::OwnerReseated => (true, false),
             Self::TicketCheckedIn => (false, true),
