@@ -123,6 +123,9 @@ pub struct ProviderCalls {
 pub struct PoolStock {
     /// Upper bound of the tickets that can still be sold, including those on hold.
     pub unsold_at_most: Tickets,
+    /// The part of `unsold_at_most` that is not on hold. Unknown during a recovery.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub free_at_most: Option<Tickets>,
     /// Whether no ticket can become available again, except by refunds.
     pub sold_out: bool,
     /// With numbered seats, once no region has an unsold one: the most adjacent seats left.
@@ -138,7 +141,9 @@ impl PoolStock {
     pub fn of(issuer: &Issuer, pool: &Pool) -> Self {
         let longest_run = sold_out::longest_run(issuer, pool);
         let is_recovering = issuer.recovering().is_some();
-        Self { longest_run, is_recovering, ..sold_out::availability_of(issuer, pool).into() }
+        let stock = Self::from(sold_out::availability_of(issuer, pool));
+        let free = stock.unsold_at_most.saturating_sub(sold_out::held_anywhere(issuer, pool));
+        Self { free_at_most: (!is_recovering).then_some(free), longest_run, is_recovering, ..stock }
     }
 }
 
@@ -148,7 +153,13 @@ impl From<PoolAvailability> for PoolStock {
             PoolAvailability::MayBecomeAvailable { at_most } => (at_most, false),
             PoolAvailability::SoldOut => (Tickets::ZERO, true),
         };
-        Self { unsold_at_most, sold_out, longest_run: None, is_recovering: false }
+        Self {
+            unsold_at_most,
+            free_at_most: None,
+            sold_out,
+            longest_run: None,
+            is_recovering: false,
+        }
     }
 }
 

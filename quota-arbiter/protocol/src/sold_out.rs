@@ -2,6 +2,7 @@
 //! never come too early.
 
 use crate::{
+    ids::RegionId,
     issuer::{Issuer, Pool, RegionState},
     tickets::Tickets,
 };
@@ -33,8 +34,7 @@ pub fn availability_of(issuer: &Issuer, pool: &Pool) -> PoolAvailability {
     let mut at_most = pool.unallocated;
     let mut sold_out = pool.unallocated.is_zero() && pool.forgotten.is_none();
     for (region, slice) in &pool.slices {
-        let record = issuer.regions().get(region);
-        if record.is_some_and(|record| record.state == RegionState::WrittenOff) {
+        if is_written_off(issuer, region) {
             continue;
         }
         at_most += (slice.granted - slice.accepted).saturating_sub(slice.floor.sold_net());
@@ -46,16 +46,23 @@ pub fn availability_of(issuer: &Issuer, pool: &Pool) -> PoolAvailability {
     PoolAvailability::MayBecomeAvailable { at_most }
 }
 
+/// Tickets on hold in all regions that are not written off, by the latest reports.
+pub fn held_anywhere(issuer: &Issuer, pool: &Pool) -> Tickets {
+    let slices = pool.slices.iter().filter(|(region, _)| !is_written_off(issuer, region));
+    slices.map(|(_, slice)| slice.floor.held()).sum()
+}
+
+fn is_written_off(issuer: &Issuer, region: &RegionId) -> bool {
+    issuer.regions().get(region).is_some_and(|record| record.state == RegionState::WrittenOff)
+}
+
 /// The most adjacent seats that a buyer can still get, except by refunds. `None` if the pool has no
 /// seats, or while a region may have an unsold one: the arbiters do not know which seats of a slice
 /// are sold, and a hold that ends may join two runs.
 pub fn longest_run(issuer: &Issuer, pool: &Pool) -> Option<u32> {
     let seats = pool.seats.as_ref()?;
-    let is_written_off = |region| {
-        issuer.regions().get(region).is_some_and(|record| record.state == RegionState::WrittenOff)
-    };
     let mut slices = pool.slices.iter();
-    let all_in_pool = slices.all(|(region, slice)| slice.is_used_up() || is_written_off(region));
+    let all_in_pool = slices.all(|(id, slice)| slice.is_used_up() || is_written_off(issuer, id));
     let is_known = issuer.recovering().is_none() && pool.forgotten.is_none();
     (all_in_pool && is_known).then(|| seats.unallocated.longest_run())
 }

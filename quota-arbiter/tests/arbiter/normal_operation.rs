@@ -31,6 +31,7 @@ async fn a_concert_reaches_a_region_and_its_queue_gets_tickets() {
         since.elapsed()
     );
     assert_eq!(heard["stock"]["demo/A"]["unsold_at_most"], 1000);
+    assert_eq!(heard["stock"]["demo/A"]["free_at_most"], 1000);
     let quota = cluster.get("/v1/quota/demo").await;
     let tier = &quota["tiers"][0];
     assert_eq!(tier["pool"].as_u64().unwrap() + granted, 1000, "{quota}");

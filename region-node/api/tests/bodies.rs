@@ -43,6 +43,7 @@ fn golden_concert() {
         sale_closes_at: None,
         cancelled: Vec::new(),
         availability: TierAvailability::NoneHere,
+        on_hold_until: Some(at(40_000)),
     };
     let definition = ConcertDefinition::new("Demo".into(), at(0), Vec::new());
     let (name, region) = ("demo".parse().unwrap(), "east".parse().unwrap());
@@ -82,7 +83,8 @@ fn golden_concert() {
                 "amount": 12000,
                 "currency": "EUR"
               },
-              "availability": "none_here"
+              "availability": "none_here",
+              "on_hold_until": "2023-11-14T22:14:00.000Z"
             }
           ],
           "queue": {

@@ -32,6 +32,7 @@ pub(crate) fn concert() -> Concert {
         sale_closes_at: None,
         cancelled: Vec::new(),
         availability,
+        on_hold_until: None,
     };
     let opens = "2027-01-15T09:00:00Z".parse().unwrap();
     let definition = ConcertDefinition::new("The Night Ferries".into(), opens, Vec::new());

@@ -4,6 +4,7 @@ use store::db::statements::SaleStatement;
 
 /// The statements of each module.
 pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
+    ("all_on_hold", crate::catalog::all_on_hold::STATEMENTS),
     ("allocate", crate::allocator::allocate::STATEMENTS),
     ("cancel", crate::holds::cancel::STATEMENTS),
     ("buyer_reservations", crate::catalog::buyer_reservations::STATEMENTS),

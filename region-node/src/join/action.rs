@@ -472,7 +472,7 @@ fn join_response(
         reservation,
         status: now,
         position: place.and_then(QueuePlace::position),
-        estimated_wait_ms: place.and_then(|place| place.wait_ms(view)),
+        estimated_wait_ms: place.and_then(|place| place.wait_ms(view, id)),
         poll_after_ms: reservation_lookup::poll_after_ms(app, view, lookup, place, overload),
         region: app.config.region.clone(),
         url,

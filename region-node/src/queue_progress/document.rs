@@ -23,10 +23,11 @@ pub(super) fn build(view: &ConcertView, salt: Uuid, overload: OverloadLevel) -> 
     let parts = view.parts();
     let tiers = view.products().listed().filter(|it| !it.body.hidden).filter_map(|product| {
         let no = product.number;
-        let stock = view.product_stock(no);
+        let (stock, shown) = (view.product_stock(no), view.concert_tier(no)?);
         Some(TierProgress {
             tier: product.body.tier.clone(),
-            availability: view.concert_tier(no)?.availability,
+            availability: shown.availability,
+            on_hold_until: shown.on_hold_until,
             last_served_arrival_ms: stock.last_served_arrival_ms,
             holds: fingerprint((salt, view.concert_id(), no, stock.held_in)),
             fronts: view.waitlist_fronts(no),

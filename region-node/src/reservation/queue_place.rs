@@ -53,7 +53,7 @@ impl QueuePlace {
         // The chance assumes that all want the same tier, so it says little in a fast queue.
         let pauses_longer = ahead >= limits::FAR_BACK_AHEAD
             && overload == OverloadLevel::Normal
-            && place.wait_ms(view).is_none_or(|wait_ms| wait_ms > limits::LONG_WAIT_MS)
+            && place.wait_ms(view, id).is_none_or(|wait_ms| wait_ms > limits::LONG_WAIT_MS)
             && place.chance(view, id) == Some(Chance::Slight);
         if pauses_longer { paced(OverloadLevel::High) } else { place }
     }
@@ -62,8 +62,8 @@ impl QueuePlace {
         self.ahead.map(|ahead| ahead + 1)
     }
 
-    pub(crate) fn wait_ms(self, view: &ConcertView) -> Option<u64> {
-        view.wait_ms(self.ahead?)
+    pub(crate) fn wait_ms(self, view: &ConcertView, id: &ReservationId) -> Option<u64> {
+        view.wait_ms_of(id, self.ahead?)
     }
 
     /// `None` until the draw is done: the estimate does not apply to winners. A gate has a place
@@ -83,14 +83,14 @@ fn pause_before_draw(left_ms: u64, shortest_ms: u64) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::queue_progress::document::tests::{ViewChange, buyer, view};
+    use crate::queue_progress::document::tests::{ViewChange, buyer, sell_fast, view};
 
     #[test]
     fn a_slight_chance_doubles_the_pause_far_back_in_a_slow_queue() {
         let cases: [(&str, ViewChange, u64, u64); 5] = [
             ("far back", |_| (), 55_000, 60_000),
             ("near the head", |_| (), 1_001, 5_500),
-            ("fast queue", |it| it.decided_per_s = 5_000.0, 55_000, 30_000),
+            ("fast queue", sell_fast, 55_000, 30_000),
             ("enough tickets", |it| it.snapshot.stock[0].granted = 200_000, 55_000, 30_000),
             ("short hold", |it| it.concert.definition.hold_ms = 120_000, 55_000, 40_000),
         ];

@@ -325,7 +325,7 @@ pub(crate) fn show_at_level(
         status: now,
         reason: None,
         position: place.and_then(QueuePlace::position),
-        estimated_wait_ms: place.and_then(|place| place.wait_ms(view)),
+        estimated_wait_ms: place.and_then(|place| place.wait_ms(view, id)),
         chance: place.and_then(|place| place.chance(view, id)),
         poll_after_ms: poll_after_ms(app, view, lookup, place, overload),
         tier: None,

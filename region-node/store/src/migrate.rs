@@ -126,6 +126,10 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V51__later_tiers_compatible",
         include_str!("../../../migrations/V51__later_tiers_compatible.sql"),
     ),
+    (
+        "V59__free_anywhere_compatible",
+        include_str!("../../../migrations/V59__free_anywhere_compatible.sql"),
+    ),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -192,6 +192,11 @@ pub struct Concert {
 }
 
 impl Concert {
+    /// While the concert is all on hold, about when its last hold ends.
+    pub fn on_hold_until(&self) -> Option<Timestamp> {
+        ConcertTier::all_on_hold_until(&self.tiers)
+    }
+
     /// An announced concert with the public settings of a definition, but no tiers, draw or queue.
     #[doc(hidden)]
     pub fn with_settings(
@@ -322,6 +327,18 @@ pub struct ConcertTier {
     pub cancelled: Vec<TierName>,
     /// How many tickets are left.
     pub availability: TierAvailability,
+    /// Set while no ticket is free in any region, but some are on hold: about when the last of
+    /// these holds ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_hold_until: Option<Timestamp>,
+}
+
+impl ConcertTier {
+    /// If these tiers have tickets on hold and no free one: about when the last hold ends.
+    pub fn all_on_hold_until<'a>(tiers: impl IntoIterator<Item = &'a Self>) -> Option<Timestamp> {
+        let unsold = tiers.into_iter().filter(|it| it.availability != TierAvailability::SoldOut);
+        unsold.map(|tier| tier.on_hold_until).collect::<Option<Vec<_>>>()?.into_iter().max()
+    }
 }
 
 /// How many tickets of a tier are left, from most to fewest.
@@ -345,6 +362,6 @@ pub enum TierAvailability {
 pub struct QueueSummary {
     /// Number of undecided reservations.
     pub waiting: u64,
-    /// Estimated wait of a buyer who joins now; null if unknown.
+    /// Estimated wait of a buyer who joins now; null if unknown, as while no tickets are free.
     pub estimated_wait_ms: Option<u64>,
 }

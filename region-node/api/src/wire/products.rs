@@ -242,7 +242,9 @@ impl Concert {
         windows.dedup();
         let tier = ConcertTier::new(&train.body(trip, &bodies)?, availability);
         let sale_closes_at = legs.iter().filter_map(|leg| leg.sale_closes_at).min();
-        Some(Cow::Owned(ConcertTier { takes, windows, sale_closes_at, ..tier }))
+        let on_hold_until = legs.iter().filter_map(|leg| leg.on_hold_until).max();
+        let on_hold_until = on_hold_until.filter(|_| availability != TierAvailability::SoldOut);
+        Some(Cow::Owned(ConcertTier { takes, windows, sale_closes_at, on_hold_until, ..tier }))
     }
 }
 
@@ -266,6 +268,7 @@ impl ConcertTier {
             sale_closes_at: tier.admits_until,
             cancelled: Vec::new(),
             availability,
+            on_hold_until: None,
         }
     }
 

@@ -16,7 +16,7 @@ pub struct QueueProgress {
     /// arrived before it. Interpolate between them.
     #[schema(value_type = Vec<Vec<u64>>)]
     pub ahead: Vec<[u64; 2]>,
-    /// Speed of the queue; 0 while it stands still.
+    /// Speed of the queue; 0 while it stands still, or waits for holds to end.
     pub decided_per_s: f64,
     /// The tiers that need no code.
     pub tiers: Vec<TierProgress>,
@@ -35,6 +35,9 @@ pub struct TierProgress {
     pub tier: TierName,
     /// How many tickets are left.
     pub availability: TierAvailability,
+    /// Set while the tier is all on hold, as in the concert.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_hold_until: Option<Timestamp>,
     /// Latest arrival of a buyer who got a hold, milliseconds since 1970; 0 before the first hold.
     pub last_served_arrival_ms: u64,
     /// Changes with every hold. It is not a count.

@@ -15,7 +15,7 @@ use store::db::{Db, DbError};
 use tokio::sync::Semaphore;
 
 use super::concert_view::ConcertView;
-use super::{CatalogError, ConcertCatalog};
+use super::{CatalogError, ConcertCatalog, all_on_hold};
 use crate::limits;
 
 /// How long a page is kept at least.
@@ -120,8 +120,9 @@ impl ConcertCatalog {
         let mut found: HashMap<i32, Concert> = HashMap::new();
         for (row, stock) in rows.into_iter().zip(stocks) {
             let (concert_id, cached) = (row.concert_id, views.get(&row.concert));
-            let mut concert =
-                ConcertView::without_queue(region, row, stock, now_ms).concert(now_ms);
+            let mut view = ConcertView::without_queue(region, row, stock, now_ms);
+            view.hold_ends = all_on_hold::load(db, &view).await?;
+            let mut concert = view.concert(now_ms);
             // Every concert with waiting buyers is cached.
             if let Some(cached) = cached {
                 concert.queue = cached.concert(now_ms).queue;

@@ -59,7 +59,12 @@ impl ConcertView {
                 .unwrap_or_else(|| availability(self.stock(pool)))
         };
         let scarcest = product.pools.iter().map(of_pool).max().unwrap_or(TierAvailability::SoldOut);
-        product.public(&self.parts().concert.definition, scarcest)
+        let mut shown = product.public(&self.parts().concert.definition, scarcest);
+        let until = product.pools.iter().filter_map(|&pool| self.on_hold_until(pool)).max();
+        if until.is_some() && scarcest != TierAvailability::SoldOut {
+            (shown.availability, shown.on_hold_until) = (TierAvailability::NoneHere, until);
+        }
+        shown
     }
 }
 

@@ -23,6 +23,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use store::concerts::ConcertRow;
 use store::concerts::snapshot::{ConcertSnapshot, RangeReason, TierStock};
 
+use super::all_on_hold::LastHoldEnd;
 use super::waitlist_fronts::WaitlistFront;
 
 /// Availability is `few` below this many tickets, or below a twentieth of the granted ones.
@@ -80,6 +81,7 @@ pub struct ConcertView {
     as_of: Timestamp,
     seat_map: Option<SeatMap>,
     pub(super) fronts: Vec<WaitlistFront>,
+    pub(super) hold_ends: Vec<LastHoldEnd>,
     /// Built for the first request with a code.
     codes: OnceLock<CodeTable>,
     pub(super) products: OnceLock<Products>,
@@ -123,6 +125,7 @@ impl ConcertView {
             as_of,
             seat_map: None,
             fronts: Vec::new(),
+            hold_ends: Vec::new(),
             codes,
             products: OnceLock::new(),
             listed_tiers: OnceLock::new(),
@@ -335,14 +338,15 @@ impl ConcertView {
     }
 
     /// Estimated time until `ahead` entries are decided, milliseconds. `None` while nothing is
-    /// being decided.
+    /// being decided, and while buyers wait for holds to end.
     pub fn wait_ms(&self, ahead: u64) -> Option<u64> {
         if self.parts.concert.sale_paused {
             return None;
         }
         match self.gate_places() {
             Some(places) => places.wait_ms(ahead, self.hold_ms()),
-            None => waiting::estimated_wait_ms(ahead, self.parts.decided_per_s),
+            None => waiting::estimated_wait_ms(ahead, self.parts.decided_per_s)
+                .filter(|_| !self.waits_for_holds()),
         }
     }
 
@@ -414,7 +418,7 @@ impl ConcertView {
         for tier in &mut concert.tiers {
             tier.prices.retain(|it| !it.needs_code || access.prices.contains(&it.name));
             if tier.is_past(Timestamp::from_ms(now_ms)) {
-                tier.availability = TierAvailability::SoldOut;
+                (tier.availability, tier.on_hold_until) = (TierAvailability::SoldOut, None);
             }
         }
         concert.drop_hidden_trips();

@@ -29,8 +29,7 @@ impl ConcertView {
         let stock = self.product_stock(product);
         let free = match stock.global {
             GlobalStock::Reported { .. } => {
-                let unsold = stock.unsold_anywhere().unwrap_or_default();
-                unsold.saturating_sub(stock.held()).min(stock.largest_future_order().unwrap_or(0))
+                stock.free_anywhere().min(stock.largest_future_order()).unwrap_or(0)
             }
             GlobalStock::Standalone | GlobalStock::Unknown => stock.largest_order(),
         };

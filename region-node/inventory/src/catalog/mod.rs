@@ -7,6 +7,7 @@
 //! use and states its age.
 
 mod adjacent_seats;
+pub(crate) mod all_on_hold;
 pub mod buyer_reservations;
 mod concert_catalog;
 pub mod concert_lists;

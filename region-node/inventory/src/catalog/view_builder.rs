@@ -14,6 +14,7 @@ use store::concerts::{self, ConcertRow, snapshot};
 use store::db::{Db, DbError};
 use store::seat_maps;
 
+use super::all_on_hold;
 use super::concert_view::{ConcertView, ConcertViewParts, ShardProgress};
 use super::waitlist_fronts;
 
@@ -87,6 +88,7 @@ impl ViewBuilder {
         }
         let mut views = join_all(views).await;
         for view in &mut views {
+            view.hold_ends = all_on_hold::load(&self.db, view).await?;
             view.fronts = waitlist_fronts::load(&self.db, view).await?;
         }
         Ok(views)

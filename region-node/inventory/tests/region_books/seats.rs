@@ -113,6 +113,7 @@ async fn the_longest_run_of_the_arbiters_counts_only_while_it_is_recent() {
     let report = async |longest_run| {
         let stock = PoolStock {
             unsold_at_most: Tickets::from_u32(40),
+            free_at_most: None,
             sold_out: false,
             longest_run,
             is_recovering: false,

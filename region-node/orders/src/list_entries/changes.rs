@@ -36,7 +36,8 @@ macro_rules! on_sale_until {
     WHERE e.min_quantity <= (
         SELECT min(least(d.open_tickets, greatest(
             least(q.longest_free_run, q.granted - q.returned - q.held_in + q.released + q.refunded),
-            (SELECT least(g.longest_run, g.unsold_at_most - q.held_in + q.released + q.sold)
+            (SELECT least(g.longest_run, g.free_at_most,
+                          g.unsold_at_most - q.held_in + q.released + q.sold)
              FROM global_stock g
              WHERE g.concert_id = $1 AND g.tier = q.tier AND NOT g.is_recovering))))
         FROM quota q LEFT JOIN list_due d USING (concert_id, tier)

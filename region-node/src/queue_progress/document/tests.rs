@@ -13,7 +13,7 @@ pub(crate) type ViewChange = fn(&mut ConcertViewParts);
 const ARRIVAL_MS: u64 = 2_000;
 
 /// A sale in which all 100 tickets of the tiers A and B are held, and 60,000 buyers wait.
-pub(crate) fn view(change: ViewChange) -> ConcertView {
+pub(crate) fn view(change: impl FnOnce(&mut ConcertViewParts)) -> ConcertView {
     let price: Money = serde_json::from_value(json!({ "amount": 900, "currency": "EUR" })).unwrap();
     let tiers = ["A", "B"].map(|name| TierDefinition::new(name.parse().unwrap(), price, 100));
     let opening = Timestamp::from_ms(1_000);
@@ -48,6 +48,11 @@ pub(crate) fn view(change: ViewChange) -> ConcertView {
     };
     change(&mut parts);
     ConcertView::new(parts)
+}
+
+/// Frees 100 tickets of tier A, and lets the queue move.
+pub(crate) fn sell_fast(parts: &mut ConcertViewParts) {
+    (parts.decided_per_s, parts.snapshot.stock[0].granted) = (5_000.0, 200);
 }
 
 fn progress(change: ViewChange) -> QueueProgress {
@@ -95,6 +100,55 @@ fn events_for_all_change_the_epoch_and_those_that_end_the_wait_remove_the_link()
     for (event, change, keeps_epoch, keeps_link) in cases {
         assert_eq!(progress(change).epoch == progress(|_| ()).epoch, keeps_epoch, "{event}");
         assert_eq!(link(&view(change), &buyer(55_000), None).is_some(), keeps_link, "{event}");
+    }
+}
+
+#[test]
+fn buyers_who_wait_for_holds_get_no_estimate() {
+    // The change, and whether the concert and a buyer of tier A have an estimate.
+    let cases: [(&str, ViewChange, bool, bool); 5] = [
+        ("free tickets", |it| it.snapshot.stock[0].granted = 200, true, true),
+        ("all on hold", |_| (), false, false),
+        ("one free ticket", |it| it.snapshot.stock[0].granted = 101, false, false),
+        ("another tier is free", |it| it.snapshot.stock[1].granted = 200, true, false),
+        (
+            "most are on the waitlist",
+            |it| (it.snapshot.stock[1].granted, it.snapshot.waitlist.count) = (200, 70_000),
+            false,
+            false,
+        ),
+    ];
+    for (case, change, of_concert, of_buyer) in cases {
+        let view = view(|it| {
+            it.decided_per_s = 10.0;
+            change(it);
+        });
+        let speed = build(&view, Uuid::nil(), OverloadLevel::Normal).decided_per_s;
+        assert_eq!(speed > 0.0, of_concert, "{case}");
+        assert_eq!(view.concert(5_000).queue.estimated_wait_ms.is_some(), of_concert, "{case}");
+        assert_eq!(view.wait_ms_of(&buyer(55_000), 100).is_some(), of_buyer, "{case}");
+    }
+}
+
+#[test]
+fn a_tier_is_all_on_hold_only_if_no_region_has_a_free_ticket() {
+    let reported = GlobalStock::Reported { unsold_at_most: 300, sold_out: false };
+    // The minute after a whole hold from now.
+    let until = Some(Timestamp::from_ms(660_000));
+    for (global, reported_free, expected) in [
+        (GlobalStock::Standalone, None, until),
+        (reported, Some(0), until),
+        (reported, Some(1), None),
+        (reported, None, None),
+        (GlobalStock::Unknown, Some(0), None),
+    ] {
+        let view = view(|it| {
+            it.snapshot.stock[0] = TierStock { global, reported_free, ..it.snapshot.stock[0] };
+            it.snapshot.stock[1].sold = 100;
+        });
+        let tiers = build(&view, Uuid::nil(), OverloadLevel::Normal).tiers;
+        assert_eq!([tiers[0].on_hold_until, tiers[1].on_hold_until], [expected, None]);
+        assert_eq!(view.concert(5_000).on_hold_until(), expected, "{global:?} {reported_free:?}");
     }
 }
 

@@ -35,6 +35,7 @@ impl TierStock {
             released: held_in.saturating_sub(held),
             last_served_arrival_ms: least(|it| it.last_served_arrival_ms),
             global,
+            reported_free: rows().filter_map(|it| it.free_anywhere()).min(),
             open_tickets: rows().filter_map(|it| it.open_tickets).min(),
             ..TierStock::default()
         }

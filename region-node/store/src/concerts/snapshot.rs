@@ -15,7 +15,7 @@ use tokio_postgres::types::ToSql;
 statements! {
     READ_STOCK finds ["sale_to_roll_up_pkey(concert_id)"] = "
 SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
-       q.last_served_arrival_ms, q.longest_free_run, g.longest_run,
+       q.last_served_arrival_ms, q.longest_free_run, g.longest_run, g.free_at_most,
        coalesce(s.tickets, 0)::bigint AS sales_to_roll_up,
        (SELECT mode = 'arbiters' FROM region) AS has_arbiters,
        CASE WHEN (SELECT stock_confirmed_at FROM region) > now() - interval '10 seconds'
@@ -110,6 +110,8 @@ pub struct TierStock {
     /// Most adjacent seats that are left in any region, once no hold can add to them. Counts only
     /// while `global` is a recent report.
     pub reported_longest_run: Option<u32>,
+    /// Tickets that no region has sold or on hold. Counts only while `global` is a recent report.
+    pub reported_free: Option<u64>,
     /// The stock that new joins see while the rest is kept for the waiting list.
     #[doc(hidden)]
     pub open_tickets: Option<u64>,
@@ -154,6 +156,7 @@ impl TierStock {
             },
             longest_free_run: row.seat("longest_free_run"),
             reported_longest_run: row.seat("longest_run"),
+            reported_free: row.number_or_null("free_at_most"),
             open_tickets: row.number_or_null("open_tickets"),
         }
     }
@@ -174,6 +177,15 @@ impl TierStock {
             GlobalStock::Unknown => None,
             GlobalStock::Reported { unsold_at_most, .. } => Some(unsold_at_most.max(self.unsold())),
         }
+    }
+    /// The part of [`Self::unsold_anywhere`] that is not on hold.
+    pub fn free_anywhere(&self) -> Option<u64> {
+        let not_held_here = self.unsold_anywhere()?.saturating_sub(self.held());
+        Some(not_held_here.min(self.reported_free.unwrap_or(u64::MAX)).max(self.available()))
+    }
+    /// Whether no ticket is free in any region, but some are on hold.
+    pub fn is_all_on_hold(&self) -> bool {
+        self.free_anywhere() == Some(0) && self.unsold_anywhere() > Some(0)
     }
     /// The most tickets that one order can get now. Seats must be adjacent.
     pub fn largest_order(&self) -> u64 {

@@ -158,26 +158,33 @@ pub async fn store_global_stock(
     let sold_out: Vec<bool> = stock.values().map(|stock| stock.sold_out).collect();
     let runs: Vec<Option<i64>> = stock.values().map(|it| it.longest_run.map(i64::from)).collect();
     let recovers = stock.values().any(|stock| stock.is_recovering);
-    db.execute(STORE_GLOBAL_STOCK, &[&concerts, &tiers, &unsold, &sold_out, &runs, &recovers])
-        .await?;
+    let free: Vec<Option<i64>> =
+        stock.values().map(|it| it.free_at_most.map(|free| to_i64(free.get()))).collect();
+    db.execute(
+        STORE_GLOBAL_STOCK,
+        &[&concerts, &tiers, &unsold, &sold_out, &runs, &recovers, &free],
+    )
+    .await?;
     Ok(())
 }
 
 const STORE_GLOBAL_STOCK: &str = "
 INSERT INTO global_stock AS g
-    (concert_id, tier, unsold_at_most, sold_out, longest_run, is_recovering)
-SELECT t.concert_id, t.tier, s.unsold, s.sold_out, s.longest_run, $6::boolean
-FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[], $5::bigint[])
-    s (concert, name, unsold, sold_out, longest_run)
+    (concert_id, tier, unsold_at_most, sold_out, longest_run, is_recovering, free_at_most)
+SELECT t.concert_id, t.tier, s.unsold, s.sold_out, s.longest_run, $6::boolean, s.free
+FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[], $5::bigint[], $7::bigint[])
+    s (concert, name, unsold, sold_out, longest_run, free)
 CROSS JOIN LATERAL (
     SELECT concert_id, tier FROM tier
     WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = s.concert) AND name = s.name
     LIMIT 1
 ) t
 ON CONFLICT (concert_id, tier) DO UPDATE SET unsold_at_most = excluded.unsold_at_most,
-    sold_out = excluded.sold_out, longest_run = excluded.longest_run, is_recovering = $6
-WHERE (g.unsold_at_most, g.sold_out, g.longest_run, g.is_recovering)
-    IS DISTINCT FROM (excluded.unsold_at_most, excluded.sold_out, excluded.longest_run, $6)";
+    sold_out = excluded.sold_out, longest_run = excluded.longest_run, is_recovering = $6,
+    free_at_most = excluded.free_at_most
+WHERE (g.unsold_at_most, g.sold_out, g.longest_run, g.is_recovering, g.free_at_most)
+    IS DISTINCT FROM (excluded.unsold_at_most, excluded.sold_out, excluded.longest_run, $6,
+                      excluded.free_at_most)";
 
 /// Records that the stored stock of all regions is up to date. It counts for some seconds.
 pub async fn confirm_global_stock(db: &Db) -> Result<(), DbError> {
