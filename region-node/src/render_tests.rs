@@ -3,6 +3,7 @@
 mod draws;
 mod event_data;
 mod gates;
+mod no_tickets;
 mod opening;
 mod passes;
 mod prices;
@@ -113,6 +114,7 @@ fn wished(tier: &ConcertTier) -> WishedTier<'_> {
     WishedTier {
         tier,
         is_limited_by_code: false,
+        has_enough: false,
         served_until: Some("2027-01-15T09:00:00.400Z".parse().unwrap()),
     }
 }
@@ -308,7 +310,7 @@ fn the_heading_of_an_ended_reservation_says_why() {
         because(ReservationReason::SoldOut),
         Rejected,
         false,
-        ["Sorry, no tickets are left", "很抱歉，票已售完"],
+        ["Sorry, you did not get tickets", "很抱歉，您没有买到票"],
     );
     check_reservation(
         because(ReservationReason::Limit),
@@ -456,20 +458,6 @@ fn somebody_with_a_bad_place_is_offered_other_tickets() {
     assert!(html.contains("2 × Standing, €136.00</button>"), "{html}");
     let html = render_front_seats(|_| {}, ReservationStatus::Queued);
     assert!(!html.contains("instead_of"), "{html}");
-}
-
-#[test]
-fn somebody_without_tickets_sees_that_the_others_came_earlier() {
-    let sold_out =
-        |reservation: &mut Reservation| reservation.reason = Some(ReservationReason::SoldOut);
-    let text = without_tags(&render_front_seats(sold_out, ReservationStatus::Rejected));
-    for part in [
-        "Last buyer of Front seats10:00:00.400",
-        "You10:00:00.712",
-        "in the order in which they joined",
-    ] {
-        assert!(text.contains(part), "{part}: {text}");
-    }
 }
 
 #[test]

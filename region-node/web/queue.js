@@ -51,6 +51,7 @@ function readPlace() {
     shownWaitMs: data.wait === undefined ? undefined : Number(data.wait || Infinity),
     hasChance: 'soon' in data,
     asOfMs: Date.parse(data.asOf ?? ''),
+    holdsEndMs: data.until ? Date.parse(data.until) : Infinity,
     pollMs: Number(document.querySelector('main')?.dataset.poll),
   };
 }
@@ -101,6 +102,7 @@ function isUnchanged(place, progress) {
   // The buyer would give up the place for these.
   const offered = progress.tiers.filter(({ tier }) => place.offeredTiers.includes(tier));
   return progress.epoch === place.epoch
+    && Date.parse(progress.as_of) < place.holdsEndMs
     && offered.every(({ availability }) => ['plenty', 'few'].includes(availability))
     && (sequence === undefined || from <= sequence && sequence <= to)
     && tiers.map((tier) => tier?.availability).join(' ') === place.availability
@@ -135,7 +137,7 @@ function showAhead(ahead) {
 }
 
 /**
- * Advances the time in "Updated at", which is in the shop's zone.
+ * Advances the time in "Updated at", which is in the venue's zone.
  * @param {number} timeMs
  */
 function showUpdateTime(timeMs) {

@@ -11,11 +11,13 @@ use region_api::{TierName, Timestamp};
 
 use super::code_field::{self, CodeField, describe_presale, presale_status};
 use super::concert_details::{ConcertDetails, map_link};
+use super::description_links::link_addresses;
 use super::draw_notice::{DrawNotice, EntryPhase, row_status, state_for_joins};
 use super::join_form::IdentityField;
 pub(crate) use super::join_form::{JoinForm, JoinFormProblems, largest_quantity};
 use super::list_form::{link_to_list, render_list_form, takes_list_entries};
 use super::notice_view::{ANNOUNCED_POLL_MAX_MS, opening_heading, render_announced, render_notice};
+use super::on_hold::{describe_holds, with_end_of_holds};
 use super::opening::{FormOpening, announced_poll_ms};
 use super::ticket_box::TicketBox;
 use super::ticket_terms::TicketTerms;
@@ -42,7 +44,7 @@ pub(crate) struct ConcertFacts {
     pub(super) summary: HtmlText,
     /// Address of the calendar entry, if the date is known.
     pub(crate) calendar: Option<String>,
-    /// The seller's message to everybody who waits.
+    /// The seller's message to everybody who waits, as HTML.
     pub(crate) notice: Option<String>,
     pub(crate) terms: TicketTerms,
     max_per_person: u16,
@@ -96,7 +98,7 @@ impl ConcertFacts {
                 None if concert.translations.is_empty() => calendar,
                 None => format!("{calendar}?lang={tag}"),
             }),
-            notice: concert.notice.clone(),
+            notice: concert.notice.as_deref().map(link_addresses),
             terms: TicketTerms::of(request, concert, tier.map(|_| &schedule)),
             max_per_person: concert.max_per_person,
             has_seats: concert.tiers.iter().any(|tier| tier.seated),
@@ -194,9 +196,10 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
         (_, None) if takes_list_entries(request, concert) => ("closed", language.say("list-row")),
         (_, None) => ("closed", language.say("row-sold-out")),
         (ConcertState::Open, Some(_)) if concert.paused => ("open", language.say("row-paused")),
-        (ConcertState::Open, Some(price)) => {
-            ("open", language.fill("row-open", [("price", price.into())]))
-        }
+        (ConcertState::Open, Some(price)) => match concert.on_hold_until() {
+            Some(until) => ("waiting", with_end_of_holds(request, concert, "row-on-hold", until)),
+            None => ("open", language.fill("row-open", [("price", price.into())])),
+        },
         (ConcertState::Announced, Some(price)) => {
             let opens =
                 request.venue_clock(concert).sale_moment("short-date", concert.sale_opens_at);
@@ -262,6 +265,7 @@ struct ConcertFormPage<'a> {
     /// The check of a guest does not count after a sign-in.
     is_signed_in: bool,
     list_link: Option<String>,
+    on_hold: Option<HtmlText>,
     wait: HtmlText,
     draw: Option<DrawNotice>,
     takes_entries: bool,
@@ -426,6 +430,7 @@ fn render_form(
         human_check: concert.human_check.then(|| concert.concert.as_str()),
         is_signed_in: request.sign_in_state() == SignInState::Done,
         list_link: link_to_list(request, offered, &chosen, &problems),
+        on_hold: offered.on_hold_until().map(|at| describe_holds(request, concert, "on-hold", at)),
         wait: describe_wait(language, concert, now),
         draw: DrawNotice::of(request, concert, now),
         takes_entries: EntryPhase::of(concert, now) == Some(EntryPhase::Open),
@@ -464,7 +469,8 @@ fn form_title(request: &PageRequest<'_>, concert: &Concert) -> HtmlText {
 
 /// Id of the button's text. It names the queue only if the buyer has to expect a wait.
 fn join_text(concert: &Concert, now: Timestamp) -> &'static str {
-    let is_served = concert.state == ConcertState::Open && !concert.paused;
+    let is_served =
+        concert.state == ConcertState::Open && !concert.paused && concert.on_hold_until().is_none();
     match EntryPhase::of(concert, now) {
         Some(EntryPhase::Open) => "draw-enter",
         Some(EntryPhase::Closed) => "join",

@@ -54,7 +54,7 @@ pub(crate) fn list_path(concert: &Concert) -> String {
     format!("/concerts/{}/waiting-list", concert.concert)
 }
 
-/// The link from a concert's form to its list, if a tier is sold out or the buyer was refused.
+/// The link from a concert's form to its list, if a tier is taken or the buyer was refused.
 pub(super) fn link_to_list(
     request: &PageRequest<'_>,
     concert: &Concert,
@@ -64,6 +64,7 @@ pub(super) fn link_to_list(
     let is_short = |tier: &ConcertTier| {
         let is_refused = problems.first.is_some() || problems.quantity.is_some();
         tier.availability == TierAvailability::SoldOut && !tier.is_past(concert.as_of)
+            || tier.on_hold_until.is_some()
             || is_refused && tier.tier.as_str() == form.first
     };
     (takes_list_entries(request, concert) && concert.tiers.iter().any(is_short))

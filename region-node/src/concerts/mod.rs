@@ -16,6 +16,7 @@ pub(crate) mod list_form;
 mod list_view;
 pub(crate) mod lookup;
 mod notice_view;
+pub(crate) mod on_hold;
 mod opening;
 pub(crate) mod page;
 pub(crate) mod preview;

@@ -113,7 +113,8 @@ pub(crate) async fn offers(
         return Vec::new();
     };
     let is_offer = |concert: &&Concert| {
-        concert.concert != except.concert && concert.gate.is_none() && !is_sold_out(concert)
+        let has_tickets = !is_sold_out(concert) && concert.on_hold_until().is_none();
+        concert.concert != except.concert && concert.gate.is_none() && has_tickets
     };
     let offers = on_sale.concerts.iter().filter(is_offer).take(OFFERS);
     offers.map(|concert| concert_row(request, &translate(request, concert))).collect()

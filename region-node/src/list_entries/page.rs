@@ -32,7 +32,7 @@ use crate::join::identity_document::{DocumentText, hash_document};
 use crate::join::page::{begin_session, choices_in};
 use crate::join::requirements::{ChallengeStep, JoinRequirements, ask_to_sign_in};
 use crate::pages::contact_form::address_problem;
-use crate::pages::frame::{PageRequest, redirect};
+use crate::pages::frame::{PageRequest, query_value, redirect};
 use crate::requests::caller::is_from_peer;
 use crate::requests::handler_helpers::PathParam;
 use crate::sessions::visitor::{PageVisitor, check_same_site};
@@ -161,6 +161,10 @@ pub(crate) async fn show_entry(
         OpenedListForm::new(&app, &parts, &view, form).respond(&app, &parts, &view, entry, position)
     };
     let mut form = choices_in(&parts);
+    // The link on the queue's page names the place that the entry gets.
+    let place = query_value(&parts, "reservation");
+    form.reservation =
+        place.filter(|text| ReservationId::parse_unverified(text).is_ok()).unwrap_or_default();
     let Some(visitor) = PageVisitor::of(&app, &parts.headers) else {
         return show(form, None, None);
     };
@@ -243,6 +247,12 @@ async fn forward_or_enter(
     let problem = match opened.to_request(&view, changed.as_ref(), language) {
         Ok(request) => match action::enter(caller, &view, &request, &language.tag).await {
             Ok(_) => return redirect(&page.link(&list_path(&opened.concert))),
+            // The wait has ended since the form was shown, and the reservation's page says how.
+            Err(refusal)
+                if refusal.code() == Code::InvalidRequest && request.reservation.is_some() =>
+            {
+                return redirect(&page.link(&format!("/r/{}", opened.form.reservation)));
+            }
             Err(refusal) => language.say(explain(refusal)?),
         },
         Err(problem) => problem,

@@ -1,4 +1,4 @@
-//! The place that a rejected reservation gives its buyer in the waiting list.
+//! The place that a rejected or waiting reservation gives its buyer in the waiting list.
 
 use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;
@@ -29,7 +29,7 @@ pub(super) async fn find_rejected(
         return Err(Refusal::invalid("reservation", "belongs to another concert"));
     }
     if !gives_place(app, view, &owned.id).await? {
-        return Err(Refusal::invalid("reservation", "was not rejected as sold out"));
+        return Err(Refusal::invalid("reservation", "neither waits nor was rejected as sold out"));
     }
     Ok(Some(owned.id))
 }
@@ -58,7 +58,7 @@ pub(super) async fn find_draw_entry(
     Ok(None)
 }
 
-/// Whether a join was rejected as sold out, or waits as a reserve of a draw.
+/// Whether a join was rejected as sold out, or waits. An entry of a draw must be a reserve.
 pub(super) async fn gives_place(
     app: &AppState,
     view: &ConcertView,
@@ -66,7 +66,11 @@ pub(super) async fn gives_place(
 ) -> Result<bool, Refusal> {
     let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;
     let concert = &view.parts().concert;
-    if concert.draw.is_some() && lookup.status() == ReservationStatus::Queued {
+    if lookup.status() == ReservationStatus::Queued {
+        let closes_at = concert.draw.as_ref().map(|draw| draw.settings.entry_closes_at);
+        if closes_at.is_none_or(|at| at.ms() <= id.arrival_ms) {
+            return Ok(true);
+        }
         let receipt = app.draws.receipt(&app.db, concert, id).await?;
         return Ok(receipt.is_some_and(|it| it.result == DrawResult::Reserve));
     }

@@ -17,7 +17,7 @@ use jiff::tz::TimeZone;
 use percent_encoding::percent_decode_str;
 use region_api::hold_key::HoldKey;
 use region_api::order_link::OrderKey;
-use region_api::venue_zone::zone_label;
+use region_api::venue_zone::{VenueZone, zone_label};
 use region_api::wire::Concert;
 use region_api::{ReservationId, Timestamp, UserId};
 use std::rc::Rc;
@@ -80,6 +80,8 @@ pub(crate) struct PageRequest<'a> {
     pub(crate) sends_mail: bool,
     path: &'a str,
     time_zone: &'a TimeZone,
+    /// The zone of the concert that the page is about.
+    venue_zone: Option<VenueZone>,
     brand: Arc<ShopBrand>,
     /// Has the concerts' seat maps. `None` in render tests.
     pub(crate) catalog: Option<&'a ConcertCatalog>,
@@ -116,6 +118,7 @@ impl<'a> PageRequest<'a> {
             sends_mail: app.mailer.is_some(),
             path: parts.uri.path(),
             time_zone: app.pages.time_zone(),
+            venue_zone: None,
             brand: app.pages.brand(),
             catalog: Some(&*app.catalog),
             wallets: Some(&app.wallets),
@@ -142,8 +145,8 @@ impl<'a> PageRequest<'a> {
     /// The same request, with the texts of a gate or a train if the concert is one.
     #[must_use]
     pub(crate) fn about(&self, concert: &Concert) -> Self {
-        let language = self.language.about(concert);
-        Self { language, ..self.clone() }.at_gate(concert.gate.is_some())
+        let (language, venue_zone) = (self.language.about(concert), concert.time_zone.clone());
+        Self { language, venue_zone, ..self.clone() }.at_gate(concert.gate.is_some())
     }
 
     /// Like [`Self::about`], for a view.
@@ -284,6 +287,7 @@ impl<'a> PageRequest<'a> {
             sends_mail: true,
             path,
             time_zone,
+            venue_zone: None,
             brand: BRAND.clone(),
             catalog: None,
             wallets: None,
@@ -386,7 +390,7 @@ thread_local! {
 /// The text about the last update, for all pages of one second.
 struct UpdateText {
     now_s: u64,
-    zone: TimeZone,
+    zones: (TimeZone, Option<VenueZone>),
     text: HtmlText,
 }
 
@@ -551,19 +555,22 @@ impl<'a> PageFrame<'a> {
     pub(crate) fn without_updates(&self) -> String {
         self.request.link_with("", "updates=off")
     }
-    /// Time of the last update. Names its zone, because the concert on the page may have another.
+    /// Time of the last update, in the venue's zone if the page is about one concert.
     pub(crate) fn updated(&self) -> HtmlText {
         if self.is_timeless() {
             return self.say("updates-on");
         }
         let (now_s, zone) = (self.now.ms() / 1_000, self.request.time_zone);
-        let is_current = |text: &UpdateText| text.now_s == now_s && text.zone == *zone;
-        let prepare = || UpdateText { now_s, zone: zone.clone(), text: self.format_updated() };
+        let venue = &self.request.venue_zone;
+        let is_current =
+            |text: &UpdateText| (text.now_s, &text.zones.0, &text.zones.1) == (now_s, zone, venue);
+        let zones = || (zone.clone(), venue.clone());
+        let prepare = || UpdateText { now_s, zones: zones(), text: self.format_updated() };
         let tag = self.language().tag.as_str();
         UPDATE_TEXTS.with(|texts| texts.get_current(tag, is_current, prepare)).text.clone()
     }
     fn format_updated(&self) -> HtmlText {
-        let now = self.request.local_time(self.now);
+        let now = venue_time(self.request.venue_zone.as_ref(), self.request.time_zone, self.now);
         let time = format!("{} {}", now.strftime("%H:%M:%S"), zone_label(&now));
         self.request.language.fill("updated", [("time", (&time).into())])
     }

@@ -173,7 +173,7 @@ pub(crate) fn render_entry(
         names: facts.names.as_ref().filter(|_| stage != EntryStage::NoCard),
         can_rank: has_choice && matches!(stage, EntryStage::NeedsCard | EntryStage::Entered),
         is_waiting,
-        can_join_again: !is_waiting && !is_sold_out(concert),
+        can_join_again: !is_waiting && !is_sold_out(concert) && concert.on_hold_until().is_none(),
         values: values.map(|values| values.with_request(entry.id, concert)),
         rows: &facts.other_concerts,
     })
@@ -196,7 +196,7 @@ fn describe(
         EntryStage::TooLate => ("draw-too-late", "draw-too-late-why"),
         EntryStage::Reserve => ("draw-reserve", "draw-reserve-why"),
         EntryStage::Withdrawn => ("draw-withdrawn", "not-charged"),
-        EntryStage::Ended => return describe_end(request, entry),
+        EntryStage::Ended => return describe_end(request, entry, facts.no_tickets_heading()),
     };
     let mut paragraphs = vec![language.say(why)];
     let fault = entry.status.and_then(|status| fault_text(status, stage, facts.now));
@@ -234,16 +234,20 @@ fn fault_text(status: &DrawStatus, stage: EntryStage, now: Timestamp) -> Option<
     }
 }
 
-fn describe_end(request: &PageRequest<'_>, entry: &EntryFacts<'_>) -> (HtmlText, Vec<HtmlText>) {
+fn describe_end(
+    request: &PageRequest<'_>,
+    entry: &EntryFacts<'_>,
+    no_tickets: &'static str,
+) -> (HtmlText, Vec<HtmlText>) {
     let language = request.language();
     let (heading, last) = match entry.receipt.map(|it| (it.result, it.won.is_some())) {
         Some((DrawResult::OtherEntry, true)) => ("draw-other-won", "draw-other-where"),
         Some((DrawResult::OtherEntry, false)) => ("draw-other-reserve", "draw-other-where"),
         Some((DrawResult::NoCard, _)) => ("draw-no-card", "not-charged"),
-        Some((DrawResult::Reserve, _)) => ("ended-sold-out", "draw-reserve-over"),
-        Some((DrawResult::Won, _)) => ("ended-sold-out", "draw-won-unserved"),
+        Some((DrawResult::Reserve, _)) => (no_tickets, "draw-reserve-over"),
+        Some((DrawResult::Won, _)) => (no_tickets, "draw-won-unserved"),
         Some((DrawResult::Lost, _)) => ("draw-lost", "not-charged"),
-        _ => ("ended-sold-out", "not-charged"),
+        _ => (no_tickets, "not-charged"),
     };
     let why = entry.receipt.map(|receipt| explain_result(language, receipt, entry.status, true));
     let why = why.into_iter().flatten().reduce(|one, next| HtmlText::joined(&one, " ", &next));

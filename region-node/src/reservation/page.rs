@@ -217,10 +217,12 @@ async fn show(
             let need = if id.any_quantity { 1 } else { u64::from(id.quantity) };
             let is_limited = sold.number != no
                 && !sold.pools.iter().any(|&it| view.is_sold_out_for(&[it], need));
-            Some((tier, view.product_stock(no).last_served_arrival_ms, is_limited))
+            let has_enough = view.free_tickets(no) >= need;
+            Some((tier, view.product_stock(no).last_served_arrival_ms, is_limited, has_enough))
         }));
-        let wished = products.iter().map(|(tier, served_ms, is_limited)| WishedTier {
+        let wished = products.iter().map(|(tier, served_ms, is_limited, has_enough)| WishedTier {
             tier,
+            has_enough: *has_enough,
             is_limited_by_code: *is_limited,
             served_until: (*served_ms > 0).then(|| Timestamp::from_ms(*served_ms)),
         });

@@ -16,6 +16,7 @@ use super::reservation_view::{
     RequestedTierRow, ReservationFacts, URGENT_POLL_MS, knows_totals, poll_ms, requested_tiers,
 };
 use crate::concerts::concert_view::{ConcertFacts, JoinForm, tickets_left};
+use crate::concerts::list_form::{list_path, takes_list_entries};
 use crate::concerts::trip_choice::TripChoice;
 use crate::limits;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
@@ -57,6 +58,8 @@ struct WatchedPlace<'a> {
     has_chance: bool,
     shows_wait: bool,
     wait_ms: Option<u64>,
+    /// The page is outdated from this time on.
+    on_hold_until: Option<Timestamp>,
     as_of: Timestamp,
     updated_s: u64,
 }
@@ -93,8 +96,9 @@ pub(super) fn render_queued(
         link,
         ahead,
         has_chance: matches!(reservation.chance, Some(Chance::Likely | Chance::Unlikely)),
-        shows_wait: matches!(outlook, PlaceOutlook::Likely { .. }),
+        shows_wait: matches!(outlook, PlaceOutlook::Likely { .. }) && wish.on_hold.is_none(),
         wait_ms: reservation.estimated_wait_ms,
+        on_hold_until: facts.on_hold_until(),
         as_of: reservation.as_of,
         updated_s: facts.now.ms() / 1_000,
     });
@@ -184,8 +188,11 @@ struct WishTexts {
     requested_tiers: Vec<RequestedTierRow>,
     prices_are_for: HtmlText,
     hold_promise: HtmlText,
+    on_hold: Option<HtmlText>,
     /// Offered to those who will probably get nothing.
     other_tiers: Vec<OtherTier>,
+    /// The form of the waiting list, for the same buyers. Lacks the reservation.
+    list_address: Option<String>,
     join_address: String,
     /// Names of the requested tiers, and their availability as in the API, separated by spaces.
     tier_names: String,
@@ -227,7 +234,13 @@ impl WishTexts {
         let names: Vec<_> = tiers().map(|tier| tier.tier.as_str()).collect();
         let left: Vec<_> = tiers().map(|tier| serde_json::json!(tier.availability)).collect();
         let left: Vec<_> = left.iter().filter_map(|value| value.as_str()).collect();
+        let list_address = (is_unlikely && takes_list_entries(request, facts.concert)).then(|| {
+            let wish = format!("quantity={quantity}&any_quantity={}", facts.any_quantity);
+            request.link_with(&list_path(facts.concert), &wish)
+        });
         Self {
+            list_address,
+            on_hold: facts.describe_holds(request),
             tier_names: names.join(" "),
             availability: left.join(" "),
             source: facts.concert.clone(),

@@ -21,6 +21,7 @@ use crate::concerts::concert_view::{
     ConcertFacts, JoinForm, ListRow, RowDate, tickets_left, venue_or_trip,
 };
 use crate::concerts::list_form::{render_list_form, takes_list_entries};
+use crate::concerts::on_hold::describe_holds;
 use crate::pages::frame::{PageFrame, PageRequest, render};
 use crate::pages::name_fields::NameFields;
 use crate::pages::poster::Poster;
@@ -32,6 +33,8 @@ use crate::tickets::seat_view::{SeatsInHall, name_kept_seats};
 pub(super) const URGENT_POLL_MS: u64 = 1_500;
 /// Times that differ by less than this are shown with milliseconds.
 const CLOSE_TIMES_MS: u64 = 2_000;
+/// Id of the heading that says that no tickets are left.
+const SOLD_OUT: &str = "ended-sold-out";
 
 /// A reservation that has no tickets yet, or never will.
 pub(crate) struct ReservationFacts<'a> {
@@ -100,8 +103,40 @@ impl ReservationFacts<'_> {
     /// Whether a rejected buyer might have got tickets if the seats could have been apart.
     fn lacked_adjacent_seats(&self) -> bool {
         let mut tiers = self.tiers_for_a_group();
-        !self.any_quantity && tiers.any(|tier| tier.availability != TierAvailability::SoldOut)
+        !self.any_quantity && !self.can_be_served() && tiers.any(has_free_tickets)
     }
+
+    fn can_be_served(&self) -> bool {
+        self.wished.iter().any(|wished| wished.has_enough)
+    }
+
+    /// The tiers that the buyer knows of, and whose sale has not ended.
+    fn known_tiers(&self) -> impl Iterator<Item = &ConcertTier> {
+        let public = self.concert.tiers.iter().filter(|tier| !tier.hidden);
+        public
+            .chain(self.wished.iter().map(|wished| wished.tier))
+            .filter(|it| !it.is_past(self.now))
+    }
+
+    /// Id of the heading for a buyer who got nothing. A full waitlist, too few tickets for a group,
+    /// or staff may end a wait before all are sold.
+    pub(super) fn no_tickets_heading(&self) -> &'static str {
+        let is_sold_out = self.known_tiers().all(|it| it.availability == TierAvailability::SoldOut);
+        if is_sold_out || self.concert.gate.is_some() { SOLD_OUT } else { "ended-no-tickets" }
+    }
+
+    /// Set while the requested tickets are all on hold.
+    pub(super) fn on_hold_until(&self) -> Option<Timestamp> {
+        ConcertTier::all_on_hold_until(self.wished.iter().map(|wished| wished.tier))
+    }
+
+    pub(super) fn describe_holds(&self, request: &PageRequest<'_>) -> Option<HtmlText> {
+        Some(describe_holds(request, self.concert, "on-hold-own", self.on_hold_until()?))
+    }
+}
+
+fn has_free_tickets(tier: &ConcertTier) -> bool {
+    tier.availability != TierAvailability::SoldOut && tier.on_hold_until.is_none()
 }
 
 /// A tier that a buyer asked for.
@@ -111,6 +146,8 @@ pub(crate) struct WishedTier<'a> {
     pub(crate) served_until: Option<Timestamp>,
     /// The tier has enough tickets, but the buyer's code has a limit.
     pub(crate) is_limited_by_code: bool,
+    /// The same wish would get free tickets now.
+    pub(crate) has_enough: bool,
 }
 
 /// Shows to somebody without tickets that the others joined earlier.
@@ -142,7 +179,11 @@ struct EndedPage<'a> {
     requested_tiers: Vec<RequestedTierRow>,
     reach: Option<TicketReach>,
     has_receipt: bool,
+    /// The seller's message, as HTML.
+    notice: Option<String>,
     list: Option<String>,
+    /// The list is the buyer's best next step, so it comes before all else.
+    is_list_first: bool,
     can_join_again: bool,
     rows: Vec<ListRow>,
 }
@@ -204,15 +245,22 @@ fn render_ended(request: &PageRequest<'_>, facts: ReservationFacts<'_>) -> Resul
         None => explain_end(request, &facts, &concert.link),
     };
     let quantity = reservation.quantity;
-    let public = facts.concert.tiers.iter().filter(|tier| !tier.hidden);
-    let mut known = public.chain(facts.wished.iter().map(|wished| wished.tier));
-    let is_on_sale = facts.concert.state == ConcertState::Open
-        && known.any(|it| it.availability != TierAvailability::SoldOut && !it.is_past(facts.now));
+    let is_rejected = reservation.status == ReservationStatus::Rejected;
+    // The view may still show a hold that its own buyer has just ended.
+    let is_offered = |tier: &ConcertTier| match is_rejected {
+        true => has_free_tickets(tier),
+        false => tier.availability != TierAvailability::SoldOut,
+    };
+    let is_on_sale =
+        facts.concert.state == ConcertState::Open && facts.known_tiers().any(is_offered);
     let state =
         if reservation.status == ReservationStatus::Refunded { "refunded" } else { "ended" };
     let page = PageFrame::new(request, heading, &concert.title, state, facts.now);
+    let list = facts.list_form(request, &page)?;
     render(&EndedPage {
-        list: facts.list_form(request, &page)?,
+        notice: concert.notice.clone().filter(|_| is_rejected),
+        is_list_first: list.is_some() && !facts.can_be_served(),
+        list,
         page,
         concert,
         explanation,
@@ -251,7 +299,7 @@ fn ticket_reach(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Opti
         time: time(until),
     };
     let own = ReachTime { label: language.say("reach-you"), time: time(joined_at) };
-    // Later buyers can only have got tickets because they asked for fewer.
+    // Later buyers have got tickets if they asked for fewer, or while this one was away.
     let has_seats = facts.tiers_for_a_group().next().is_some();
     let fewer = if has_seats { "seats-reach-fewer" } else { "reach-fewer" };
     let why = if last > joined_at { fewer } else { "reach-order" };
@@ -342,15 +390,19 @@ fn explain_sold_out(
     facts: &ReservationFacts<'_>,
     concert_link: &str,
 ) -> (HtmlText, Vec<HtmlText>) {
-    let (heading, why) = match facts.lacked_adjacent_seats() {
-        true => ("seats-none-together", "seats-none-together-why"),
-        false if facts.wished.iter().any(|it| it.is_limited_by_code) => {
+    let language = request.language();
+    let (heading, why) = match facts.no_tickets_heading() {
+        _ if facts.lacked_adjacent_seats() => ("seats-none-together", "seats-none-together-why"),
+        _ if facts.wished.iter().any(|it| it.is_limited_by_code && !it.has_enough) => {
             ("code-used-up", "code-used-up-why")
         }
-        false if takes_list_entries(request, facts.concert) => ("ended-sold-out", "list-why"),
-        false => ("ended-sold-out", "ended-sold-out-why"),
+        SOLD_OUT if takes_list_entries(request, facts.concert) => (SOLD_OUT, "list-why"),
+        SOLD_OUT => (SOLD_OUT, "ended-sold-out-why"),
+        heading => {
+            let lines = [Some(language.say("not-charged")), facts.describe_holds(request)];
+            return (language.say(heading), lines.into_iter().flatten().collect());
+        }
     };
-    let language = request.language();
     let heading = language.fill(heading, [("quantity", facts.reservation.quantity.into())]);
     let why = language.fill(why, [("concert", concert_link.into())]);
     (heading, vec![language.say("not-charged"), why])

@@ -238,12 +238,15 @@ async fn the_last_tickets_go_to_the_next_buyer_when_nobody_pays() {
     first.wait_for_heading("2 tickets are yours until").await;
     // The second buyer uses the keyboard.
     second.open(&concert).await;
-    second.find("#join", "Get tickets").await;
+    second.find("#on-hold", "All tickets are sold or on hold").await;
+    second.find("#join", "Join the queue").await;
     second.press_at("Fewer: Front seats", Key::Space).await;
     second.find("#total", "1 ticket €120.00").await;
     second.press_at("More: Front seats", Key::Space).await;
-    second.press_at("Get tickets", Key::Enter).await;
+    second.press_at("Join the queue", Key::Enter).await;
     second.wait_for_heading("There are probably not enough tickets").await;
+    second.find("#place", "Those that are not paid by about").await;
+    second.find("#place", "Keep this page open").await;
     second.inspect("queued").await;
     shop.region.nodes[0].kill();
     second.find("#offline", "No connection. Your place is kept").await;

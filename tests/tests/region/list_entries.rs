@@ -146,6 +146,28 @@ async fn check_full_list(region: &TestRegion, server: &MailServer, link: &str) {
     assert_shows(&send(region, "POST", &confirm).await, 409, "The waiting list is full");
 }
 
+/// The sale must be paused. Returns the cancelled reservation.
+async fn enter_from_the_queue_and_leave(buyer: &Buyer) -> String {
+    let queued = buyer.join(1).await;
+    let page = buyer.call("GET", &format!("{FORM}?reservation={queued}"), &Value::Null).await;
+    assert_shows(&page, 200, &format!("name=\"reservation\" value=\"{queued}\""));
+    let form = format!("quantity=1&email=queued@example.org&reservation={queued}");
+    assert_eq!(send_form(buyer, FORM, &form).await.header("location"), Some(FORM));
+    let arrival = Timestamp::from_ms(ReservationId::parse_unverified(&queued).unwrap().arrival_ms);
+    assert_eq!(entry(buyer).await["since"], json!(arrival));
+    assert_eq!(buyer.poll(&queued).await.json()["status"], "queued");
+
+    assert_eq!(buyer.call("DELETE", LIST, &Value::Null).await.status, 204);
+    buyer.cancel(&queued).await;
+    buyer.until(&queued, &["cancelled"]).await;
+    let own_page = format!("/r/{queued}");
+    wait_until("the form leads to the ended wait", async || {
+        send_form(buyer, FORM, &form).await.header("location") == Some(own_page.as_str())
+    })
+    .await;
+    queued
+}
+
 async fn check_refusals(region: &TestRegion) {
     for email in ["eve@example.org", "Eve+1@example.org", "e.ve@example.org"] {
         let guest = Buyer::new(region).await;
@@ -153,13 +175,14 @@ async fn check_refusals(region: &TestRegion) {
         assert_eq!(guest.call("DELETE", LIST, &Value::Null).await.status, 204);
     }
     let (guest, other) = (Buyer::new(region).await, Buyer::new(region).await);
+    let left = enter_from_the_queue_and_leave(&guest).await;
     for (more, status, code) in [
         (json!({ "email": "eve+2@example.org" }), 429, "rate_limited"),
         (json!({ "email": "eve" }), 400, "invalid_request"),
         (json!({ "tiers": ["Z"] }), 400, "invalid_request"),
         (json!({ "quantity": 99 }), 422, "limit_exceeded"),
         (json!({ "reservation": "x" }), 400, "invalid_request"),
-        (json!({ "reservation": guest.join(1).await }), 400, "invalid_request"),
+        (json!({ "reservation": left }), 400, "invalid_request"),
         (json!({ "reservation": other.join(1).await }), 403, "forbidden"),
     ] {
         assert_refused(&enter(&guest, ANN, more.clone()).await, status, code, &more.to_string());

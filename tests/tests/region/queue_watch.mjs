@@ -75,6 +75,8 @@ test('a poll is left out only while nothing concerns the buyer', async () => {
     ['the offered tier has no tickets', false, (it) => it.offers = ['B']],
     ['empty queue', false, (it) => it.progress.ahead = []],
     ['the shown wait is wrong', false, (it) => it.page.wait = '600000'],
+    ['the shown holds go on', true, (it) => it.page.until = time(60000)],
+    ['the shown holds have ended', false, (it) => it.page.until = time(10000)],
     ['lost region', false, (it) => it.ok = false],
     ['stale cache', false, (it) => it.ageMs = 10001],
     ['five minutes', false, (it) => it.nowMs += 300000],

@@ -55,7 +55,7 @@ chance-likely = Diese Seite leitet Sie dann zum Shop weiter.
 paused = Der Einlass pausiert. Sie behalten Ihren Platz
 paused-why = Zurzeit wird niemand eingelassen. Danach gilt dieselbe Reihenfolge.
 asked-for = Sie möchten den Shop besuchen
-next-step-1 = Lassen Sie diese Seite geöffnet. Ihr Besuch beginnt, sobald Sie an der Reihe sind, auch in Ihrer Abwesenheit.
+keep-open = <b>Lassen Sie diese Seite geöffnet.</b> Der Shop lässt ein, wer da ist.
 next-step-2 = Ein Besuch dauert bis zu { $minutes } Minuten.
 next-step-3 = Wenn Sie mehr Zeit brauchen, können Sie sich danach erneut anstellen.
 

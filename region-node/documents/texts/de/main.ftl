@@ -106,6 +106,7 @@ row-open = <b>Jetzt im Verkauf</b>, { $price }
 row-announced = <b>Verkaufsstart am { $opens }</b>, { $price }
 row-paused = <b>Der Verkauf pausiert</b>
 row-sold-out = <b>Ausverkauft</b>
+row-on-hold = <b>Alle reserviert</b> bis etwa { $time }
 row-closed = <b>Der Verkauf ist beendet</b>
 row-cancelled = <b>Abgesagt</b>
 free = Kostenlos
@@ -125,6 +126,9 @@ left-plenty = Verfügbar
 left-few = Nur noch wenige
 left-none-here = Zurzeit alle vergeben. Einige können wieder frei werden
 left-sold-out = Ausverkauft
+on-hold = <b>Alle Tickets sind verkauft oder reserviert.</b>
+on-hold-own = Ihre gewünschten Tickets sind verkauft oder reserviert.
+on-hold-until = Was bis etwa { $time } nicht bezahlt ist, wird wieder frei.
 concert-opens = Der Verkauf beginnt am { $opens }
 concert-opens-today = Der Verkauf beginnt heute um { $time }
 until-open = bis zum Verkaufsstart
@@ -227,6 +231,7 @@ turn-unknown = Wir wissen noch nicht, wann Sie an der Reihe sind.
 chance-likely = Die Tickets reichen wahrscheinlich auch für Sie.
 chance-unlikely = Die Tickets reichen wahrscheinlich nicht für Sie
 chance-unlikely-why = Manche zahlen nicht: Bleiben Sie, wenn Sie möchten.
+keep-open = <b>Lassen Sie diese Seite geöffnet.</b> Tickets bekommt, wer da ist.
 preview = Dies ist eine Vorschau. Sie ist nur mit diesem Link zu sehen, und hier wird nichts verkauft.
 notice = Nachricht des Veranstalters
 paused = Der Verkauf pausiert. Sie behalten Ihren Platz
@@ -242,7 +247,7 @@ price-of-all = { $quantity ->
    *[other] Preise für alle { $quantity } Tickets
  }. Es kommen keine Gebühren hinzu.
 next-steps = So geht es weiter
-next-step-1 = Sie können diese Seite schließen. Ihr Platz bleibt erhalten.
+next-step-1 = Sind Sie länger als ein paar Minuten weg, kommen andere vor Ihnen an die Reihe. Wenn Sie zurückkommen, haben Sie Ihren Platz wieder.
 next-step-2 = Wenn Sie an der Reihe sind, reservieren wir Ihnen { tickets } für { $minutes ->
     [one] 1 Minute
    *[other] { $minutes } Minuten
@@ -256,19 +261,20 @@ offline-queued = Keine Verbindung. Ihr Platz bleibt erhalten, und die Seite vers
 
 contact = { $state ->
     [draw] Ergebnis per E-Mail erhalten
-    [queued] E-Mail erhalten, wenn Sie an der Reihe sind
+    [queued] E-Mail erhalten, wenn wir Tickets für Sie reservieren
    *[other] Tickets per E-Mail erhalten
  }
 contact-email = E-Mail-Adresse
 contact-button = E-Mail anfordern
 contact-given = { $state ->
     [draw] Wir senden Ihnen Ihr Ergebnis per E-Mail.
-    [queued] Wir senden Ihnen eine E-Mail, wenn Sie an der Reihe sind.
+    [queued] Wir senden Ihnen eine E-Mail, wenn wir Tickets für Sie reservieren.
     [held] Nach der Zahlung senden wir Ihnen Ihre Tickets per E-Mail.
    *[other] Wir senden Ihnen Ihre Tickets per E-Mail.
  }
 contact-limited = Wir haben schon viele E-Mails an diese Adresse gesendet und können die nächste erst in { $minutes } Minuten senden. Behalten Sie bis dahin diese Seite im Blick. Bezahlte Tickets senden wir immer.
 contact-change = Andere Adresse verwenden
+contact-no-time = Eine Adresse ersetzt diese Seite nicht. Wenn Sie weg sind, bitten wir Sie höchstens einmal per E-Mail zurück.
 contact-wrong = Geben Sie eine E-Mail-Adresse wie name@example.org ein
 contact-accents = Geben Sie eine Adresse ein, die vor dem @ nur die Buchstaben a bis z hat, ohne Umlaute und Akzente
 contact-name = Name (optional)
@@ -437,11 +443,12 @@ door-other-day = Dieses Ticket gilt an einem anderen Tag oder zu einer anderen Z
 not-charged = Es wurde nichts abgebucht.
 ended-sold-out = Leider gibt es keine Tickets mehr
 ended-sold-out-why = Alle Tickets sind bezahlt. Gibt jemand eines zurück, wird es auf der <a href="{ $concert }">Seite des Konzerts</a> wieder angeboten.
+ended-no-tickets = Leider haben Sie keine Tickets bekommen
 reach = Wer sich wann angestellt hat
 reach-tier = Letzter Kauf für { $tier }
 reach-you = Sie
-reach-order = Alle wurden in der Reihenfolge bedient, in der sie sich angestellt haben.
-reach-fewer = Als Sie an der Reihe waren, gab es weniger Tickets, als Sie wollten.
+reach-order = Die Tickets gingen an die Anwesenden, in der Reihenfolge, in der sie sich angestellt haben.
+reach-fewer = Spätere Käufer kommen nur vor Ihnen dran, solange Sie weg sind oder es weniger Tickets gibt, als Sie wollten.
 ended-limit = Das ist mehr, als eine Person kaufen kann
 ended-limit-why = Eine Person kann für dieses Konzert { $max ->
     [one] 1 Ticket

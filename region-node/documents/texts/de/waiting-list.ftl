@@ -12,6 +12,7 @@ list-quantity = Tickets
 list-enter = Auf die Warteliste
 list-free = Das ist kostenlos. Wir schreiben Ihnen nur zu diesem Konzert.
 list-keeps-place = Ihr Platz in diesem Verkauf zählt auch auf der Warteliste.
+list-beside-queue = Sie können zusätzlich auf Tickets warten, die später zurückkommen. Ihr Platz in der Warteschlange bleibt erhalten. Das Formular öffnet sich in einem neuen Tab.
 list-how = So funktioniert die Warteliste
 list-step-1 = <b>Jemand gibt Tickets zurück.</b> Sie gehen der Reihe nach an die Warteliste.
 list-step-2 = <b>Wir reservieren sie für Sie und senden eine E-Mail.</b> Sie haben höchstens { $time } Zeit.

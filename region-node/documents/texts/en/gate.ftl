@@ -56,7 +56,7 @@ chance-likely = This page then takes you to the shop.
 paused = The queue is paused. You keep your place
 paused-why = Nobody is let in at the moment. Afterwards the queue continues in the same order.
 asked-for = You asked for a visit
-next-step-1 = Keep this page open. Your visit begins at your turn, even if you are away.
+keep-open = <b>Keep this page open.</b> The shop lets in those who are here.
 next-step-2 = A visit lasts up to { $minutes } minutes.
 next-step-3 = If you need more time, you can join the queue again afterwards.
 

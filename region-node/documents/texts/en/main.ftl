@@ -107,6 +107,7 @@ row-open = <b>On sale now</b>, { $price }
 row-announced = <b>On sale { $opens }</b>, { $price }
 row-paused = <b>The sale is paused</b>
 row-sold-out = <b>Sold out</b>
+row-on-hold = <b>All on hold</b> until about { $time }
 row-closed = <b>The sale is over</b>
 row-cancelled = <b>Cancelled</b>
 free = Free
@@ -126,6 +127,9 @@ left-plenty = Available
 left-few = Few left
 left-none-here = All taken at the moment. Some may come back
 left-sold-out = Sold out
+on-hold = <b>All tickets are sold or on hold.</b>
+on-hold-own = The tickets that you asked for are sold or on hold.
+on-hold-until = Those that are not paid by about { $time } come back.
 concert-opens = Tickets go on sale on { $opens }
 concert-opens-today = Tickets go on sale today at { $time }
 until-open = until the sale opens
@@ -228,6 +232,7 @@ turn-unknown = We do not know yet when your turn comes.
 chance-likely = There are probably enough tickets for your place.
 chance-unlikely = There are probably not enough tickets for your place
 chance-unlikely-why = Some people do not pay: stay if you like.
+keep-open = <b>Keep this page open.</b> Tickets go to those who are here.
 preview = This is a preview. Only people with this link see it, and it sells nothing.
 notice = Message from the organiser
 paused = The sale is paused. You keep your place
@@ -243,7 +248,7 @@ price-of-all = { $quantity ->
    *[other] Prices are for all { $quantity } tickets. No fees are added.
  }
 next-steps = What happens next
-next-step-1 = You can close this page. Your place is kept.
+next-step-1 = If you leave for more than a few minutes, others go before you. Come back, and you have your place again.
 next-step-2 = When it is your turn, we hold { tickets } for you for { $minutes ->
     [one] 1 minute
    *[other] { $minutes } minutes
@@ -257,19 +262,20 @@ offline-queued = No connection. Your place is kept, and this page keeps trying.
 
 contact = { $state ->
     [draw] Get an e-mail with your result
-    [queued] Get an e-mail when it is your turn
+    [queued] Get an e-mail when we hold tickets for you
    *[other] Get your tickets by e-mail
  }
 contact-email = E-mail address
 contact-button = Send me an e-mail
 contact-given = { $state ->
     [draw] We will send you an e-mail with your result.
-    [queued] We will send you an e-mail when it is your turn.
+    [queued] We will send you an e-mail when we hold tickets for you.
     [held] We will send you your tickets by e-mail when you have paid.
    *[other] We are sending you your tickets by e-mail.
  }
 contact-limited = We have sent many e-mails to this address, and can send the next one in { $minutes } minutes. Until then, keep an eye on this page. We always send tickets that you have paid for.
 contact-change = Use another address
+contact-no-time = An address does not replace this page. If you leave, we may write once to ask you back.
 contact-wrong = Enter an e-mail address such as ann@example.org
 contact-accents = Enter an address that has only the letters a to z, without accents, before the @
 contact-name = Name (optional)
@@ -438,11 +444,12 @@ door-other-day = This ticket is for another day or time.
 not-charged = You have not been charged.
 ended-sold-out = Sorry, no tickets are left
 ended-sold-out-why = All tickets are paid for. If somebody returns one, it goes on sale again on <a href="{ $concert }">the concert’s page</a>.
+ended-no-tickets = Sorry, you did not get tickets
 reach = When people joined the queue
 reach-tier = Last buyer of { $tier }
 reach-you = You
-reach-order = Everybody had their turn in the order in which they joined.
-reach-fewer = At your turn, fewer tickets were left than you asked for.
+reach-order = Tickets went to those who were there, in the order in which they joined.
+reach-fewer = Later buyers go first only while you are away, or if fewer tickets are left than you asked for.
 ended-limit = This is more than one person can buy
 ended-limit-why = { $max ->
     [one] One person can buy 1 ticket for this concert.

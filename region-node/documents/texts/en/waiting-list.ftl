@@ -12,6 +12,7 @@ list-quantity = Tickets
 list-enter = Join the waiting list
 list-free = It is free. We write only about this concert.
 list-keeps-place = The place that you had in this sale also counts on the list.
+list-beside-queue = You can also wait for tickets that come back later. You keep your place in the queue. The form opens in a new tab.
 list-how = How the waiting list works
 list-step-1 = <b>Somebody returns tickets.</b> They go to the list in the order of joining.
 list-step-2 = <b>We hold them for you and send an e-mail.</b> You have up to { $time } to decide.

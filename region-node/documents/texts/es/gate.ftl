@@ -55,7 +55,7 @@ chance-likely = Entonces esta página le llevará a la tienda.
 paused = La cola está en pausa. Conserva su puesto
 paused-why = Por ahora no accede nadie. Después, la cola sigue en el mismo orden.
 asked-for = Ha pedido una visita
-next-step-1 = Mantenga esta página abierta. Su visita empieza en su turno, aunque usted no esté.
+keep-open = <b>Mantenga esta página abierta.</b> La tienda deja pasar a quienes están aquí.
 next-step-2 = Una visita dura hasta { $minutes } minutos.
 next-step-3 = Si necesita más tiempo, después puede volver a la cola.
 

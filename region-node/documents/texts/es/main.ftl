@@ -106,6 +106,7 @@ row-open = <b>Ya a la venta</b>, { $price }
 row-announced = <b>A la venta el { $opens }</b>, { $price }
 row-paused = <b>La venta está en pausa</b>
 row-sold-out = <b>Agotado</b>
+row-on-hold = <b>Todas reservadas</b>, hasta aprox. { $time }
 row-closed = <b>La venta ha terminado</b>
 row-cancelled = <b>Cancelado</b>
 free = Gratis
@@ -125,6 +126,9 @@ left-plenty = Disponibles
 left-few = Quedan pocas
 left-none-here = Ahora están todas reservadas. Puede que se liberen algunas
 left-sold-out = Agotadas
+on-hold = <b>Todas las entradas están vendidas o reservadas.</b>
+on-hold-own = Las entradas que pidió están vendidas o reservadas.
+on-hold-until = Las que no se paguen a tiempo (límite aproximado: { $time }) volverán a la venta.
 concert-opens = Las entradas salen a la venta el { $opens }
 concert-opens-today = Las entradas salen a la venta hoy a las { $time }
 until-open = para que empiece la venta
@@ -227,6 +231,7 @@ turn-unknown = Aún no sabemos cuándo llegará su turno.
 chance-likely = Es probable que queden entradas en su turno.
 chance-unlikely = Es probable que no queden entradas en su turno
 chance-unlikely-why = Hay quien no paga: puede seguir esperando.
+keep-open = <b>Mantenga esta página abierta.</b> Las entradas son para quienes están aquí.
 preview = Esto es una vista previa. Solo la ve quien tiene este enlace y no permite comprar.
 notice = Mensaje del organizador
 paused = La venta está en pausa. Conserva su puesto
@@ -241,7 +246,7 @@ price-of-all = { $quantity ->
    *[other] Precios por las { $quantity } entradas
  }. Sin gastos añadidos.
 next-steps = Próximos pasos
-next-step-1 = Puede cerrar esta página. Conserva su puesto.
+next-step-1 = Si se ausenta más de unos minutos, otros pasan antes que usted. Al volver, recupera su puesto.
 next-step-2 = Cuando llegue su turno, le reservamos { tickets } durante { $minutes ->
     [one] 1 minuto
    *[other] { $minutes } minutos
@@ -255,19 +260,20 @@ offline-queued = Sin conexión. Conserva su puesto y esta página sigue intentá
 
 contact = { $state ->
     [draw] Reciba su resultado por correo electrónico
-    [queued] Reciba un correo cuando llegue su turno
+    [queued] Reciba un correo cuando le reservemos entradas
    *[other] Reciba sus entradas por correo electrónico
  }
 contact-email = Correo electrónico
 contact-button = Enviarme un correo
 contact-given = { $state ->
     [draw] Le enviaremos un correo con su resultado.
-    [queued] Le enviaremos un correo cuando llegue su turno.
+    [queued] Le enviaremos un correo cuando le reservemos entradas.
     [held] Le enviaremos las entradas por correo electrónico cuando haya pagado.
    *[other] Le estamos enviando las entradas por correo electrónico.
  }
 contact-limited = Ya hemos enviado muchos correos a esta dirección y no podremos enviar otro hasta dentro de { $minutes } minutos. Mientras tanto, consulte esta página. Las entradas pagadas se envían siempre.
 contact-change = Usar otra dirección
+contact-no-time = Dar una dirección no sustituye a esta página. Si se ausenta, puede que le escribamos una vez para que vuelva.
 contact-wrong = Escriba una dirección de correo como ana@example.org
 contact-accents = Escriba una dirección que antes de la @ solo tenga letras de la a a la z, sin tildes ni eñes
 contact-name = Nombre (opcional)
@@ -436,11 +442,12 @@ door-other-day = Esta entrada es para otro día u otra hora.
 not-charged = No se le ha cobrado nada.
 ended-sold-out = Lo sentimos, no quedan entradas
 ended-sold-out-why = Todas las entradas están pagadas. Si alguien devuelve una, volverá a ponerse a la venta en <a href="{ $concert }">la página del concierto</a>.
+ended-no-tickets = Lo sentimos, no ha conseguido entradas
 reach = Hora de llegada a la cola
 reach-tier = Último comprador de { $tier }
 reach-you = Usted
-reach-order = Se ha atendido a todos por orden de llegada.
-reach-fewer = En su turno quedaban menos entradas de las que pidió.
+reach-order = Las entradas fueron para quienes estaban presentes, por orden de llegada.
+reach-fewer = Quienes llegan después solo pasan antes si usted está ausente o si quedan menos entradas de las que pidió.
 ended-limit = Supera el máximo por persona
 ended-limit-why = Cada persona puede comprar { $max ->
     [one] 1 entrada

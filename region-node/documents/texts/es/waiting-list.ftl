@@ -12,6 +12,7 @@ list-quantity = Entradas
 list-enter = Apuntarme a la lista de espera
 list-free = Es gratis. Solo le escribiremos sobre este concierto.
 list-keeps-place = El puesto que tenía en esta venta también cuenta en la lista.
+list-beside-queue = También puede esperar entradas que se devuelvan más adelante. Conserva su puesto en la cola. El formulario se abre en otra pestaña.
 list-how = Cómo funciona la lista de espera
 list-step-1 = <b>Alguien devuelve entradas.</b> Se ofrecen por orden de inscripción.
 list-step-2 = <b>Se las reservamos y le enviamos un correo.</b> Tiene hasta { $time } para decidir.

@@ -55,7 +55,7 @@ chance-likely = Cette page vous redirigera alors vers la boutique.
 paused = La file est en pause. Vous gardez votre position
 paused-why = Personne n’entre pour le moment. La file avancera ensuite dans le même ordre.
 asked-for = Vous avez demandé une visite
-next-step-1 = Gardez cette page ouverte. Votre visite commence à votre tour, même en votre absence.
+keep-open = <b>Gardez cette page ouverte.</b> La boutique fait entrer les personnes présentes.
 next-step-2 = Une visite dure jusqu’à { $minutes } minutes.
 next-step-3 = S’il vous faut plus de temps, vous pourrez ensuite revenir dans la file.
 

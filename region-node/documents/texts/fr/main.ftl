@@ -109,6 +109,7 @@ row-open = <b>En vente</b>, { $price }
 row-announced = <b>En vente le { $opens }</b>, { $price }
 row-paused = <b>Vente suspendue</b>
 row-sold-out = <b>Complet</b>
+row-on-hold = <b>Tout est réservé</b> jusqu’à { $time } environ
 row-closed = <b>Vente terminée</b>
 row-cancelled = <b>Annulé</b>
 free = Gratuit
@@ -128,6 +129,9 @@ left-plenty = Disponible
 left-few = Derniers billets
 left-none-here = Tout est réservé pour le moment. Des billets peuvent se libérer
 left-sold-out = Épuisé
+on-hold = <b>Tous les billets sont vendus ou réservés.</b>
+on-hold-own = Les billets que vous demandez sont vendus ou réservés.
+on-hold-until = Ceux qui ne sont pas payés d’ici { $time } environ sont remis en vente.
 concert-opens = La vente ouvre le { $opens }
 concert-opens-today = La vente ouvre aujourd’hui à { $time }
 until-open = avant l’ouverture de la vente
@@ -230,6 +234,7 @@ turn-unknown = Nous ne savons pas encore quand ce sera votre tour.
 chance-likely = Il restera probablement assez de billets à votre tour.
 chance-unlikely = Il ne restera probablement pas assez de billets à votre tour
 chance-unlikely-why = Certaines personnes ne paient pas : vous pouvez rester si vous le souhaitez.
+keep-open = <b>Gardez cette page ouverte.</b> Les billets vont aux personnes présentes.
 preview = Ceci est un aperçu. Il n’est visible qu’avec ce lien et ne permet aucun achat.
 notice = Message de l’organisateur
 paused = La vente est suspendue. Vous gardez votre position
@@ -245,7 +250,7 @@ price-of-all = { $quantity ->
    *[other] Prix pour les { $quantity } billets
  }, sans frais supplémentaires.
 next-steps = Prochaines étapes
-next-step-1 = Vous pouvez fermer cette page. Vous gardez votre position.
+next-step-1 = Si vous partez plus de quelques minutes, d’autres passent avant vous. À votre retour, vous retrouvez votre position.
 next-step-2 = À votre tour, nous vous réservons { tickets } pendant { $minutes ->
     [one] { $minutes } minute
    *[other] { $minutes } minutes
@@ -259,19 +264,20 @@ offline-queued = Pas de connexion. Vous gardez votre position, et cette page ré
 
 contact = { $state ->
     [draw] Recevoir votre résultat par e-mail
-    [queued] Recevoir un e-mail quand c’est votre tour
+    [queued] Recevoir un e-mail quand des billets vous sont réservés
    *[other] Recevoir vos billets par e-mail
  }
 contact-email = Adresse e-mail
 contact-button = M’envoyer un e-mail
 contact-given = { $state ->
     [draw] Nous vous enverrons votre résultat par e-mail.
-    [queued] Nous vous enverrons un e-mail quand ce sera votre tour.
+    [queued] Nous vous enverrons un e-mail quand des billets vous seront réservés.
     [held] Nous vous enverrons vos billets par e-mail après le paiement.
    *[other] Nous vous envoyons vos billets par e-mail.
  }
 contact-limited = Nous avons déjà envoyé beaucoup d’e-mails à cette adresse, et ne pourrons envoyer le prochain que dans { $minutes } minutes. D’ici là, surveillez cette page. Les billets payés sont toujours envoyés.
 contact-change = Utiliser une autre adresse
+contact-no-time = Une adresse ne remplace pas cette page. Si vous partez, nous pouvons vous écrire une fois pour vous inviter à revenir.
 contact-wrong = Saisissez une adresse e-mail, par exemple nom@example.org
 contact-accents = Saisissez une adresse dont les lettres avant le @ vont de a à z, sans accents
 contact-name = Nom (facultatif)
@@ -440,11 +446,12 @@ door-other-day = Ce billet est pour un autre jour ou un autre horaire.
 not-charged = Rien n’a été débité.
 ended-sold-out = Désolé, il ne reste plus de billets
 ended-sold-out-why = Tous les billets sont payés. Si un billet est rendu, il est remis en vente sur <a href="{ $concert }">la page du concert</a>.
+ended-no-tickets = Désolé, vous n’avez pas obtenu de billets
 reach = Heure d’arrivée dans la file
 reach-tier = Dernier acheteur pour { $tier }
 reach-you = Vous
-reach-order = Tout le monde a été servi dans l’ordre d’arrivée.
-reach-fewer = À votre tour, il restait moins de billets que vous n’en demandiez.
+reach-order = Les billets sont allés aux personnes présentes, dans l’ordre d’arrivée.
+reach-fewer = Les personnes arrivées après vous ne passent avant qu’en votre absence, ou s’il reste moins de billets que vous n’en demandez.
 ended-limit = Cela dépasse le maximum par personne
 ended-limit-why = Chaque personne peut acheter { $max ->
     [one] { $max } billet

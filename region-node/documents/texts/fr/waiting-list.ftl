@@ -12,6 +12,7 @@ list-quantity = Billets
 list-enter = M’inscrire sur la liste d’attente
 list-free = C’est gratuit. Nous ne vous écrivons qu’au sujet de ce concert.
 list-keeps-place = Votre rang dans cette vente compte aussi sur la liste.
+list-beside-queue = Vous pouvez aussi attendre des billets rendus plus tard. Vous gardez votre position dans la file. Le formulaire s’ouvre dans un nouvel onglet.
 list-how = Comment fonctionne la liste d’attente
 list-step-1 = <b>Quelqu’un rend des billets.</b> Ils sont proposés dans l’ordre d’inscription.
 list-step-2 = <b>Nous vous les réservons et envoyons un e-mail.</b> Vous avez jusqu’à { $time } pour décider.

@@ -75,6 +75,7 @@ row-open = <b>販売中</b>、{ $price }
 row-announced = <b>{ $opens }発売</b>、{ $price }
 row-paused = <b>販売一時停止中</b>
 row-sold-out = <b>完売</b>
+row-on-hold = <b>すべて確保中</b>（{ $time } 頃まで）
 row-closed = <b>販売終了</b>
 row-cancelled = <b>公演中止</b>
 free = 無料
@@ -94,6 +95,9 @@ left-plenty = 在庫あり
 left-few = 残りわずか
 left-none-here = 現在空きなし（戻る場合があります）
 left-sold-out = 完売
+on-hold = <b>チケットはすべて購入済みか、ほかの方が確保中です。</b>
+on-hold-own = ご希望のチケットは購入済みか、ほかの方が確保中です。
+on-hold-until = { $time } 頃までに支払われなかった分は戻ります。
 concert-opens = チケットは{ $opens }に発売します
 concert-opens-today = チケットは本日{ $time }に発売します
 until-open = 後に発売
@@ -187,6 +191,7 @@ turn-unknown = 待ち時間はまだわかりません。
 chance-likely = この順番であれば購入できる見込みです。
 chance-unlikely = 順番が来る前に完売する見込みです
 chance-unlikely-why = 支払われなかったチケットが戻ることもあります。このままお待ちいただけます。
+keep-open = <b>ページを開いたままお待ちください。</b>チケットは、このページでお待ちの方にご案内します。
 preview = これはプレビューです。このリンクを知っている方だけに表示され、お申し込みはできません。
 notice = 主催者からのお知らせ
 paused = 販売を一時停止しています。順番は保持されます
@@ -198,7 +203,7 @@ asked-for = お申し込み：{ tickets }
 or-tier = または{ $tier }
 price-of-all = { $quantity }枚分の価格です。追加の手数料はかかりません。
 next-steps = このあとの流れ
-next-step-1 = ページを閉じても順番は保持されます。
+next-step-1 = 数分以上ページを離れると、ほかの方を先にご案内します。戻ると元の順番になります。
 next-step-2 = 順番が来ると、{ tickets }を{ $minutes }分間確保します。
 next-step-3 = お支払い後、このページにチケットが表示されます。
 leave = 列を離れる
@@ -209,19 +214,20 @@ offline-queued = 接続できません。順番は保持されています。自
 
 contact = { $state ->
     [draw] 抽選結果をメールで受け取る
-    [queued] 順番のお知らせをメールで受け取る
+    [queued] チケット確保のお知らせをメールで受け取る
    *[other] チケットをメールで受け取る
  }
 contact-email = メールアドレス
 contact-button = メールを受け取る
 contact-given = { $state ->
     [draw] 抽選結果をメールでお知らせします。
-    [queued] 順番が来たらメールでお知らせします。
+    [queued] チケットを確保したらメールでお知らせします。
     [held] お支払い後、チケットをメールでお送りします。
    *[other] チケットをメールでお送りしています。
  }
 contact-limited = このアドレスにはすでに多くのメールを送信したため、次のメールは{ $minutes }分後まで送信できません。それまではこのページをご確認ください。お支払い済みのチケットは必ずお送りします。
 contact-change = 別のアドレスを使う
+contact-no-time = アドレスを登録しても、ページは開いたままにしてください。離れた場合、お戻りのお願いを一度だけお送りすることがあります。
 contact-wrong = ann@example.org のような形式でメールアドレスを入力してください
 contact-accents = @の前に日本語やアクセント付きの文字を含まないアドレスを入力してください
 contact-name = お名前（任意）
@@ -377,11 +383,12 @@ door-other-day = 別の日時のチケットです。
 not-charged = 料金は発生していません。
 ended-sold-out = 申し訳ありません。チケットは完売しました
 ended-sold-out-why = すべてのチケットが購入済みです。払い戻されたチケットは、<a href="{ $concert }">公演ページ</a>で再販売します。
+ended-no-tickets = 申し訳ありません。チケットをご用意できませんでした
 reach = 列に並んだ時刻
 reach-tier = { $tier }の最後の購入者
 reach-you = お客様
-reach-order = 全員を並んだ順にご案内しました。
-reach-fewer = 順番が来た時点で、ご希望の枚数が残っていませんでした。
+reach-order = ページでお待ちだった方を、並んだ順にご案内しました。
+reach-fewer = 後の方を先にご案内するのは、ページを離れている間か、ご希望の枚数が残っていない場合だけです。
 ended-limit = お一人様の購入上限を超えています
 ended-limit-why = この公演はお一人様{ $max }枚までです。
 ended-elsewhere = もう一方のお申し込みでチケットを確保しました

@@ -55,7 +55,7 @@ chance-likely = Em seguida, esta página leva você à loja.
 paused = A fila está pausada. Você mantém seu lugar
 paused-why = Ninguém entra no momento. Depois, a fila segue na mesma ordem.
 asked-for = Você pediu uma visita
-next-step-1 = Mantenha esta página aberta. Sua visita começa na sua vez, mesmo que você esteja ausente.
+keep-open = <b>Mantenha esta página aberta.</b> A loja deixa entrar quem está aqui.
 next-step-2 = Uma visita dura até { $minutes } minutos.
 next-step-3 = Se precisar de mais tempo, você pode voltar à fila depois.
 

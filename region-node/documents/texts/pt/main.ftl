@@ -107,6 +107,7 @@ row-open = <b>À venda</b>, { $price }
 row-announced = <b>À venda a partir de { $opens }</b>, { $price }
 row-paused = <b>Vendas pausadas</b>
 row-sold-out = <b>Esgotado</b>
+row-on-hold = <b>Todos reservados</b> até cerca de { $time }
 row-closed = <b>Vendas encerradas</b>
 row-cancelled = <b>Cancelado</b>
 free = Grátis
@@ -126,6 +127,9 @@ left-plenty = Disponível
 left-few = Últimos ingressos
 left-none-here = Todos reservados no momento. Alguns podem voltar
 left-sold-out = Esgotado
+on-hold = <b>Todos os ingressos estão vendidos ou reservados.</b>
+on-hold-own = Os ingressos que você pediu estão vendidos ou reservados.
+on-hold-until = Os que não forem pagos até cerca de { $time } voltam à venda.
 concert-opens = As vendas começam { $opens }
 concert-opens-today = As vendas começam hoje às { $time }
 until-open = para o início das vendas
@@ -228,6 +232,7 @@ turn-unknown = Ainda não sabemos quando chega a sua vez.
 chance-likely = Provavelmente haverá ingressos na sua vez.
 chance-unlikely = Provavelmente não haverá ingressos na sua vez
 chance-unlikely-why = Algumas pessoas não pagam: fique na fila, se quiser.
+keep-open = <b>Mantenha esta página aberta.</b> Os ingressos vão para quem está aqui.
 preview = Esta é uma prévia. Só quem tem este link pode vê-la, e nada é vendido aqui.
 notice = Mensagem do organizador
 paused = As vendas estão pausadas. Você mantém seu lugar
@@ -243,7 +248,7 @@ price-of-all = { $quantity ->
    *[other] Preços dos { $quantity } ingressos juntos.
  } Sem taxas adicionais.
 next-steps = Próximos passos
-next-step-1 = Você pode fechar esta página. Seu lugar fica guardado.
+next-step-1 = Se você sair por mais de alguns minutos, outras pessoas passam na frente. Ao voltar, você recupera seu lugar.
 next-step-2 = Na sua vez, reservamos { tickets } para você por { $minutes ->
     [one] { $minutes } minuto
    *[other] { $minutes } minutos
@@ -257,19 +262,20 @@ offline-queued = Sem conexão. Seu lugar fica guardado, e esta página continua 
 
 contact = { $state ->
     [draw] Receba o resultado por e-mail
-    [queued] Receba um e-mail quando chegar a sua vez
+    [queued] Receba um e-mail quando reservarmos seus ingressos
    *[other] Receba seus ingressos por e-mail
  }
 contact-email = Endereço de e-mail
 contact-button = Quero receber um e-mail
 contact-given = { $state ->
     [draw] Enviaremos o resultado por e-mail.
-    [queued] Enviaremos um e-mail quando chegar a sua vez.
+    [queued] Enviaremos um e-mail quando reservarmos seus ingressos.
     [held] Enviaremos seus ingressos por e-mail após o pagamento.
    *[other] Estamos enviando seus ingressos por e-mail.
  }
 contact-limited = Já enviamos muitos e-mails para este endereço e só poderemos enviar o próximo em { $minutes } minutos. Até lá, acompanhe esta página. Os ingressos pagos são sempre enviados.
 contact-change = Usar outro e-mail
+contact-no-time = Um endereço não substitui esta página. Se você sair, podemos escrever uma vez para chamar você de volta.
 contact-wrong = Digite um e-mail como ana@example.org
 contact-accents = Digite um e-mail que tenha apenas letras de a a z, sem acentos, antes do @
 contact-name = Nome (opcional)
@@ -438,11 +444,12 @@ door-other-day = Este ingresso é para outro dia ou horário.
 not-charged = Nada foi cobrado.
 ended-sold-out = Infelizmente, os ingressos se esgotaram
 ended-sold-out-why = Todos os ingressos foram pagos. Se alguém devolver um, ele volta à venda na <a href="{ $concert }">página do show</a>.
+ended-no-tickets = Infelizmente, você não conseguiu ingressos
 reach = Quando as pessoas entraram na fila
 reach-tier = Última pessoa a comprar { $tier }
 reach-you = Você
-reach-order = Todos foram atendidos por ordem de chegada.
-reach-fewer = Na sua vez, restavam menos ingressos do que você pediu.
+reach-order = Os ingressos foram para quem estava presente, por ordem de chegada.
+reach-fewer = Quem chega depois só passa na frente se você estiver ausente ou se restarem menos ingressos do que você pediu.
 ended-limit = Isso ultrapassa o limite por pessoa
 ended-limit-why = Cada pessoa pode comprar { $max ->
     [one] { $max } ingresso

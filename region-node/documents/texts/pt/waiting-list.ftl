@@ -12,6 +12,7 @@ list-quantity = Ingressos
 list-enter = Entrar na lista de espera
 list-free = É grátis. Só escrevemos sobre este show.
 list-keeps-place = O lugar que você tinha nesta venda também vale na lista.
+list-beside-queue = Você também pode esperar por ingressos devolvidos mais tarde. Seu lugar na fila fica guardado. O formulário abre em uma nova aba.
 list-how = Como funciona a lista de espera
 list-step-1 = <b>Alguém devolve ingressos.</b> Eles são oferecidos por ordem de inscrição.
 list-step-2 = <b>Reservamos para você e enviamos um e-mail.</b> Você tem até { $time } para decidir.

@@ -57,7 +57,7 @@ chance-likely = 届时此页面会带您进入商店。
 paused = 排队暂停，您的位置保留
 paused-why = 目前暂不放行。恢复后按原顺序继续排队。
 asked-for = 您申请了一次访问
-next-step-1 = 请不要关闭此页面。轮到您时访问即开始计时，即使您不在。
+keep-open = <b>请不要关闭此页面。</b>在线等候的人才能先进入。
 next-step-2 = 每次访问最长 { $minutes } 分钟。
 next-step-3 = 如果时间不够，结束后可以重新排队。
 

@@ -75,6 +75,7 @@ row-open = <b>正在售票</b>，{ $price }
 row-announced = <b>{ $opens } 开售</b>，{ $price }
 row-paused = <b>售票暂停</b>
 row-sold-out = <b>已售完</b>
+row-on-hold = <b>全部被预留</b>，约至 { $time }
 row-closed = <b>售票已结束</b>
 row-cancelled = <b>已取消</b>
 free = 免费
@@ -94,6 +95,9 @@ left-plenty = 余票充足
 left-few = 余票不多
 left-none-here = 目前已被占满，可能会有退回的票
 left-sold-out = 已售完
+on-hold = <b>所有票均已售出或被预留。</b>
+on-hold-own = 您想要的票已售出或被预留。
+on-hold-until = 约 { $time } 前未付款的票会重新放出。
 concert-opens = { $opens } 开售
 concert-opens-today = 今天 { $time } 开售
 until-open = 后开售
@@ -184,6 +188,7 @@ turn-unknown = 暂时无法估计何时轮到您。
 chance-likely = 按您现在的位置，票应该够。
 chance-unlikely = 按您的位置，票可能不够
 chance-unlikely-why = 有些人不会付款，您可以继续等候。
+keep-open = <b>请不要关闭此页面。</b>票会分给在线等候的人。
 preview = 这是预览页面，仅持有此链接的人可见，暂不能购票。
 notice = 主办方通知
 paused = 售票暂停，您的位置保留
@@ -195,7 +200,7 @@ asked-for = 您选了 { tickets }
 or-tier = 或{ $tier }
 price-of-all = 以上为 { $quantity } 张票的总价，不另收费。
 next-steps = 接下来
-next-step-1 = 您可以关闭此页面，位置会为您保留。
+next-step-1 = 如果您离开超过几分钟，其他人会排到您前面。回来后，您的位置即恢复。
 next-step-2 = 轮到您时，我们会为您留出 { tickets }，保留 { $minutes } 分钟。
 next-step-3 = 付款后，票就显示在此页面上。
 leave = 退出排队
@@ -206,19 +211,20 @@ offline-queued = 网络已断开。您的位置仍然保留，页面会继续尝
 
 contact = { $state ->
     [draw] 用邮件接收抽签结果
-    [queued] 轮到您时，发邮件通知您
+    [queued] 为您留出票时，发邮件通知您
    *[other] 用邮件接收您的票
  }
 contact-email = 邮箱地址
 contact-button = 发邮件给我
 contact-given = { $state ->
     [draw] 我们会用邮件把抽签结果发给您。
-    [queued] 轮到您时，我们会发邮件通知您。
+    [queued] 为您留出票时，我们会发邮件通知您。
     [held] 付款后，我们会用邮件把票发给您。
    *[other] 我们正在用邮件把票发给您。
  }
 contact-limited = 我们已向此地址发送多封邮件，{ $minutes } 分钟后才能发送下一封。在此之前，请留意此页面。已付款的门票始终会发送。
 contact-change = 使用其他邮箱地址
+contact-no-time = 留下邮箱后仍需保持此页面打开。如果您离开，我们最多发一封邮件请您回来。
 contact-wrong = 请填写类似 ann@example.org 的邮箱地址
 contact-accents = 邮箱地址在 @ 之前不能有汉字或带重音的字母
 contact-name = 姓名（选填）
@@ -374,11 +380,12 @@ door-other-day = 此票适用于其他日期或时段。
 not-charged = 您没有被扣款。
 ended-sold-out = 很抱歉，票已售完
 ended-sold-out-why = 所有票均已付款。如有退票，会在<a href="{ $concert }">演出页面</a>重新出售。
+ended-no-tickets = 很抱歉，您没有买到票
 reach = 开始排队的时间
 reach-tier = 最后购得{ $tier }的人
 reach-you = 您
-reach-order = 每个人都按开始排队的先后顺序购票。
-reach-fewer = 轮到您时，余票少于您想要的张数。
+reach-order = 票按开始排队的先后顺序分给了在线等候的人。
+reach-fewer = 只有在您离开期间，或余票少于您想要的张数时，后来的人才会先买到。
 ended-limit = 超过了每人限购张数
 ended-limit-why = 本场每人限购 { $max } 张。
 ended-elsewhere = 您在另一个排队位置已得到票

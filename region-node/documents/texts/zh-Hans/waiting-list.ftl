@@ -12,6 +12,7 @@ list-quantity = 张数
 list-enter = 加入候补名单
 list-free = 候补免费。我们只会发送与这场演出有关的邮件。
 list-keeps-place = 您在本次售票中的顺序在候补名单中仍然有效。
+list-beside-queue = 您也可以同时候补之后退回的票，排队位置不受影响。表单会在新标签页中打开。
 list-how = 候补流程
 list-step-1 = <b>有人退票。</b>退回的票按加入顺序分配。
 list-step-2 = <b>我们为您留票并发送邮件。</b>您最多有 { $time }来决定。
