@@ -81,8 +81,13 @@ impl<'a> EntryLookup<'a> {
     pub fn find(&self, id: &ReservationId) -> EntryLocation<'a> {
         let entry = id.entry.to_i64();
         if let Some(row) = self.rows.get(&entry) {
-            let real = row.alias_of.and_then(|real| self.rows.get(&real)).unwrap_or(row);
-            return EntryLocation::Row(real);
+            let real = row.alias_of.unwrap_or(entry);
+            return match self.rows.get(&real) {
+                Some(real) => EntryLocation::Row(real),
+                // The hold of an alias gave way. `invariant_one_place` checks that.
+                None if self.waitlist.contains(&real) => EntryLocation::Waiting,
+                None => EntryLocation::Rejected,
+            };
         }
         if self.waitlist.contains(&entry) {
             return EntryLocation::Waiting;

@@ -217,9 +217,10 @@ pub fn invariant_all_tickets(
             problems.add("invariant_nothing_stranded", ARBITERS, format!("{id}: {broken}"));
         }
         let free = pool.unallocated + rows.iter().map(|(_, row)| row.available()).sum::<Tickets>();
-        if smallest_demand(books, &id, movable)
-            .is_none_or(|least| least > free.get() || !seats_fit(books, &history.after, &id, least))
-        {
+        let fits = |least| least <= free.get() && seats_fit(books, &history.after, &id, least);
+        let is_wanted =
+            |with_away| smallest_demand(books, &id, with_away, movable).is_some_and(fits);
+        if !is_wanted(true) {
             continue;
         }
         // Tickets stay where they are while a region drains or is isolated, or while grants are
@@ -233,6 +234,7 @@ pub fn invariant_all_tickets(
             }
             () if silent => "a region is silent",
             () if pool.frozen || pool.forgotten.is_some() => "grants are stopped",
+            () if !is_wanted(false) => "only buyers who are away wait for them",
             () => {
                 let detail = format!(
                     "{id}: {free} tickets are available while a buyer waits for as many or fewer"
@@ -287,6 +289,7 @@ fn any_region_silent(arbiter_evidence: &ArbiterEvidence) -> bool {
 fn smallest_demand(
     books: &[ConcertBooks],
     id: &PoolId,
+    with_away: bool,
     movable: impl Fn(&PoolId) -> Option<u64>,
 ) -> Option<u64> {
     let of_concert = books.iter().filter(|books| {
@@ -297,7 +300,7 @@ fn smallest_demand(
             && books.state.definition.gate.is_none()
     });
     let demands = of_concert.filter_map(|books| {
-        let (tiers, wishes) = (&books.state.definition.tiers, waiting_wishes(books));
+        let (tiers, wishes) = (&books.state.definition.tiers, waiting_wishes(books, with_away));
         if wishes.is_empty() {
             return None;
         }
@@ -315,8 +318,9 @@ fn smallest_demand(
 }
 
 /// The products that buyers in waitlist and queue accept, each with their smallest order.
-fn waiting_wishes(books: &ConcertBooks) -> BTreeSet<(i16, u64)> {
-    let waitlist = books.waitlist.iter().map(|row| (row.tier, row.min_quantity as u64));
+fn waiting_wishes(books: &ConcertBooks, with_away: bool) -> BTreeSet<(i16, u64)> {
+    let waitlist = books.waitlist.iter().filter(|row| with_away || !row.is_away);
+    let waitlist = waitlist.map(|row| (row.tier, row.min_quantity as u64));
     let queue = books.queue_demand.iter().filter(|_| !books.awaits_draw());
     let queue = queue.flat_map(|queue| &queue.by_tiers).flat_map(|demand| {
         unpack_products(&demand.tiers).map(move |product| (product.cast_signed(), demand.least))
@@ -375,7 +379,8 @@ mod tests {
 
         let friday: PoolId = "demo/fri".parse().unwrap();
         for (saturday, expected) in [(None, None), (Some(1), None), (Some(2), Some(2))] {
-            assert_eq!(smallest_demand(&books, &friday, |_| saturday), expected, "{saturday:?}");
+            let least = smallest_demand(&books, &friday, false, |_| saturday);
+            assert_eq!(least, expected, "{saturday:?}");
         }
     }
 }

@@ -162,7 +162,7 @@ pub fn invariant_state_is_in_the_ledger(books: &ConcertBooks, problems: &mut Pro
     const INVARIANT: &str = "invariant_state_is_in_the_ledger";
     let place = books.label();
     let mut by_entry: HashMap<(i64, i16), LedgerSums> = HashMap::new();
-    for row in &books.ledger {
+    for row in books.ledger_without_former_holds() {
         if let Some(entry) = row.entry {
             by_entry.entry((entry, row.tier)).or_default().add(row);
         }
@@ -212,8 +212,7 @@ fn check_order_in_pool(row: &ReservationRow, sums: LedgerSums, mut report: impl 
         ));
     }
 
-    let holds_max = 1 + i64::from(row.revived) + i64::from(row.exchanges.unwrap_or(0));
-    if sums.hold > quantity * holds_max {
+    if sums.hold > quantity {
         let held = sums.hold;
         report(format!("entry {entry} wants {quantity} tickets, but {held} were held for it"));
     }
@@ -225,7 +224,6 @@ pub fn invariant_commit_order(books: &ConcertBooks, problems: &mut ProblemList) 
     const INVARIANT: &str = "invariant_commit_order";
     let place = books.label();
     let mut last = 0;
-    let mut holds: HashMap<i64, i64> = HashMap::new();
     for row in &books.ledger {
         let Some(commit_seq) = row.commit_seq else { continue };
         if commit_seq < last {
@@ -239,9 +237,6 @@ pub fn invariant_commit_order(books: &ConcertBooks, problems: &mut ProblemList) 
             );
         }
         last = last.max(commit_seq);
-        if let (LedgerKind::Hold, Some(entry)) = (row.kind, row.entry) {
-            holds.insert(entry, commit_seq);
-        }
     }
     let newest = books
         .sales_rollup
@@ -260,6 +255,9 @@ pub fn invariant_commit_order(books: &ConcertBooks, problems: &mut ProblemList) 
             ),
         );
     }
+
+    let holds = books.ledger_without_former_holds().filter(|row| row.kind == LedgerKind::Hold);
+    let holds: HashMap<i64, i64> = holds.filter_map(|row| row.entry.zip(row.commit_seq)).collect();
     for row in &books.reservations {
         match (row.commit_seq, holds.get(&row.entry)) {
             (Some(held), Some(hold)) if held == *hold => {}

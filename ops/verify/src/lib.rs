@@ -20,6 +20,7 @@ pub mod concert_books;
 pub mod cross_region;
 pub mod draws;
 mod evidence;
+mod former_holds;
 pub mod invoices;
 pub mod ledger;
 #[doc(hidden)]

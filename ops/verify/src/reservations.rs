@@ -69,6 +69,8 @@ pub fn invariant_one_place(books: &ConcertBooks, problems: &mut ProblemList) {
                 Some(real)
                     if real.user_hash == row.user_hash
                         && real.state != ReservationRowState::Alias => {}
+                // Its hold gave way.
+                None if books.holds().any(|(entry, _)| entry == alias_of) => {}
                 _ => problems.add(
                     INVARIANT,
                     &place,

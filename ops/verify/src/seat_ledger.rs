@@ -218,7 +218,7 @@ pub fn invariant_seat_ledger(books: &ConcertBooks, problems: &mut ProblemList) {
 
 /// Checks that each order has adjacent seats: all its ledger rows and tickets have the seats that
 /// follow its first one, and a refund frees the seats of the refunded tickets.
-/// Rows before the last hold of an order with exchanges may have another run of its length.
+/// Its former holds may have had other seats.
 /// Once staff have changed seats, an order's tickets have those that the ledger has left to it.
 pub fn invariant_seats_of_orders(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_seats_of_orders";
@@ -229,19 +229,13 @@ pub fn invariant_seats_of_orders(books: &ConcertBooks, problems: &mut ProblemLis
     let mut refunded: BTreeMap<i64, [SeatSet; 2]> = BTreeMap::new();
 
     let reseated = check_reseated_orders(books, |detail| problems.add(INVARIANT, &place, detail));
-    let last_hold: HashMap<i64, i64> =
-        books.holds().map(|(entry, row)| (entry, row.ledger_id)).collect();
-    for row in &books.ledger {
+    for row in books.ledger_without_former_holds() {
         let Some(order) = row.entry.and_then(|entry| orders.get(&entry)) else { continue };
         let (moved, ordered) = (row.seats.clone().unwrap_or_default(), seats_of(order));
-        let was_exchanged = order.exchanges.is_some()
-            && row.kind != LedgerKind::Sell
-            && last_hold.get(&order.entry).is_some_and(|last| row.ledger_id < *last)
-            && (moved.runs().len(), moved.count()) == (1, ordered.count());
         if row.kind == LedgerKind::Refund {
             let [in_ledger, _] = refunded.entry(order.entry).or_default();
             *in_ledger = in_ledger.union(&moved);
-        } else if moved != ordered && !was_exchanged && !is_change_of_seats(row) {
+        } else if moved != ordered && !is_change_of_seats(row) {
             let (id, entry) = (row.ledger_id, order.entry);
             let detail = format!(
                 "ledger row {id} has the seats {}, but its entry {entry} has {}",

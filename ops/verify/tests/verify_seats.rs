@@ -275,12 +275,13 @@ fn a_standalone_region_owns_the_seats_of_its_definition() {
 #[test]
 fn seats_are_stranded_only_if_the_waiting_party_could_sit_together() {
     // Without the last grant, the seats 1, 7-8 and 10-12 are available.
-    for (party, expected) in [(3, 1), (4, 0)] {
+    // An away buyer gets them only after a while.
+    for (party, is_away, expected) in [(3, false, 1), (4, false, 0), (3, true, 0)] {
         let (mut sale, mut problems) = (correct_sale(), ProblemList::default());
         sale.log.pop();
         sale.books[EAST]["waitlist"] = json!([{"entry": 3, "tier": 0, "min_quantity": party,
             "arrival_ms": 1, "user_hash": Uuid::nil(), "quantity": party, "any_quantity": false,
-            "tiers": [0]}]);
+            "tiers": [0], "is_away": is_away}]);
         let (books, history) = sale.read(&mut problems);
         let (evidence, history) = (sale.arbiter_evidence(), history.unwrap());
         let found = cross_region::invariant_all_tickets(&books, &evidence, &history, &mut problems);
@@ -293,22 +294,22 @@ fn seats_are_stranded_only_if_the_waiting_party_could_sit_together() {
 }
 
 #[test]
-fn an_order_may_have_had_other_seats_only_before_an_exchange() {
-    let ledger = [
-        ("grant", 0, "5-8"),
-        ("hold", 1, "6-7"),
-        ("release", 1, "6-7"),
-        ("hold", 1, "5-6"),
-        ("sell", 1, "5-6"),
-    ];
-    for (exchanges, first, is_correct) in
-        [(Some(1), 5, true), (None, 5, false), (Some(1), 6, false)]
-    {
+fn an_order_may_have_had_other_seats_only_in_a_hold_that_was_released() {
+    for (released, first, broken) in [
+        ("6-8", 5, None),
+        ("6-8", 6, Some("invariant_seats_of_orders")),
+        ("5-7", 5, Some("invariant_seat_ledger")),
+    ] {
+        let ledger = [
+            ("grant", 0, "5-8"),
+            ("hold", 1, "6-8"),
+            ("release", 1, released),
+            ("hold", 1, "5-6"),
+            ("sell", 1, "5-6"),
+        ];
         let mut sale = correct_sale();
         sale.books[WEST] = books("west", ["5-8", "7-8"], &ledger, &[(first, 2)], &[]);
-        sale.books[WEST]["reservations"][0]["exchanges"] = json!(exchanges);
-        let expected = BTreeSet::from_iter((!is_correct).then_some("invariant_seats_of_orders"));
-        assert_eq!(sale.broken_invariants(), expected, "{exchanges:?}, {first}");
+        assert_eq!(sale.broken_invariants(), BTreeSet::from_iter(broken), "{released}, {first}");
     }
 }
 

@@ -227,7 +227,8 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
         LedgerTable::Waitlist => {
             let columns =
                 "entry, tier, min_quantity, coalesce(joined_ms, arrival_ms) AS arrival_ms,
-                           user_hash, request_id, identity_hash, quantity, any_quantity, tiers";
+                           user_hash, request_id, identity_hash, quantity, any_quantity, tiers,
+                           is_away";
             (columns.into(), "entry, tier::bigint", pair()?)
         }
         LedgerTable::RejectedRange => {

@@ -125,21 +125,24 @@ pub fn invariant_movements_fit_state(
     movements: &[(LedgerKind, i64)],
 ) -> Result<(), InvariantViolation> {
     use LedgerKind::{Hold, Refund, Release, Sell};
-    let kinds: Vec<LedgerKind> = movements.iter().map(|(kind, _)| *kind).collect();
+    // A hold that gave way may have had another quantity.
+    let mut rest = movements;
+    while let [(Hold, held), (Release, released), later @ ..] = rest
+        && held == released
+    {
+        rest = later;
+    }
+
+    let kinds: Vec<LedgerKind> = rest.iter().map(|(kind, _)| *kind).collect();
     let fits = match state {
-        State::Queued | State::Rejected | State::Voided => kinds.is_empty(),
+        State::Queued | State::Rejected | State::Voided | State::Cancelled => kinds.is_empty(),
         State::Held | State::Expiring => kinds == [Hold],
-        State::Expired => kinds == [Hold, Release],
-        // Cancelled in the queue or during the hold.
-        State::Cancelled => kinds.is_empty() || kinds == [Hold, Release],
-        // A revived reservation was held twice.
-        State::Sold => kinds == [Hold, Sell] || kinds == [Hold, Release, Hold, Sell],
-        State::Refunded => {
-            kinds == [Hold, Sell, Refund] || kinds == [Hold, Release, Hold, Sell, Refund]
-        }
+        State::Expired => kinds.is_empty() && !movements.is_empty(),
+        State::Sold => kinds == [Hold, Sell],
+        State::Refunded => kinds == [Hold, Sell, Refund],
     };
-    let same_tickets =
-        movements.iter().all(|(_, tickets)| *tickets > 0 && *tickets == movements[0].1);
+    let same_tickets = movements.iter().all(|(_, tickets)| *tickets > 0)
+        && rest.iter().all(|(_, tickets)| *tickets == rest[0].1);
     require("invariant_movements_fit_state", fits && same_tickets, || {
         format!("{} after {movements:?}", state.as_str())
     })
@@ -282,6 +285,8 @@ mod tests {
             (State::Cancelled, &[][..]),
             (State::Cancelled, &[Hold, Release]),
             (State::Expiring, &[Hold]),
+            (State::Queued, &[Hold, Release]),
+            (State::Held, &[Hold, Release, Hold]),
             (State::Sold, &[Hold, Release, Hold, Sell]),
             (State::Refunded, &[Hold, Release, Hold, Sell, Refund]),
         ] {
@@ -290,10 +295,10 @@ mod tests {
         for (state, kinds) in [
             (State::Rejected, &[Hold][..]),
             (State::Held, &[]),
-            (State::Held, &[Hold, Release, Hold]),
+            (State::Held, &[Hold, Hold, Release]),
             (State::Expired, &[Hold]),
             (State::Sold, &[Sell]),
-            (State::Sold, &[Hold, Release, Hold, Release, Hold, Sell]),
+            (State::Sold, &[Hold, Release, Release, Hold, Sell]),
             (State::Refunded, &[Hold, Sell]),
         ] {
             assert_violates("invariant_movements_fit_state", check(state, kinds));

@@ -14,6 +14,8 @@ pub enum LifecycleEvent {
     Cancel,
     /// Its owner polled too often.
     Void,
+    /// The hold gives way. Only a hold that no answer and no mail has shown may.
+    GiveWay,
     /// The hold ended and no payment was begun.
     Expire,
     /// The hold ended while a payment was begun.
@@ -32,11 +34,12 @@ pub enum LifecycleEvent {
 
 impl LifecycleEvent {
     /// All events.
-    pub const ALL: [LifecycleEvent; 11] = [
+    pub const ALL: [LifecycleEvent; 12] = [
         LifecycleEvent::Hold,
         LifecycleEvent::Reject,
         LifecycleEvent::Cancel,
         LifecycleEvent::Void,
+        LifecycleEvent::GiveWay,
         LifecycleEvent::Expire,
         LifecycleEvent::BeginExpiry,
         LifecycleEvent::Extend,
@@ -67,6 +70,7 @@ pub fn transition(state: State, event: LifecycleEvent) -> Option<LifecycleTransi
 
         (State::Held | State::Expiring, LifecycleEvent::Pay) => (State::Sold, &[Sell]),
         (State::Held | State::Expiring, LifecycleEvent::Cancel) => (State::Cancelled, &[Release]),
+        (State::Held, LifecycleEvent::GiveWay) => (State::Queued, &[Release]),
         (State::Held, LifecycleEvent::Expire) => (State::Expired, &[Release]),
         (State::Held, LifecycleEvent::BeginExpiry) => (State::Expiring, &[]),
         (State::Expiring, LifecycleEvent::Extend) => (State::Held, &[]),
@@ -104,6 +108,7 @@ mod tests {
             Queued Cancel → Cancelled []
             Queued Void → Voided []
             Held Cancel → Cancelled [Release]
+            Held GiveWay → Queued [Release]
             Held Expire → Expired [Release]
             Held BeginExpiry → Expiring []
             Held Pay → Sold [Sell]

@@ -184,20 +184,26 @@ impl SaleRegion {
             "WITH both_tables AS (
                 SELECT concert_id, entry, unnest(coalesce(pools, ARRAY[tier])) AS tier, state::text,
                     NULL AS kind, multirange(seat_run(first_seat, quantity)) AS seats,
-                    CASE WHEN state IN ('held', 'expiring', 'sold') THEN -quantity ELSE 0 END AS n
+                    CASE WHEN state IN ('held', 'expiring', 'sold') THEN -quantity ELSE 0 END AS n,
+                    false AS is_former
                 FROM reservation
                 UNION ALL
                 SELECT concert_id, entry, tier, NULL, kind::text, seats,
-                    CASE kind WHEN 'hold' THEN tickets WHEN 'sell' THEN 0 ELSE -tickets END
-                FROM ledger WHERE entry IS NOT NULL
+                    CASE kind WHEN 'hold' THEN tickets WHEN 'sell' THEN 0 ELSE -tickets END,
+                    kind IN ('hold', 'release') AND (
+                        SELECT r.tier IS NULL OR (l.commit_seq < r.commit_seq) IS TRUE
+                        FROM reservation r WHERE r.concert_id = l.concert_id AND r.entry = l.entry
+                    ) IS NOT FALSE
+                FROM ledger l WHERE entry IS NOT NULL
             ), orders AS (
-                SELECT max(state) AS state, sum(n) AS surplus,
+                SELECT is_former, max(state) AS state, sum(n) AS surplus,
                     count(*) FILTER (WHERE kind = 'hold') AS holds,
                     count(DISTINCT coalesce(seats::text, '')) AS seat_sets
-                FROM both_tables GROUP BY concert_id, entry, tier
+                FROM both_tables GROUP BY concert_id, entry, tier, is_former
             )
             SELECT count(*) FROM orders
-            WHERE state IS NULL OR surplus <> 0 OR seat_sets > 1 OR holds > {holds_max}
+            WHERE surplus <> 0
+               OR (NOT is_former AND (state IS NULL OR seat_sets > 1 OR holds > {holds_max}))
                OR (state IN ('held', 'expiring', 'expired') AND holds <> 1)
                OR (state = 'sold' AND holds < 1)"
         );

@@ -263,6 +263,9 @@ pub struct WaitlistRow {
     pub any_quantity: bool,
     /// All tiers that the buyer accepts, in order of preference.
     pub tiers: Vec<i16>,
+    /// Whether the buyer is away, and is passed. Missing if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_away: bool,
 }
 
 /// A range of rejected queue entries: one row instead of one per entry.
@@ -301,6 +304,9 @@ pub struct RangeDecision {
     pub first_seq: i64,
     /// Commit sequence of the last.
     pub last_seq: i64,
+    /// Whether the first was an operator's "End the queue", which needs no lack of tickets.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ends_queue: bool,
 }
 
 /// State of a payment intent.
