@@ -44,6 +44,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("name_words", crate::name_words::STATEMENTS),
     ("lost_order", crate::history::lost_order::STATEMENTS),
     ("notifications::access_mail", crate::notifications::access_mail::STATEMENTS),
+    ("notifications::away_buyer", crate::notifications::sql::away_buyer::STATEMENTS),
     ("notifications::contact", crate::notifications::sql::contact::STATEMENTS),
     ("address_correction", crate::back_office::address_correction::STATEMENTS),
     ("contact_writer", crate::notifications::sql::contact_writer::STATEMENTS),

@@ -49,6 +49,7 @@ const FOR_EACH_KEY: [(&str, &str, &[&str]); 8] = [
 const LARGE_TABLES: &[&str] = &[
     "reservation",
     "waitlist",
+    "unseen_hold",
     "ledger",
     "sale_to_roll_up",
     "sales_rollup",

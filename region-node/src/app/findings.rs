@@ -109,7 +109,7 @@ fn measure_holds(app: &AppState, histories: &mut BTreeMap<i32, HoldHistory>) {
             continue;
         }
         let stock = &view.parts().snapshot.stock;
-        let unpaid = stock.iter().map(|tier| tier.released).sum();
+        let unpaid = stock.iter().map(|tier| tier.released.saturating_sub(tier.gave_way)).sum();
         let paid = stock.iter().map(|tier| tier.sold + tier.sales_to_roll_up).sum();
         let total = EndedHolds { unpaid, paid };
         let opened_ms = view.parts().concert.definition.sale_opens_at.ms();

@@ -5,7 +5,7 @@
 //!
 //! While the order's region is lost, its backup region shows the tickets, without any change.
 
-use super::reservation_view::reservation_row;
+use super::reservation_view::{is_in_draw, reservation_row};
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
@@ -43,6 +43,8 @@ struct LinkedOrderPage<'a> {
     /// The way to the payment, if tickets are on hold.
     pay_link: Option<String>,
     is_free: bool,
+    /// The way to the queue's page. This page does not poll, so its visitor would soon be away.
+    queue_link: Option<String>,
     /// The way to the receipt of a refunded order.
     receipt_link: Option<String>,
     /// Address of the proof, if the concert has a draw.
@@ -183,7 +185,9 @@ async fn show_order(
     let heading = request.language().say("link-order");
     let path = format!("/r/{}", order.reservation);
     let proof = format!("{path}/draw");
+    let is_waiting = order.status == ReservationStatus::Queued && !is_in_draw(&concert, &order);
     let html = render(&LinkedOrderPage {
+        queue_link: is_waiting.then(|| request.link_to_change(&path)),
         draw_link: concert.draw.as_ref().map(|_| request.link_with(&proof, &key.to_parameter())),
         page: PageFrame::new(&request, heading, &concert.title, "open", now),
         refunds: state.describe_refunds(request.language()),

@@ -409,7 +409,7 @@ fn explain_sold_out(
 }
 
 /// Whether a reservation has entered the concert's draw, and that is not done.
-fn is_in_draw(concert: &Concert, reservation: &Reservation) -> bool {
+pub(super) fn is_in_draw(concert: &Concert, reservation: &Reservation) -> bool {
     let draw = concert.draw.as_ref().filter(|_| concert.draw_state != Some(DrawState::Done));
     draw.is_some_and(|draw| {
         let id = ReservationId::parse_unverified(&reservation.reservation);

@@ -65,6 +65,7 @@ pub(super) fn mail_text(mail: &OrderMail) -> String {
         "order.lost" => "The order was lost and is refunded",
         "draw.lost" => "No tickets in the draw",
         "draw.reserve" => "On the draw’s reserve list",
+        "place.kept" => "Come back, your place is kept",
         "card.refused" => "The saved card was refused",
         "list.entered" => "On the waiting list",
         "list.cancelled" => "Waiting list: the concert is cancelled",

@@ -18,3 +18,8 @@ mail-received = Sie haben ein Ticket erhalten
 mail-received-more = Um dieses Ticket weiterzugeben, öffnen Sie „Meine Tickets“ in dem Browser, in dem Sie es angenommen haben.
 mail-received-void = Das Ticket, das Sie erhalten haben, ist nicht mehr gültig. Eine etwaige Erstattung geht an die Person, die es gekauft hat.
 mail-received-ended = Ihr Ticket ist nicht mehr gültig
+
+## A waiting buyer is away
+mail-place-kept = Kommen Sie zurück, Ihr Platz bleibt erhalten
+mail-place-kept-why = Tickets gehen an die, die da sind, und Ihre Seite der Warteschlange ist nicht mehr geöffnet. Ihr Platz bleibt erhalten. Sie haben noch eine Chance, aber wir können Ihnen keine Tickets versprechen. Kehren Sie zur Warteschlange zurück und lassen Sie die Seite geöffnet.
+back-to-queue = Zurück zur Warteschlange

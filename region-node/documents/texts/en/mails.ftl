@@ -18,3 +18,8 @@ mail-received = You were given a ticket
 mail-received-more = To give this ticket to somebody else, open “My tickets” in the browser in which you accepted it.
 mail-received-void = The ticket that you were given is no longer valid. Any refund goes to the person who bought it.
 mail-received-ended = Your ticket is no longer valid
+
+## A waiting buyer is away
+mail-place-kept = Come back, your place is kept
+mail-place-kept-why = Tickets go to people who are there, and your page of the queue is no longer open. Your place is kept. You still have a chance, but we cannot promise you tickets. Go back to the queue, and keep the page open.
+back-to-queue = Back to the queue

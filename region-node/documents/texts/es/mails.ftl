@@ -18,3 +18,8 @@ mail-received = Le han transferido una entrada
 mail-received-more = Para transferir esta entrada a otra persona, abra «Mis entradas» en el navegador en el que la aceptó.
 mail-received-void = La entrada que le transfirieron ya no es válida. Si hay reembolso, lo recibe quien la compró.
 mail-received-ended = Su entrada ya no es válida
+
+## A waiting buyer is away
+mail-place-kept = Vuelva, le guardamos su puesto
+mail-place-kept-why = Las entradas son para quienes están presentes, y su página de la cola ya no está abierta. Le guardamos su puesto. Aún tiene posibilidades, pero no podemos prometerle entradas. Vuelva a la cola y mantenga la página abierta.
+back-to-queue = Volver a la cola

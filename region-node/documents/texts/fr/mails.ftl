@@ -18,3 +18,8 @@ mail-received = Vous avez reçu un billet
 mail-received-more = Pour transférer ce billet, ouvrez « Mes billets » dans le navigateur où vous l’avez accepté.
 mail-received-void = Le billet que vous avez reçu n’est plus valable. Tout remboursement revient à la personne qui l’a acheté.
 mail-received-ended = Votre billet n’est plus valable
+
+## A waiting buyer is away
+mail-place-kept = Revenez, votre position est conservée
+mail-place-kept-why = Les billets vont aux personnes présentes, et votre page de la file n’est plus ouverte. Votre position est conservée. Il vous reste une chance, mais nous ne pouvons pas vous promettre de billets. Revenez dans la file et gardez la page ouverte.
+back-to-queue = Revenir dans la file

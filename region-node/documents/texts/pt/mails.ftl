@@ -18,3 +18,8 @@ mail-received = Você recebeu um ingresso
 mail-received-more = Para transferir este ingresso a outra pessoa, abra “Meus ingressos” no navegador em que você o aceitou.
 mail-received-void = O ingresso que você recebeu não é mais válido. Um eventual reembolso vai para quem o comprou.
 mail-received-ended = Seu ingresso não é mais válido
+
+## A waiting buyer is away
+mail-place-kept = Volte, seu lugar está guardado
+mail-place-kept-why = Os ingressos vão para quem está presente, e sua página da fila não está mais aberta. Seu lugar está guardado. Você ainda tem chance, mas não podemos prometer ingressos. Volte para a fila e mantenha a página aberta.
+back-to-queue = Voltar para a fila

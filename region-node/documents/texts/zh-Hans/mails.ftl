@@ -18,3 +18,8 @@ mail-received = 您收到一张转赠的票
 mail-received-more = 如需再次转赠，请在领票时所用的浏览器中打开“我的票”。
 mail-received-void = 您获赠的票已失效。如有退款，将退还给购票人。
 mail-received-ended = 您的票已失效
+
+## A waiting buyer is away
+mail-place-kept = 请回来，您的位置仍然保留
+mail-place-kept-why = 票会分给在线等候的人，而您的排队页面已不再打开。您的位置仍然保留。您还有机会，但我们无法保证您能买到票。请返回排队，并保持页面打开。
+back-to-queue = 返回排队

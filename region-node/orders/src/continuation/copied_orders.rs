@@ -41,7 +41,8 @@ SELECT ticket_id, refund_id IS NOT NULL AS is_refunded, voided_at IS NOT NULL AS
 FROM ticket t WHERE ticket_id = ANY ($1::uuid[])";
 
     /// `$5` is the copy of the first ticket. Changes nothing if the entry is another order by now.
-    /// Other seats than those of its hold count as one exchange.
+    /// Other seats than those of its hold count as one exchange. The same join may have got another
+    /// tier or quantity after its hold gave way.
     STORE_ENDED_HOLD finds [] = "
 INSERT INTO reservation AS r (concert_id, commit_seq, tier, arrival_ms, state, entry, user_hash,
     identity_hash, quantity, amount, first_seat, signed_id, paid_by, held_at, hold_expires_at,
@@ -55,7 +56,8 @@ ON CONFLICT (concert_id, entry) DO UPDATE SET tier = excluded.tier, quantity = e
     exchanges = CASE WHEN r.first_seat <> excluded.first_seat
         THEN coalesce(r.exchanges, 0) + 1 ELSE r.exchanges END
 WHERE r.user_hash = excluded.user_hash AND r.state NOT IN ('sold', 'refunded', 'alias')
-    AND (r.commit_seq IS NULL OR (r.tier, r.quantity, r.first_seat IS NULL)
+    AND (r.commit_seq IS NULL OR r.arrival_ms = excluded.arrival_ms
+        OR (r.tier, r.quantity, r.first_seat IS NULL)
         IS NOT DISTINCT FROM (excluded.tier, excluded.quantity, excluded.first_seat IS NULL))";
 
     /// Replaces the ids, times and prices of a sale by those of the lost one.

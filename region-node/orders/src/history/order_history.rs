@@ -44,7 +44,8 @@ LEFT JOIN LATERAL (
     WHERE r.concert_id = c.concert_id AND r.entry = coalesce(first.alias_of, first.entry) LIMIT 1
 ) r ON true
 LEFT JOIN LATERAL (
-    SELECT * FROM waitlist w WHERE w.concert_id = c.concert_id AND w.entry = $2
+    SELECT * FROM waitlist w
+    WHERE w.concert_id = c.concert_id AND w.entry = coalesce(first.alias_of, $2)
     ORDER BY tier LIMIT 1
 ) w ON true
 LEFT JOIN queue_generation g ON g.concert_id = c.concert_id AND g.shard = $4 AND g.generation = $5
@@ -69,7 +70,7 @@ LEFT JOIN LATERAL (
 WHERE e.user_hash = $3";
 
     /// Steps of one transaction have the same time, and are ordered by `rank`. A pass shows
-    /// the ledger rows of its first pool.
+    /// the ledger rows of its first pool. A release before the present hold is one that gave way.
     STEPS finds [
         "reservation_pkey(concert_id, entry)",
         "ledger_entry(concert_id, entry)",
@@ -92,6 +93,11 @@ WITH r AS MATERIALIZED (
         SELECT * FROM grants WHERE kind = 'grant' AND commit_seq <= r.commit_seq
             AND tier = ANY (coalesce(r.pools, ARRAY[r.tier]))
         ORDER BY ledger_id DESC LIMIT 1) g
+), movements AS MATERIALIZED (
+    SELECT *, kind = 'release' AND NOT EXISTS (
+        SELECT FROM r WHERE r.revived OR r.held_at <= l.at OR r.commit_seq <= l.commit_seq
+    ) AS gave_way
+    FROM ledger l WHERE concert_id = $1 AND entry = $2 AND kind <> 'hold'
 ), payments AS MATERIALIZED (
     SELECT * FROM payment WHERE concert_id = $1 AND entry = $2
 ), webhooks AS MATERIALIZED (
@@ -135,8 +141,10 @@ SELECT at, 7,
        CASE WHEN kind = 'release' AND commit_seq <= (SELECT commit_seq FROM r WHERE NOT revived)
            THEN 'seats.exchanged' ELSE 'ledger.' || kind END,
        format('%s, in row %s of the ledger', tickets, ledger_id)
-FROM ledger WHERE concert_id = $1 AND entry = $2 AND kind <> 'hold'
-    AND tier = (SELECT coalesce(pools[1], tier) FROM r)
+FROM movements WHERE NOT gave_way AND tier = (SELECT coalesce(pools[1], tier) FROM r)
+UNION ALL
+SELECT min(at), 2, 'hold.gave_way', format('%s, unseen; the buyer keeps the place', max(tickets))
+FROM movements WHERE gave_way GROUP BY commit_seq
 UNION ALL
 SELECT issued_at, 8, 'tickets.issued',
        string_agg(format('%s (%s)', ticket_id, concat_ws(', ', status, line ->> 'category',
@@ -224,7 +232,12 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
         }
         return Ok(Some(history));
     }
-    if is_waitlisted(&place) || in_draw.is_some_and(|row| !row.get::<_, bool>("is_done")) {
+    if is_waitlisted(&place) {
+        let rows = db.query(STEPS.sql, &[&concert_id, &entry]).await?;
+        history.steps.extend(rows.iter().map(read_step).filter(|it| it.step == "hold.gave_way"));
+        return Ok(Some(history));
+    }
+    if in_draw.is_some_and(|row| !row.get::<_, bool>("is_done")) {
         return Ok(Some(history));
     }
     if let Some(range) = find_rejected_range(db, concert_id, id).await? {

@@ -7,6 +7,7 @@ mod late_codes;
 mod mailbox_limit;
 mod messages;
 mod owners;
+mod place_kept;
 mod sale_terms;
 
 use super::NotificationSender;
@@ -491,6 +492,7 @@ impl NotificationSender for BuyerMailer {
             }
             AccessCodeRequested => return self.deliver_code(notification).await,
             NotificationEvent::OrderLost => return self.deliver_lost_order(notification).await,
+            NotificationEvent::PlaceKept => return self.deliver_place_kept(notification).await,
             NotificationEvent::PayerAsked => {
                 let (provider, keys) = (self.provider.as_deref(), self.keys.as_ref());
                 return payer_contact::adopt(&self.db, provider, keys, notification).await;

@@ -92,6 +92,7 @@ SELECT count(*) FROM batch";
     /// The outbox has only the rows of the last seconds.
     OUTBOX finds ["outbox"] = delete_batch!("outbox");
     WAITLIST finds ["waitlist_pkey(concert_id)"] = delete_batch!("waitlist");
+    UNSEEN_HOLDS finds ["unseen_hold_pkey(concert_id)"] = delete_batch!("unseen_hold");
     RESERVATIONS finds ["reservation_pkey(concert_id)"] = delete_batch!("reservation");
     SALES_TO_ROLL_UP finds ["sale_to_roll_up_pkey(concert_id)"] = delete_batch!("sale_to_roll_up");
     SALES_ROLLUP finds ["sales_rollup_pkey(concert_id)"] = delete_batch!("sales_rollup");
@@ -176,6 +177,7 @@ const DELETIONS: &[SaleStatement] = &[
     MESSAGES,
     OUTBOX,
     WAITLIST,
+    UNSEEN_HOLDS,
     RESERVATIONS,
     INVOICES_DUE,
     SALES_TO_ROLL_UP,

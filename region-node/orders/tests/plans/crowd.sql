@@ -23,6 +23,7 @@ INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, langu
     SELECT concert_id, entry, user_hash, '', 'A', 'a@example.org', 'en' FROM reservation WHERE concert_id = 2;
 INSERT INTO notification (notification_id, channel, event, concert_id, entry)
     SELECT gen_random_uuid(), 'mail', 'tickets.held', 2, n FROM generate_series(1, 5000) n;
+INSERT INTO unseen_hold SELECT 2, n, 1, false, '{0}' FROM generate_series(1, 5000) n;
 INSERT INTO hold_intent (concert_id, buyer, batch, expires_at)
     SELECT 2, gen_random_uuid(), md5((n / 100)::text)::uuid, now() FROM generate_series(1, 5000) n;
 -- The same buyers have entered a draw, with wishes and cards, and all have a place.

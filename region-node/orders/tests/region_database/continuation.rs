@@ -119,6 +119,18 @@ async fn a_copied_order_replaces_a_hold_but_no_sale_and_is_booked_once() {
 }
 
 #[tokio::test]
+async fn a_copied_order_may_have_fewer_tickets_than_the_hold_of_its_join_that_gave_way() {
+    let (_database, db, concert) = halted_sale(ADD_SEATS).await;
+    let sold = [copy(1, 7)];
+    let set_join = "UPDATE reservation SET user_hash = $1, arrival_ms = $2 WHERE entry = $3";
+    for (arrival_ms, added) in [(4_i64, 0), (5, 1)] {
+        db.execute(set_join, &[&sold[0].user_hash, &arrival_ms, &sold[0].entry]).await.unwrap();
+        let result = restore_tickets(&db, concert, &sold, "sandbox", &|_| true).await.unwrap();
+        assert_eq!(result.added, added, "a hold of the join at {arrival_ms}");
+    }
+}
+
+#[tokio::test]
 async fn a_copied_order_asks_once_for_its_mail_unless_the_concert_is_over() {
     let (_database, db, concert) = halted_sale(ADD_SEATS).await;
     let db = db.with_notifications(EnabledChannels { mail: true, webhook: true });

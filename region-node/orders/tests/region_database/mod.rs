@@ -1,6 +1,7 @@
 //! Tests of a region's database: migrations, the assignment to a region, reading a sale in
 //! progress, concert definitions, and what the schema refuses.
 
+mod away_buyers;
 mod continuation;
 mod export;
 mod inherited_tickets;

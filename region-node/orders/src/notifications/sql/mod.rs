@@ -6,11 +6,13 @@
 //!   and none is sent for a change that was rolled back.
 //! - [`delivery`]: claims them for one node and records the attempts.
 //! - [`order`]: reads what a mail has to say. `draw_entry`: the same for reserves and losers.
-//!   `mail_reads`: these reads for several mails at once.
+//!   `away_buyer`: for a buyer who is away. `mail_reads`: these reads for several mails at once.
 //! - `order_links`, `moved_concerts`: mails on request, and about a new date or venue.
 //!   `codes_mails`: those about late codes.
 //! - [`webhook_messages`]: messages to the seller's system, for operators.
 
+#[doc(hidden)]
+pub mod away_buyer;
 pub(crate) mod codes_mails;
 pub mod contact;
 #[doc(hidden)]
