@@ -5,7 +5,7 @@
 //! the region had. Clocks decide nothing, so the tickets of other regions are left out.
 //!
 //! The books do not show whether a hold that was sold was still unpaid at a rejection. The choice
-//! of seats is not judged.
+//! of seats is not judged, nor who was passed: the books do not keep who was away.
 
 use crate::concert_books::ConcertBooks;
 use crate::problems::ProblemList;
@@ -173,7 +173,12 @@ impl<'a> SortedRefusals<'a> {
                 if waitlist_full && definition.gate.is_some() {
                     continue;
                 }
-                for commit_seq in HashSet::from([decision.first_seq, decision.last_seq]) {
+                let mut commit_seqs = HashSet::from([decision.first_seq, decision.last_seq]);
+                // An operator may end the queue at any time. A later extension is judged as usual.
+                if decision.ends_queue {
+                    commit_seqs.remove(&decision.first_seq);
+                }
+                for commit_seq in commit_seqs {
                     let requests = RefusedRequests::Range(range);
                     sorted.checked.push(CheckedRefusal { commit_seq, waitlist_full, requests });
                 }

@@ -82,6 +82,8 @@ pub const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/{concert}/publish", &[Programme]),
     ("GET /console/concerts/{concert}/edit", &[Programme]),
     ("POST /console/concerts/{concert}/edit", &[Programme]),
+    ("GET /console/concerts/{concert}/end-queue", &[Programme]),
+    ("POST /console/concerts/{concert}/end-queue", &[Programme]),
     ("GET /console/concerts/{concert}/messages", &[Programme]),
     ("POST /console/concerts/{concert}/messages", &[Programme]),
     ("POST /console/concerts/{concert}/notice", &[Programme]),

@@ -61,6 +61,11 @@ impl RegionCall {
         Self { upload: file, ..Self::new(Method::POST, path.into(), None) }.slow()
     }
 
+    /// Gives each of several regions as much time as a command has.
+    pub(crate) fn patient(self) -> Self {
+        Self { patience: Some(CALL_TIMEOUT), ..self }
+    }
+
     /// Gives the node time to read or make a file.
     pub(crate) fn slow(self) -> Self {
         Self { patience: Some(SLOW_CALL_TIMEOUT), ..self }

@@ -26,8 +26,8 @@ use crate::{
     roles,
     selling::{
         cancellation_page, codes_page, concert_form, concert_page, concerts_page, drafts,
-        halls_page, house_seats, messages_page, pictures, report_page, revenue_page, seats_page,
-        share_page,
+        halls_page, house_seats, messages_page, pictures, queue_end, report_page, revenue_page,
+        seats_page, share_page,
     },
     sessions,
     team::{passkeys_page, team_page},
@@ -63,6 +63,10 @@ pub fn routes(context: Arc<ConsoleContext>) -> Router<Arc<ConsoleContext>> {
         .route(
             "/console/concerts/{concert}/publish",
             get(drafts::ask_to_publish).merge(post(drafts::publish)),
+        )
+        .route(
+            "/console/concerts/{concert}/end-queue",
+            get(queue_end::ask_to_end).merge(post(queue_end::end_queue)),
         )
         .route(
             "/console/concerts/{concert}/delete",

@@ -207,9 +207,10 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .with_state(app)
 }
 
-/// The operators' routes for messages, waiting lists and guest lists.
+/// The operators' routes for messages, the end of a queue, waiting lists and guest lists.
 fn messages_and_lists() -> Router<Arc<AppState>> {
     use crate::box_office::guest_list::preview_guests;
+    use crate::operators::queue_end::{count_waiting, end_queue};
     Router::new()
         .route("/v1/concerts/{concert}/mail-preview", post(messages::preview_mails))
         .route(
@@ -217,6 +218,8 @@ fn messages_and_lists() -> Router<Arc<AppState>> {
             get(messages::list_messages).merge(post(messages::send_message)),
         )
         .route("/v1/concerts/{concert}/test-message", post(messages::send_test_message))
+        .route("/v1/concerts/{concert}/end-queue", get(count_waiting).merge(post(end_queue)))
+        .route("/v1/concerts/{concert}/demand", get(export::get_concert_demand))
         .route("/v1/concerts/{concert}/waiting-list", get(export::get_list_counts))
         .route("/v1/concerts/{concert}/waiting-list/search", post(search_list))
         .route("/v1/concerts/{concert}/waiting-list/remove", post(remove_from_list))

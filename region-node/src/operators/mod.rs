@@ -11,6 +11,7 @@ pub(crate) mod messages;
 pub(crate) mod order_history;
 mod other_seats;
 pub(crate) mod paid_orders;
+pub(crate) mod queue_end;
 pub(crate) mod revenue;
 pub(crate) mod review;
 pub(crate) mod route_roles;

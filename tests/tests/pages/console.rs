@@ -124,6 +124,39 @@ async fn download_exports(cluster: &TestCluster, browser: &WebPhone, console: &s
     }
 }
 
+/// In a pause, with one waiting buyer in each region. Begins and ends on Live.
+async fn end_the_queue(cluster: &TestCluster, browser: &WebPhone, console: &str) {
+    let mut waiting = Vec::new();
+    for region in &cluster.regions {
+        let (buyer, path) =
+            (Buyer::at(region.node.public).await, format!("/v1/concerts/{CONCERT}"));
+        let shown = async || buyer.call("GET", &path, &Value::Null).await.json();
+        wait_until("the pause", async || shown().await["paused"] == true).await;
+        let id = reservation(&buyer.ask_for(CONCERT, "front", Uuid::new_v4(), 2).await);
+        wait_until("the join is counted", async || shown().await["queue"]["waiting"] == 1).await;
+        waiting.push((buyer, id));
+    }
+
+    browser.tap("summary", "End the queue").await;
+    browser.tap("a", "End the queue").await;
+    browser.wait_for_heading("End the queue for 2 buyers?").await;
+    browser.tap("button", "End the queue").await;
+    browser.wait_for_heading("The queue has ended").await;
+    for (buyer, id) in waiting {
+        assert_eq!(buyer.until(&id, &["rejected"]).await["reason"], "sold_out");
+    }
+    browser.open(console).await;
+}
+
+async fn end_the_queue_without_east(browser: &WebPhone, console: &str) {
+    browser.open(&format!("{console}/concerts/{CONCERT}/end-queue")).await;
+    browser.find("p", "east does not answer: its buyers are not counted").await;
+    browser.tap("button", "End the queue").await;
+    browser.wait_for_heading("The queue has not ended everywhere").await;
+    browser.find("p", "east does not answer: its buyers may still wait").await;
+    browser.open(console).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     // No font has the last character.
@@ -147,6 +180,7 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.find("p", "Buyers now see: “Doors open late”").await;
     browser.tap("button", "Pause the sale").await;
     browser.find(".headline", "The sale is paused").await;
+    end_the_queue(&cluster, &browser, &console).await;
     browser.tap("button", "Resume the sale").await;
     browser.find("button", "Pause the sale").await;
     find_order(&mut browser, &console, &order).await;
@@ -172,6 +206,7 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.prefer_dark().await;
     browser.inspect_wide("lost-region").await;
 
+    end_the_queue_without_east(&browser, &console).await;
     browser.tap("summary", "Close the sale").await;
     browser.tap("button", "Close the sale").await;
     browser.find("h1 .tag", "Sale over").await;

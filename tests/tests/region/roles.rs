@@ -76,6 +76,7 @@ async fn programme_creates_a_concert_and_repeating_that_keeps_its_codes(test_reg
         ("concert change may --venue Hall", "code CREW-31: tier guests"),
         ("concert show may", "hidden\n"),
         ("concert pause may", "paused"),
+        ("concert end-queue may --yes", "the queue of may has ended"),
         ("concert resume may", "open"),
         ("concert notice may Welcome", "Welcome"),
     ] {

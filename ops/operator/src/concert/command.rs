@@ -5,6 +5,7 @@ use super::cancellation::{self, CancelArgs};
 use super::change::{self, ChangeArgs};
 use super::create::{self, CreateArgs};
 use super::dates::{instant_of, usage};
+use super::demand;
 use super::drafts;
 use super::ensure_demo;
 use super::export::{self, ExportArgs};
@@ -16,7 +17,7 @@ use super::review::{self, ReviewArgs};
 use super::save::{fetch_concert, fetch_stored_definition, wait_until_applied};
 use super::show::{fetch_shown_definition, print, print_defined};
 use super::value_parsers::parse_time;
-use super::{waiting_list, warnings};
+use super::{queue_end, waiting_list, warnings};
 use crate::confirmation::Confirmation;
 use crate::excess_orders::{self, ExcessArgs};
 use crate::settlement::{archive, find_payment, settle};
@@ -69,6 +70,14 @@ enum ConcertSubcommand {
     Pause(ConcertSelection),
     /// Resume a paused sale
     Resume(ConcertSelection),
+    /// Reject all waiting buyers as sold out, in all regions or only in --region. The sale, the
+    /// holds and the waiting list go on
+    EndQueue {
+        #[command(flatten)]
+        selection: ConcertSelection,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
     /// End the sale and reject all waiting buyers
     Close(ConcertSelection),
     /// Open a closed sale again. Buyers who were rejected have to join again
@@ -108,6 +117,11 @@ enum ConcertSubcommand {
     Export(ExportArgs),
     /// Show what buyers have paid and got back, by tier, category, code or day
     Revenue(RevenueArgs),
+    /// Count the people who asked for tickets, by tier: who bought, waits, is away or got nothing
+    Demand {
+        /// Name of the concert
+        name: ConcertName,
+    },
     /// Count the buyers on the waiting list, and the tickets that they want, by tier. Or list, find
     /// or remove its entries
     WaitingList(waiting_list::WaitingListArgs),
@@ -146,6 +160,7 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::Review(args) => review::run(context, &cluster, args).await,
         ConcertSubcommand::Revenue(args) => revenue::run(context, &cluster, args).await,
         ConcertSubcommand::WaitingList(args) => waiting_list::run(context, &cluster, args).await,
+        ConcertSubcommand::Demand { name } => demand::run(context, &cluster, &name).await,
         ConcertSubcommand::Export(args) => export::run(context, &cluster, args).await,
         ConcertSubcommand::Settle(args) => settle::run(context, &cluster, args).await,
         ConcertSubcommand::Archive(args) => archive::run(context, &cluster, args).await,
@@ -170,6 +185,9 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::Resume(selection) => {
             let is_resumed = |shown: &Concert| !shown.paused;
             print(context, &change_sale(&cluster, &selection, "resume", is_resumed).await?)
+        }
+        ConcertSubcommand::EndQueue { selection, confirmation } => {
+            queue_end::run(context, &cluster, selection, confirmation).await
         }
         ConcertSubcommand::Close(selection) => {
             let is_closed = |shown: &Concert| {

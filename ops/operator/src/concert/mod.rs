@@ -15,6 +15,7 @@ pub mod change;
 mod command;
 mod create;
 mod dates;
+mod demand;
 mod differences;
 mod drafts;
 mod draw_flags;
@@ -30,6 +31,7 @@ mod pass_flags;
 #[cfg(test)]
 mod pass_tests;
 pub(crate) mod picture_upload;
+mod queue_end;
 mod revenue;
 mod review;
 mod seat_fields;

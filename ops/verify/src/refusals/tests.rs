@@ -55,6 +55,15 @@ fn a_rejection_is_judged_by_the_adjacent_seats_of_its_moment() {
 }
 
 #[test]
+fn the_end_of_the_queue_excuses_only_its_own_transaction() {
+    for (ends_queue, last_seq, expected) in [(true, 1, 0), (false, 1, 1), (true, 2, 1)] {
+        let decisions = json!([{"first_seq": 1, "last_seq": last_seq, "waitlist_full": false,
+            "ends_queue": ends_queue}]);
+        assert_eq!(count_problems(&books(0, decisions)), expected, "{ends_queue}, {last_seq}");
+    }
+}
+
+#[test]
 fn tickets_that_a_lost_database_has_sold_serve_nobody() {
     for (seeded, unsold, expected) in [(5, 0, 0), (4, 0, 1), (1, 2, 0)] {
         let mut books = books(unsold, decided(1, false));

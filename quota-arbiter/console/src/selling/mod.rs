@@ -10,6 +10,7 @@ pub(crate) mod halls_page;
 pub(crate) mod house_seats;
 pub(crate) mod messages_page;
 pub(crate) mod pictures;
+pub(crate) mod queue_end;
 pub(crate) mod report_page;
 pub(crate) mod revenue_page;
 pub(crate) mod seats_page;

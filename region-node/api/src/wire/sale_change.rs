@@ -1,11 +1,12 @@
 //! `POST /v1/concerts/{concert}/reopen` and `PUT /v1/concerts/{concert}/notice` of operators, at
-//! the arbiters or at a standalone region.
+//! the arbiters or at a standalone region, and `…/end-queue` at any region.
 
 use crate::body::{BodyError, Checked, InvalidField};
 use crate::limits;
 use crate::units::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+use uuid::Uuid;
 
 /// Body of `POST /v1/concerts/{concert}/reopen`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -38,6 +39,27 @@ impl ReopenRequest {
 }
 
 impl Checked for ReopenRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        Ok(())
+    }
+}
+
+/// Answer of `GET /v1/concerts/{concert}/end-queue`.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub struct WaitingBuyers {
+    /// Buyers in this region's queue, there or away.
+    pub waiting: u64,
+}
+
+/// Body of `POST /v1/concerts/{concert}/end-queue`.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct EndQueueRequest {
+    /// Chosen by the caller. A repeat with the same id rejects nobody who has joined since.
+    pub request_id: Uuid,
+}
+
+impl Checked for EndQueueRequest {
     fn check(&self) -> Result<(), InvalidField> {
         Ok(())
     }

@@ -43,6 +43,19 @@ WHERE r.concert_id = $1 AND r.from_seq <= n.from_seq AND r.reason = 'sold_out'
     AND r.unsold IS NOT DISTINCT FROM $7::smallint[]
 ON CONFLICT ON CONSTRAINT range_decision_pkey DO UPDATE SET last_seq = excluded.last_seq";
 
+const STORE_QUEUE_END: &str = "
+WITH stored AS (
+    INSERT INTO rejected_range (concert_id, shard, generation, from_seq, to_seq, reason, commit_seq)
+    SELECT $1::integer, shard, generation, from_seq, to_seq, 'sold_out', $2::bigint
+    FROM unnest($3::smallint[], $4::smallint[], $5::bigint[], $6::bigint[])
+        n (shard, generation, from_seq, to_seq)
+    RETURNING concert_id, shard, generation, commit_seq, from_seq
+)
+INSERT INTO range_decision (concert_id, shard, generation, commit_seq, from_seq, waitlist_full,
+    first_seq, last_seq, ends_queue)
+SELECT concert_id, shard, generation, commit_seq, from_seq, false, commit_seq, commit_seq, true
+FROM stored";
+
 const ADVANCE_CURSORS: &str = "
 UPDATE queue_generation g
 SET cursor_seq = greatest(g.cursor_seq, r.to_seq), tail_seq = greatest(g.tail_seq, r.to_seq)
@@ -119,6 +132,19 @@ pub(super) async fn record_decision(
     let values: [&(dyn ToSql + Sync); 8] =
         [&concert_id, &commit_seq, shards, generations, from, to, &unsold, &waitlist_full];
     tx.execute(RECORD_DECISION, &values).await?;
+    Ok(())
+}
+
+/// Rejects these ranges as sold out for an operator. They get rows of their own, so that audits
+/// still judge all other decisions. Requires the concert lock.
+pub(super) async fn store_queue_end(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    commit_seq: i64,
+    ranges: &[ShardRange],
+) -> Result<(), DbError> {
+    let RangeColumns { shards, generations, from, to } = &RangeColumns::of(ranges);
+    tx.execute(STORE_QUEUE_END, &[&concert_id, &commit_seq, shards, generations, from, to]).await?;
     Ok(())
 }
 

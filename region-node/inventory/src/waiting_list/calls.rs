@@ -240,7 +240,7 @@ impl ConcertCalls<'_> {
         let has_ended = match load_statuses(&self.services.db, &asked).await?.pop() {
             Some(StoredReservation::Decided(row)) => !row.state.is_hold(),
             Some(StoredReservation::NotStored) => {
-                self.is_rejected(other.entry, &other.item).await?
+                !self.find_rejections(other.entry, &other.item).await?.is_empty()
             }
             _ => false,
         };
@@ -257,9 +257,13 @@ impl ConcertCalls<'_> {
         entry: Entry,
     ) -> Result<(), RegionServicesError> {
         let (services, item) = (self.services, call.item());
-        if call.age_ms < CALL_LIFE_MS && !self.is_rejected(entry, &item).await? {
+        let ranges = self.find_rejections(entry, &item).await?;
+        if call.age_ms < CALL_LIFE_MS && ranges.is_empty() {
             return Ok(());
         }
+        // A range for all requests, such as the end of the queue, says nothing about seats.
+        let is_for_all = !ranges.is_empty() && ranges.iter().all(|range| range.unsold.is_none());
+        let failure = if is_for_all { CallFailure::Interrupted } else { CallFailure::NoTickets };
 
         let queued = queue::QueueEntry { entry, arrival_ms: call.arrival_ms, item };
         let (id, request) = (self.concert.concert_id, QueuedRequest::from(queued));
@@ -267,7 +271,7 @@ impl ConcertCalls<'_> {
         match cancel_reservation(&services.db, id, &request, reason, services).await? {
             CancelResult::LeftQueue => {
                 self.free_buyer(call, entry).await?;
-                self.keep_place(call, CallFailure::NoTickets).await?;
+                self.keep_place(call, failure).await?;
             }
             CancelResult::OtherBuyer => self.keep_place(call, CallFailure::Interrupted).await?,
             // Decided meanwhile: the next round reads the row.
@@ -276,16 +280,18 @@ impl ConcertCalls<'_> {
         Ok(())
     }
 
-    async fn is_rejected(&self, entry: Entry, item: &QueueItem) -> Result<bool, DbError> {
+    /// The ranges that reject a join.
+    async fn find_rejections(
+        &self,
+        entry: Entry,
+        item: &QueueItem,
+    ) -> Result<Vec<RejectedRange>, DbError> {
         let (db, id) = (&self.services.db, self.concert.concert_id);
         let need = min_quantity(item.quantity.into(), item.any_quantity);
-        for row in db.query(snapshot::REJECTED_RANGES, &[&id]).await? {
-            if RejectedRange::read(&row)?.rejects_products(entry, need, &item.tiers, &self.products)
-            {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        let rows = db.query(snapshot::REJECTED_RANGES, &[&id]).await?;
+        let mut ranges = rows.iter().map(RejectedRange::read).collect::<Result<Vec<_>, _>>()?;
+        ranges.retain(|range| range.rejects_products(entry, need, &item.tiers, &self.products));
+        Ok(ranges)
     }
 
     /// Lets the buyer join again, without a cool-down.

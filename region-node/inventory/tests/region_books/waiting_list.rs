@@ -202,6 +202,21 @@ async fn a_single_buyer_passes_pairs_whose_seats_are_apart() {
 }
 
 #[tokio::test]
+async fn a_call_that_the_end_of_the_queue_rejects_is_made_again() {
+    let map = hall_with_rows(&[2]);
+    let definition = with_list(definition_with_seats(&map, &[&map.seats().to_string()], 1));
+    let region = SaleRegion::in_hall(Some(&map), &definition).await;
+    region.enter_list(vec![(1, 2), (2, 1)]).await;
+    region.list_round().await;
+    assert_eq!(region.count("SELECT count(entry) FROM list_entry").await, 1);
+
+    region.end_queue(uuid::Uuid::new_v4()).await;
+    region.list_round().await;
+    region.exec("UPDATE list_entry SET called_at = called_at - interval '3 s'").await;
+    region.serve_list_until("offered waiting").await;
+}
+
+#[tokio::test]
 async fn an_entry_for_a_pass_keeps_nothing_until_each_of_its_tiers_has_a_ticket() {
     let festival = |saturdays| {
         let days = with_list(definition(&[5, saturdays]));

@@ -21,6 +21,7 @@ SELECT c.concert, c.title, c.venue, c.starts_at, c.ends_at, c.doors_open_at, c.t
        ) IS NOT NULL END AS has_card,
        c.cancelled_at IS NOT NULL OR c.closed_at IS NOT NULL
            OR (SELECT true FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2) IS NOT NULL
+           OR EXISTS (SELECT FROM range_decision x WHERE x.concert_id = $1 AND x.ends_queue)
            AS is_decided,
        (SELECT (SELECT region FROM region) = ANY (d.missing) FROM draw d WHERE d.draw = c.draw_name)
            IS TRUE AS was_skipped
