@@ -16,7 +16,7 @@ pub(crate) mod page_asset;
 pub(crate) mod page_service;
 mod picture_cache;
 pub(crate) mod poll_counter;
-mod recent_reads;
+pub(crate) mod recent_reads;
 pub(crate) mod seat_reader;
 pub(crate) mod shop_brand;
 pub(crate) mod shop_service;
@@ -29,6 +29,7 @@ use documents::texts::ShopLanguages;
 use inventory::allocator::AllocatorState;
 use inventory::catalog::ConcertCatalog;
 use inventory::catalog::status_reader::StatusReader;
+use inventory::demand::JoinLog;
 use inventory::fencing::services::RegionServices;
 use inventory::holds::canceller::Canceller;
 use inventory::holds::reclaim::Reclaimer;
@@ -48,6 +49,7 @@ use queue::Queue;
 use region_api::VenueZone;
 use region_api::gate_pass::GateKey;
 use region_api::wire::InvoiceSeller;
+use region_api::wire::concert_demand::ConcertDemand;
 use sale::overload::OverloadLevel;
 use std::fmt;
 use std::sync::Arc;
@@ -72,6 +74,7 @@ use open_streams::EventStreams;
 use page_service::PageService;
 use picture_cache::PictureCache;
 use poll_counter::PollCounter;
+use recent_reads::RecentReads;
 use seat_reader::SeatReader;
 use wallet_service::WalletService;
 
@@ -93,6 +96,8 @@ pub struct AppState {
     pub catalog: Arc<ConcertCatalog>,
     /// Reads reservations for polls, in batches.
     pub status_reader: StatusReader,
+    /// Stores that waiting buyers are there.
+    pub(crate) signs: inventory::presence::signs::SignWriter,
     /// Reads the statuses and receipts of draws for buyers.
     pub(crate) draws: DrawReader,
     /// Reads free seats and seat maps for buyers.
@@ -172,6 +177,10 @@ pub struct AppState {
     pub draining: AtomicBool,
     /// Joins refused for overload since the start.
     pub refused_joins: AtomicU64,
+    /// Records joins for the count of the demand.
+    pub(crate) join_log: Arc<JoinLog>,
+    /// The latest counts of the demand, by the id of the concert.
+    pub(crate) demands: RecentReads<i32, ConcertDemand>,
     /// Tokens of operators, monitoring and door staff.
     pub credentials: Credentials,
     /// `public.base_url` without a trailing slash.

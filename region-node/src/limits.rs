@@ -213,6 +213,8 @@ pub(crate) const FREE_SEATS_LIFE: Duration = Duration::from_secs(1);
 pub(crate) const PUBLIC_SEAT_MAP_LIFE: Duration = Duration::from_secs(60);
 /// Longest wait for either, which another request may be reading.
 pub(crate) const SHARED_READ_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a count of a concert's demand is kept. Each reads all its joins and reservations.
+pub(crate) const DEMAND_KEPT: Duration = Duration::from_secs(4);
 /// How long it stays open after the start of a concert without an end. The shop lists one as long.
 pub(crate) const CONCERT_LENGTH_MS: u64 = 12 * 3_600_000;
 /// Time to solve a challenge. Its nonce is remembered as used for as long.
@@ -383,6 +385,8 @@ pub(crate) const OPENING_POLL_PAUSE_MIN_MS: u64 = 1_000;
 /// Buyers ahead from which a place is far back. Before it, the usual pause between polls is short
 /// enough to show a hold within 10 s.
 pub(crate) const FAR_BACK_AHEAD: u64 = 2_000;
+/// Longest wait of an answer for its sign of life: several slow commits.
+pub(crate) const SIGN_WAIT_MAX: Duration = Duration::from_secs(2);
 /// Estimated wait from which a slight chance doubles the pause: two of the longest pauses.
 pub(crate) const LONG_WAIT_MS: u64 = 120_000;
 /// Pause of a page in a hidden tab, as in `live.js`. Browsers allow no shorter one for long.

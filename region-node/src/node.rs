@@ -318,6 +318,7 @@ async fn build_app(
         }),
         team: crate::app::known_team::KnownTeam::load(&db).await.context("postgres")?,
         status_reader: StatusReader::start(db.clone()),
+        signs: inventory::presence::signs::SignWriter::start(&db),
         guest_stock: Default::default(),
         list_writer: crate::list_entries::action::start_writer(&db, public.requests_max),
         guess_limits: Default::default(),
@@ -339,6 +340,8 @@ async fn build_app(
         allocator: Arc::default(),
         draining: AtomicBool::new(false),
         refused_joins: AtomicU64::default(),
+        join_log: Arc::default(),
+        demands: crate::app::recent_reads::RecentReads::new(crate::limits::DEMAND_KEPT),
         keys,
         db,
         queue,
@@ -437,6 +440,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     spawn(Box::pin(store::db::idle_watch::run(app.db.clone(), stop())));
     spawn(Box::pin(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop())));
     spawn(Box::pin(crate::app::findings::run(app.clone())));
+    spawn(Box::pin(app.join_log.clone().run(app.db.clone(), stop())));
     spawn(Box::pin(rollback_guard::run(app.services.clone(), stop())));
     spawn(Box::pin(orders::revenue::run(app.db.clone(), app.shop_zone(), stop())));
     spawn(Box::pin(orders::settlement::archive_cleanup::run(app.services.clone(), stop())));

@@ -62,6 +62,16 @@ pub struct SalesOverview {
     /// Tickets that channels have sold or may sell. They are not part of `stock`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub in_channels: Option<u64>,
+    /// Whether no ticket is free, but unpaid ones may come back.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all_on_hold: bool,
+    /// While all are on hold: when the last hold ends, if each region with holds has reported it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_hold_until: Option<Timestamp>,
+    /// The zone for times on the screen: that of the concerts if they have one in common, or else
+    /// the shop's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<region_api::VenueZone>,
 }
 
 /// One gate.
@@ -91,7 +101,7 @@ pub struct GateFigures {
 pub enum SalesActivity {
     /// Tickets were sold in the last seconds, or gates have visitors.
     Selling,
-    /// Buyers wait for tickets that are left, and nothing has been sold for too long.
+    /// Buyers wait for tickets that are free, and nothing has been sold for too long.
     Stalled,
     /// Operators have paused all sales.
     Paused,
@@ -110,6 +120,9 @@ pub struct SalesCurve {
     pub step_ms: u64,
     /// Tickets sold in each interval, oldest first. Empty without sales.
     pub sold: Vec<u64>,
+    /// The most tickets that were sold within ten seconds.
+    #[serde(default)]
+    pub most_in_10_s: u64,
 }
 
 /// Something that an operator should know.

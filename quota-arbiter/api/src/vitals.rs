@@ -85,6 +85,9 @@ pub struct NodeVitals {
     pub findings: Vec<region_api::wire::ServerFinding>,
     /// The region's longest queues, at most [`REPORTED_QUEUES_MAX`].
     pub queues: Vec<QueueVitals>,
+    /// For as many concerts with a tier that is all on hold: when the region's last hold ends.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub last_hold_ends: BTreeMap<ConcertId, Timestamp>,
     /// Buyers with tickets on hold in the region, up to [`crate::limits::PAYING_COUNTED_MAX`]. Only
     /// a node that decides queues counts them.
     pub paying: Option<u32>,

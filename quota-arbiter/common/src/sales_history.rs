@@ -36,6 +36,8 @@ pub struct SalesHistory {
 pub struct SalesSeries {
     /// By second since 1970. Seconds without sales are missing.
     sold: BTreeMap<u64, u64>,
+    /// By minute since 1970: the most tickets in a period of the rate that ended in it.
+    peaks: BTreeMap<u64, u64>,
     /// Sales before this second are summed up in the first second of their minute.
     per_minute_before: u64,
     last_sale_ms: u64,
@@ -94,13 +96,18 @@ impl SalesHistory {
 
 impl SalesSeries {
     fn add(&mut self, sale: &SoldTickets) {
-        *self.sold.entry(sale.at_ms / 1_000).or_default() += sale.tickets;
+        let second = sale.at_ms / 1_000;
+        *self.sold.entry(second).or_default() += sale.tickets;
+        let period = self.sold.range(second.saturating_sub(SALES_RATE_PERIOD_S - 1)..=second);
+        let peak = self.peaks.entry(second / 60).or_default();
+        *peak = u64::max(*peak, period.map(|(_, sold)| sold).sum());
         self.last_sale_ms = sale.at_ms;
     }
 
     /// Returns whether any sale is left.
     fn keep_since(&mut self, oldest_s: u64) -> bool {
         self.sold = self.sold.split_off(&oldest_s);
+        self.peaks = self.peaks.split_off(&(oldest_s / 60));
         !self.sold.is_empty()
     }
 
@@ -139,7 +146,9 @@ impl SalesSeries {
         let sold = |step: u64| {
             self.sold.range(step * step_s..(step + 1) * step_s).map(|(_, sold)| sold).sum()
         };
-        SalesCurve { step_ms: step_s * 1_000, sold: steps.map(sold).collect() }
+        let peaks = self.peaks.range(first_s / 60..).map(|(_, tickets)| *tickets);
+        let most_in_10_s = peaks.max().unwrap_or(0);
+        SalesCurve { step_ms: step_s * 1_000, sold: steps.map(sold).collect(), most_in_10_s }
     }
 }
 
@@ -171,7 +180,8 @@ mod tests {
         let east = history.of_region(&"east".parse().unwrap()).unwrap();
         assert_eq!((east.first_sale_ms(), east.last_sale_ms()), (at(0), at(59)));
         let sold = [vec![0], vec![14; 30], vec![0; 2]].concat();
-        assert_eq!(east.curve(at(65)), SalesCurve { step_ms: 2_000, sold });
+        assert_eq!(east.curve(at(65)), SalesCurve { step_ms: 2_000, sold, most_in_10_s: 70 });
+        assert_eq!(east.curve(at(7_000)).most_in_10_s, 70, "longer steps keep the peak");
         assert_eq!(history.of_concert(None).unwrap().tickets(), 480);
     }
 
@@ -186,7 +196,7 @@ mod tests {
         }
         let series = |name: &str| history.of_concert(Some(&name.parse().unwrap())).unwrap();
         assert_eq!((series("c1").sold.len(), series("c2").sold.len()), (3, 121));
-        let per_minute = SalesCurve { step_ms: 60_000, sold: vec![0, 60, 60] };
+        let per_minute = SalesCurve { step_ms: 60_000, sold: vec![0, 60, 60], most_in_10_s: 10 };
         assert_eq!(series("c1").curve(at(121)), per_minute);
         assert!(series("c2").curve(at(SALES_HISTORY_S)).sold.len() as u64 <= CHART_POINTS_MAX + 2);
 

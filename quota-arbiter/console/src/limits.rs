@@ -146,6 +146,16 @@ pub const HOURLY_CHECK_VALID: Duration = Duration::from_secs(3_600);
 /// the first buyers need a minute to pay.
 pub const SALES_STALLED_MS: u64 = 120_000;
 
+/// How long a buyer must have waited for free tickets to count for that alarm. Tickets from another
+/// region need a few seconds.
+pub(crate) const UNSERVED_WAIT_MS: u64 = 15_000;
+
+/// Time between two questions of "Live" for a concert's demand. Longer than an answer may take.
+pub(crate) const DEMAND_REFRESH: Duration = Duration::from_secs(5);
+
+/// How long "Live" waits for its first figures of the demand, before it goes on without them.
+pub(crate) const DEMAND_FIRST_WAIT: Duration = Duration::from_millis(500);
+
 /// Time after an election in which every region should have reported to the new leader.
 pub const FIRST_REPORTS_MS: u64 = 10_000;
 

@@ -112,3 +112,6 @@ pub(crate) const MEMBER_SESSIONS_MAX: usize = 20;
 
 /// Id, key and label of a passkey: the longest id of WebAuthn and an RSA key of 4096 bits fit.
 pub(crate) const PASSKEY_MAX_BYTES: usize = 4 * 1024;
+
+/// Time in which a ticket that has come back reaches a waiting buyer, also in another region.
+pub(crate) const FREED_LATELY_MS: u64 = 15_000;

@@ -3,6 +3,8 @@
 
 pub mod allocator;
 pub mod catalog;
+#[doc(hidden)]
+pub mod demand;
 pub mod draws;
 pub mod fencing;
 pub mod holds;
@@ -13,6 +15,7 @@ pub mod peers;
 pub mod permits;
 #[doc(hidden)]
 pub mod pictures;
+pub mod presence;
 pub mod quota;
 #[doc(hidden)]
 pub mod seat_choice;

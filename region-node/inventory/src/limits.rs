@@ -132,6 +132,24 @@ pub const STATUS_CACHE_MAX: usize = 500_000;
 /// needs a row per tier, and would only be served after all before it gave up. Further entries are
 /// rejected as sold out.
 pub const WAITLIST_MAX: u64 = 100_000;
+/// Interval of looking for silent buyers, and of the clock of polls. Each look reads the waitlist.
+pub(crate) const PRESENCE_INTERVAL: Duration = Duration::from_secs(5);
+/// A longer gap in that clock is an outage. Buyers make up for a shorter one within their grace.
+pub(crate) const POLL_CLOCK_GAP_MAX: Duration = Duration::from_secs(15);
+/// Time that every buyer gets after the region's own silence: the longest pause between polls, the
+/// age of the progress document, and the three minutes of grace. New rows of `waitlist` get it too.
+pub(crate) const TIME_AFTER_SILENCE: Duration = Duration::from_secs(270);
+/// Signs of life in one statement: some milliseconds.
+pub(crate) const SIGNS_PER_BATCH_MAX: usize = 2_000;
+/// Away buyers or unseen holds that one statement changes: as many as a batch of the allocator.
+pub(crate) const AWAY_BUYERS_AT_ONCE: i64 = 2_000;
+/// Time for which a buyer who was asked to come back keeps the chance from the next one.
+pub(crate) const REMINDER_AWAITED_FOR: Duration = Duration::from_secs(600);
+/// Time after which a gate gives a spare place to an away visitor. That visit is nearly always
+/// wasted, but a gate never sells out, and would otherwise keep its waitlist for ever.
+pub(crate) const GATE_PLACE_KEPT: Duration = Duration::from_secs(3_600);
+/// Pause between two batches that only move requests to the waitlist: 100,000 take a minute.
+pub(crate) const WAITLISTING_PAUSE: Duration = Duration::from_millis(900);
 /// Entries of a waitlist that a batch reads at least, so that it also passes some that take no
 /// tickets.
 pub(crate) const WAITLIST_READ_MIN: u64 = 32;
@@ -248,3 +266,12 @@ pub(crate) const PICTURES_MAX_BYTES: i64 = 5 << 30;
 pub(crate) const UNUSED_PICTURE_DAYS: i32 = 30;
 /// Longest pause between two searches for a missing picture, whose region may be down for days.
 pub(crate) const PICTURE_RETRY_MAX_S: i32 = 300;
+
+/// Time between two writes of a node's joins for the demand. A crash loses so much of them.
+pub(crate) const JOIN_LOG_INTERVAL: Duration = Duration::from_secs(1);
+/// Joins that a node keeps while it cannot write them, about 25 MB. Further ones are not recorded.
+pub(crate) const JOIN_LOG_UNWRITTEN_MAX: usize = 500_000;
+/// Repeated and refused joins that a node remembers, so that a script adds each only once.
+pub(crate) const JOIN_LOG_REPEATS_MAX: usize = 100_000;
+/// Recorded joins that a count of the demand reads: about three million, in 250 MB of memory.
+pub(crate) const JOIN_LOG_READ_MAX_BYTES: i64 = 64 << 20;

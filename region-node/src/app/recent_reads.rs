@@ -15,18 +15,18 @@ use crate::limits::SHARED_READ_TIMEOUT;
 type SharedRead<Value> = Arc<OnceCell<(Instant, Arc<Value>)>>;
 
 /// Keeps each value for a fixed time. Failures are not kept.
-pub(super) struct RecentReads<Key, Value> {
+pub(crate) struct RecentReads<Key, Value> {
     life: Duration,
     reads: Mutex<HashMap<Key, SharedRead<Value>>>,
 }
 
 impl<Key: Eq + Hash, Value> RecentReads<Key, Value> {
-    pub(super) fn new(life: Duration) -> Self {
+    pub(crate) fn new(life: Duration) -> Self {
         Self { life, reads: Mutex::default() }
     }
 
     /// Awaits `read` only if no recent or running read has this key.
-    pub(super) async fn get(
+    pub(crate) async fn get(
         &self,
         key: Key,
         read: impl Future<Output = Result<Value, Refusal>>,

@@ -58,6 +58,11 @@ pub(crate) async fn join_as(
         Ok(joined) => joined,
         Err(JoinFailure::Final(refusal)) => return Err(refusal),
         Err(JoinFailure::UnlessRetry(refusal)) => {
+            if refusal.code() == Code::SoldOut
+                && let Ok(item) = queue_item(app, &view, user, &request)
+            {
+                app.join_log.note_sold_out(&view, &item);
+            }
             return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
         }
     };
@@ -425,6 +430,7 @@ async fn respond_joined(
     view: &ConcertView,
     joined: AcceptedJoin,
 ) -> Result<(StatusCode, JoinAnswer), Refusal> {
+    app.join_log.note_accepted(view, &joined);
     let outcome = joined.outcome;
     let id = joined.into_id(&app.config.region, &view.parts().concert.concert);
     if outcome == JoinOutcome::Fresh {

@@ -33,10 +33,11 @@ use inventory::quota::{ArbiterClient, ArbiterClientError};
 use orders::history::{console, order_history};
 use orders::provider::provider_watch::ProviderCallCounts;
 use orders::tickets::sql::inherited_tickets;
+use quota_protocol::ConcertId;
 use region_api::wire::OrderHistory;
 use region_api::{ReservationId, Timestamp};
 use std::cmp::Reverse;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
@@ -255,6 +256,7 @@ impl<'a> VitalsTask<'a> {
             settings: app.services.setting_findings(),
             findings: app.findings(),
             queues: longest_queues(app),
+            last_hold_ends: last_hold_ends(app),
             paying: paying.map(|(_, holds)| holds),
             refused_per_s: (now.refused_joins - before.refused_joins) as f32 / seconds,
             provider: ProviderVitals {
@@ -368,6 +370,15 @@ fn longest_queues(app: &AppState) -> Vec<QueueVitals> {
     queues.sort_by_key(|queue| Reverse(queue.waiting));
     queues.truncate(REPORTED_QUEUES_MAX);
     queues
+}
+
+fn last_hold_ends(app: &AppState) -> BTreeMap<ConcertId, Timestamp> {
+    let views = app.catalog.views();
+    let ends = views.iter().filter_map(|(name, view)| {
+        let end = view.last_hold_end()?;
+        Some((name.as_str().parse().ok()?, end))
+    });
+    ends.take(REPORTED_QUEUES_MAX).collect()
 }
 
 /// The calls of the whole region, so only the coordinator reports them.

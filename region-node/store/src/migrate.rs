@@ -126,6 +126,13 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V51__later_tiers_compatible",
         include_str!("../../../migrations/V51__later_tiers_compatible.sql"),
     ),
+    ("V52__presence_compatible", include_str!("../../../migrations/V52__presence_compatible.sql")),
+    ("V53__gave_way_compatible", include_str!("../../../migrations/V53__gave_way_compatible.sql")),
+    ("V54__demand_compatible", include_str!("../../../migrations/V54__demand_compatible.sql")),
+    (
+        "V55__ended_queues_compatible",
+        include_str!("../../../migrations/V55__ended_queues_compatible.sql"),
+    ),
     (
         "V59__free_anywhere_compatible",
         include_str!("../../../migrations/V59__free_anywhere_compatible.sql"),

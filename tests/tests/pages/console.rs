@@ -170,6 +170,7 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.fill("#notice", "Doors open late").await;
     let order = buy(&cluster, 1, "ann@example.org").await;
     browser.find(".legend .sold", "2 sold").await;
+    browser.find("#demand tr:last-child td:nth-of-type(2)", "2 tickets").await;
     browser.inspect_wide("selling").await;
     // It also outlasts the session.
     browser.command("Network.clearBrowserCookies", json!({})).await;
@@ -219,6 +220,7 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.open(&format!("{console}/concerts/{CONCERT}/report")).await;
     browser.find(".big", "2 of 110 sold").await;
     browser.find(".notice", "No report from east").await;
+    browser.find(".quiet b", "its buyers are missing").await;
     let report = browser.text().await;
     assert!(report.contains(" KST") && !report.contains(" UTC"), "{report}");
     browser.inspect_wide("report").await;

@@ -19,6 +19,7 @@ mod concert_times;
 mod concerts;
 mod connections;
 mod copied_tickets;
+mod demand;
 mod door_days;
 mod door_guests;
 mod doors;

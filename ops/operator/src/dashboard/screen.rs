@@ -7,6 +7,7 @@ use super::sections;
 use super::text_line::{TextLine, TextTone, duration_text, to_width, wrap};
 use arbiter_api::SalesOverview;
 use arbiter_api::overview::{ConsoleAlarm, RegionCondition, SalesActivity};
+use region_api::venue_zone::venue_second_text;
 
 /// An older answer counts as none. Covers the election of a new leader.
 const ANSWER_AGE_MAX_MS: u64 = 4_000;
@@ -87,13 +88,13 @@ fn outdated(state: &DashboardState) -> SalesOverview {
 
 fn title(state: &DashboardState, columns: usize) -> TextLine {
     let DashboardState { overview, answer_age_ms, .. } = state;
-    let (hour, minute, second) = overview.meta.as_of.to_datetime().to_hms();
+    let now = venue_second_text(overview.time_zone.as_ref(), overview.meta.as_of);
+    let clock = now.split_once(' ').map_or("", |(_, time)| time);
     let age = match overview.age_ms {
         Some(age_ms) => format!("figures {} old", duration_text(age_ms + answer_age_ms)),
         None => "no region reports".to_owned(),
     };
-    let source =
-        format!("  {hour:02}:{minute:02}:{second:02} UTC, arbiter {}, {age}", overview.meta.node);
+    let source = format!("  {clock}, arbiter {}, {age}", overview.meta.node);
     let subject = to_width(&overview.subject, columns.saturating_sub(source.len()));
     TextLine::new(TextTone::Strong, subject).and(TextTone::Plain, source)
 }
@@ -106,7 +107,11 @@ fn headline(overview: &SalesOverview, is_stale: bool) -> TextLine {
         SalesActivity::Idle => TextTone::Strong,
     };
     let line = TextLine::new(tone, &overview.headline);
-    if is_stale { line } else { line.and(TextTone::Plain, sections::sales_text(overview)) }
+    // The sentence about holds leaves no room for the rate.
+    match is_stale || overview.all_on_hold {
+        true => line,
+        false => line.and(TextTone::Plain, sections::sales_text(overview)),
+    }
 }
 
 /// All alarms in full; with less room without their meanings, and then later ones as headings.

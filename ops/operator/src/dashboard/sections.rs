@@ -44,7 +44,8 @@ pub(super) fn curve(curve: &SalesCurve, columns: usize, rows: usize) -> Vec<Text
         TextLine::new(Good, rates.iter().map(cell).collect::<String>())
     };
     let time = duration_text(curve.sold.len() as u64 * curve.step_ms);
-    let caption = format!("tickets a second in the last {time}; highest {}", rate_text(peak));
+    let highest = rate_text(curve.most_in_10_s as f64 / 10.0);
+    let caption = format!("tickets a second in the last {time}; highest {highest}");
     (0..height).rev().map(row).chain([TextLine::new(Faint, caption)]).collect()
 }
 

@@ -38,7 +38,7 @@ impl SalesChart {
             width: width.max(1),
             path,
             span: duration_text(curve.sold.len() as u64 * curve.step_ms),
-            most_per_s: rate_text(most as f64 * 1_000.0 / curve.step_ms as f64),
+            most_per_s: rate_text(curve.most_in_10_s as f64 / 10.0),
         })
     }
 }

@@ -11,40 +11,48 @@ use super::{
     sale_facts::{is_on_sale, pools_of},
 };
 
-/// Sold and all tickets, as the regions have reported them. Rendered as a bar.
+/// Sold, held and all tickets, as the regions have reported them. Rendered as a bar.
 #[derive(askama::Template, Clone, Copy, Default)]
 #[template(path = "sold_tickets.html")]
 pub(crate) struct SoldTickets {
     /// Without refunded ones.
     pub(crate) sold: u64,
+    pub(crate) held: u64,
     pub(crate) total: u64,
 }
 
 impl SoldTickets {
     pub(crate) fn of(state: &ReplicatedState, order: &ConcertOrder) -> Self {
         if let Some(archived) = order.archived_tickets {
-            return Self { sold: archived.sold, total: archived.total };
+            return Self { sold: archived.sold, held: 0, total: archived.total };
         }
         let tiers = pools_of(state, order).map(|(id, pool)| {
             // House seats count only once they are issued.
             let tickets = Self::in_pool(&pool);
             let is_house = order.definition.is_house_tier(id.tier.as_str());
-            if is_house { Self { total: tickets.sold, ..tickets } } else { tickets }
+            if is_house { Self { held: 0, total: tickets.sold, ..tickets } } else { tickets }
         });
         tiers.fold(Self::default(), Self::plus)
     }
 
     pub(crate) fn in_pool(pool: &Pool) -> Self {
         let sold = pool.slices.values().map(|slice| slice.floor.sold_net().get()).sum();
-        Self { sold, total: pool.total.get() }
+        let held = pool.slices.values().map(|slice| slice.floor.held().get()).sum();
+        Self { sold, held, total: pool.total.get() }
     }
 
     pub(crate) fn plus(self, other: Self) -> Self {
-        Self { sold: self.sold + other.sold, total: self.total + other.total }
+        let (sold, held) = (self.sold + other.sold, self.held + other.held);
+        Self { sold, held, total: self.total + other.total }
     }
 
     pub(crate) fn left(&self) -> u64 {
         self.total.saturating_sub(self.sold)
+    }
+
+    /// Whether no ticket is free, but unpaid ones may come back.
+    pub(crate) fn are_all_on_hold(&self) -> bool {
+        (1..=self.held).contains(&self.left())
     }
 
     /// Rounded down, so that 100 means sold out.
@@ -94,6 +102,8 @@ impl ConcertBadge {
             plain("sold", "Admits visitors")
         } else if tickets.total > 0 && tickets.left() == 0 {
             plain("ended", "Sold out")
+        } else if tickets.are_all_on_hold() {
+            plain("held", "All on hold")
         } else if let Some(at) = definition.public_opens_at.filter(|at| now < *at) {
             dated("sold", "Presale until", at)
         } else {

@@ -7,6 +7,7 @@ mod bot_check;
 pub(crate) mod charts;
 pub(crate) mod concert_index;
 pub(crate) mod concert_state;
+pub(crate) mod demand_table;
 mod draw_alarms;
 mod draw_checks;
 pub(crate) mod draw_facts;

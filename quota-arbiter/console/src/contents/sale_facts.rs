@@ -15,7 +15,7 @@ use arbiter_api::{
     overview::{ConcertFigures, ConsoleAlarm, NextOpening, SalesCurve},
 };
 use quota_protocol::{ChannelId, ConcertId, PoolId, RegionId, issuer::Pool};
-use region_api::{SeatMap, Timestamp, wire::AccessCode};
+use region_api::{SeatMap, Timestamp, VenueZone, shop::ShopKey, wire::AccessCode};
 
 pub(crate) use super::region_facts::RegionFacts;
 use arbiter_common::{
@@ -26,10 +26,13 @@ use arbiter_common::{
 use arbiter_state::state::ReplicatedState;
 
 use super::{
+    concert_state::SoldTickets,
     draw_facts::{DrawEnds, DrawFacts, concerts_before_draw, draw_ends},
     gate_facts::GateFacts,
 };
-use crate::limits::{DRAW_SHOWN_MS, LISTED_CONCERTS_MAX, RECENT_MOVES_MS, SALES_STALLED_MS};
+use crate::limits::{
+    DRAW_SHOWN_MS, LISTED_CONCERTS_MAX, RECENT_MOVES_MS, SALES_STALLED_MS, UNSERVED_WAIT_MS,
+};
 
 /// The sale of the selected concerts in all regions: of one concert, or of all that are on sale.
 pub(crate) struct SaleFacts {
@@ -47,6 +50,10 @@ pub(crate) struct SaleFacts {
     pub(crate) only: Option<ConcertOrder>,
     /// Its map, if it has numbered seats.
     pub(crate) seat_map: Option<SeatMap>,
+    /// The zone that the selected concerts have in common, or else the shop's.
+    pub(crate) time_zone: Option<VenueZone>,
+    /// Whether a buyer who is there waits for tickets that are free.
+    pub(crate) has_unserved_buyers: bool,
     /// How long the sale that opened or was resumed last has been going on. `None` if all sales are
     /// paused or in a draw.
     pub(crate) opened_ms: Option<u64>,
@@ -140,6 +147,8 @@ impl SaleFacts {
             only: only.map(|tally| tally.order.clone()),
             seat_map: only
                 .and_then(|it| view.state().seat_maps().of(&it.order.definition).cloned()),
+            time_zone: common_zone(view.state(), &tallies),
+            has_unserved_buyers: false,
             opened_ms: opened_at.max().map(|at| now.ms().saturating_sub(at.ms())),
             next_opening: next_opening(&orders, now),
             total: 0,
@@ -171,7 +180,29 @@ impl SaleFacts {
             region.count_buyers(view, &mut tallies, ends, !self.is_whole_sale);
         }
         self.gates.list(view.state(), &mut tallies);
+        let active = tallies.values().filter(|it| it.waiting > 0 && !it.order.paused);
+        let active = active.filter(|it| ends.get(&it.order.concert) != Some(&None));
+        self.has_unserved_buyers = active
+            .flat_map(|tally| pools_of(view.state(), tally.order))
+            .any(|(id, pool)| self.could_serve(view, &id, &pool));
         self.busiest = busiest(tallies);
+    }
+
+    /// Whether the free tickets of a pool fit a waiting request, and have had time to reach it.
+    fn could_serve(&self, view: &NodeView<'_>, id: &PoolId, pool: &Pool) -> bool {
+        let slices = self.reporting().filter_map(|region| pool.slices.get(&region.region));
+        let in_regions = slices.map(|it| unsold(it).saturating_sub(it.floor.held()).get());
+        let free = pool.unallocated.get() + in_regions.sum::<u64>();
+        // The arbiters do not know which free seats of a region are adjacent.
+        let largest_order = match &pool.seats {
+            Some(seats) => free.min(seats.unallocated.longest_run().max(1).into()),
+            None => free,
+        };
+
+        let rows = self.reporting().filter_map(|region| view.leader().row(&region.region, id));
+        let waiting = rows.filter(|row| row.demand.waited_ms >= UNSERVED_WAIT_MS);
+        let smallest = waiting.flat_map(|row| &row.demand.head_quantities).map(|it| it.get()).min();
+        smallest.is_some_and(|it| it <= largest_order) && !view.leader().was_freed_lately(id)
     }
 
     fn count_tickets(&mut self, state: &ReplicatedState, tallies: &mut ConcertTallies<'_>) {
@@ -301,12 +332,34 @@ impl SaleFacts {
         self.reporting().fold(0.0, |sum, region| sum + region.sold_per_s)
     }
 
-    /// How long nothing has been sold, if buyers wait for tickets that are left and it is too long.
+    /// How long nothing has been sold, if buyers wait for tickets that are free and it is too long.
     pub(crate) fn stalled_ms(&self) -> Option<u64> {
         let since_sale_ms = self.last_sale_age_ms.unwrap_or(self.elected_age_ms);
         let stalled_ms = since_sale_ms.min(self.opened_ms?);
-        let is_sale_due = self.waiting_for_active_sales() > 0 && self.free() + self.held() > 0;
+        let is_sale_due = self.waiting_for_active_sales() > 0 && self.has_unserved_buyers;
         (is_sale_due && stalled_ms >= SALES_STALLED_MS).then_some(stalled_ms)
+    }
+
+    /// The tickets for buyers: without house seats that are not issued.
+    pub(crate) fn tickets(&self) -> SoldTickets {
+        let total = self.total.saturating_sub(self.blocked);
+        SoldTickets { sold: self.sold(), held: self.held(), total }
+    }
+
+    /// Whether sales are open and have no free ticket, but unpaid ones may come back.
+    pub(crate) fn is_all_on_hold(&self) -> bool {
+        self.on_sale > 0 && !self.gates.are_alone && self.tickets().are_all_on_hold()
+    }
+
+    /// While one concert is all on hold: when its last hold ends, if each region with holds says.
+    pub(crate) fn on_hold_until(&self) -> Option<Timestamp> {
+        let [only] = &self.busiest[..] else { return None };
+        let ends = self.reporting().filter(|region| region.held > 0).map(|region| {
+            let nodes = region.vitals.0.iter();
+            nodes.filter_map(|node| node.last_hold_ends.get(&only.concert).copied()).max()
+        });
+        let last = ends.collect::<Option<Vec<_>>>()?.into_iter().max()?;
+        (self.is_all_on_hold() && last > self.meta.as_of).then_some(last)
     }
 
     /// Whether every ticket is sold.
@@ -344,6 +397,15 @@ pub(crate) fn all_pools_of<'a>(
     order: &'a ConcertOrder,
 ) -> impl Iterator<Item = (PoolId, Cow<'a, Pool>)> {
     order.totals().filter_map(|(id, _)| Some((id, state.pool_counters(&id)?)))
+}
+
+fn common_zone(state: &ReplicatedState, tallies: &ConcertTallies<'_>) -> Option<VenueZone> {
+    let mut zones = tallies.values().map(|tally| &tally.order.definition.time_zone);
+    let first = zones.next();
+    match first.filter(|first| zones.all(|zone| zone == *first)) {
+        Some(zone) => zone.clone(),
+        None => state.shop().settings.get(ShopKey::TIME_ZONE)?.parse().ok(),
+    }
 }
 
 fn next_opening(orders: &[&ConcertOrder], now: Timestamp) -> Option<NextOpening> {

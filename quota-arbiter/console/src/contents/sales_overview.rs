@@ -18,7 +18,7 @@ use quota_protocol::issuer::RegionState;
 use super::{
     alarms::alarms,
     gate_facts::visitors_text,
-    layout::{duration_text, grouped},
+    layout::{day_text, duration_text, grouped, hour_text, moment_text},
     sale_facts::{RegionFacts, SaleFacts},
 };
 use crate::limits::{LISTED_DRAWS_MAX, LISTED_FLOWS_MAX};
@@ -63,7 +63,26 @@ pub(crate) fn describe(facts: &SaleFacts, provider_calls_per_s: Option<u32>) -> 
         gates: facts.gates.listed.clone(),
         only_gates: facts.gates.are_alone,
         in_channels: Some(facts.in_channels).filter(|tickets| *tickets > 0),
+        all_on_hold: facts.is_all_on_hold(),
+        on_hold_until: facts.on_hold_until(),
+        time_zone: facts.time_zone.clone(),
     }
+}
+
+fn all_on_hold_text(facts: &SaleFacts) -> String {
+    let (unpaid, come) = match facts.held() {
+        1 => ("1 is".to_owned(), "comes"),
+        held => (format!("{} are", grouped(held)), "come"),
+    };
+    let zone = facts.time_zone.as_ref();
+    let back = match facts.on_hold_until() {
+        Some(at) if day_text(zone, at) == day_text(zone, facts.meta.as_of) => {
+            format!("{come} back by {}", hour_text(zone, at))
+        }
+        Some(at) => format!("{come} back by {}", moment_text(zone, at)),
+        None => "may come back".to_owned(),
+    };
+    format!("All tickets are taken. {unpaid} unpaid, and {back}")
 }
 
 fn subject(facts: &SaleFacts) -> String {
@@ -99,6 +118,7 @@ fn activity(facts: &SaleFacts) -> (SalesActivity, String) {
     if let Some(stalled_ms) = facts.stalled_ms() {
         return (Stalled, format!("Nothing has been sold for {}", duration_text(stalled_ms)));
     }
+    let sells = facts.last_sale_age_ms.is_some_and(|ms| ms < (SALES_RATE_PERIOD_S + 1) * 1_000);
     let (activity, text) = if facts.regions.iter().all(|region| region.report_age_ms.is_none()) {
         (Unknown, "No region has reported yet")
     } else if facts.reporting().next().is_none() {
@@ -109,7 +129,9 @@ fn activity(facts: &SaleFacts) -> (SalesActivity, String) {
         (Paused, "The sale is paused")
     } else if facts.is_sold_out() {
         (SoldOut, "Sold out")
-    } else if facts.last_sale_age_ms.is_some_and(|ms| ms < (SALES_RATE_PERIOD_S + 1) * 1_000) {
+    } else if facts.is_all_on_hold() {
+        return (if sells { Selling } else { Idle }, all_on_hold_text(facts));
+    } else if sells {
         (Selling, "Tickets are selling")
     } else if let Some(draw) = facts.running_draws().next().filter(|_| facts.opened_ms.is_none()) {
         return (Idle, draw.headline(facts.meta.as_of));
@@ -135,10 +157,11 @@ fn buyers(facts: &SaleFacts) -> BuyerFigures {
         weighted_ms += u128::from(wait_ms) * u128::from(waiting);
         buyers += u128::from(waiting);
     }
+    let typical_wait_ms = weighted_ms.checked_div(buyers).filter(|_| !facts.is_all_on_hold());
     BuyerFigures {
         waiting: facts.waiting(),
         paying: paying(facts).filter(|_| facts.is_whole_sale && facts.gates.names.is_empty()),
-        typical_wait_ms: weighted_ms.checked_div(buyers).map(|ms| ms as u64),
+        typical_wait_ms: typical_wait_ms.map(|ms| ms as u64),
         longest_wait_ms: facts.reporting().map(|region| region.longest_wait_ms).max().unwrap_or(0),
         refused_per_s: 0.0,
     }

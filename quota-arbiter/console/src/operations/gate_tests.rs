@@ -1,4 +1,4 @@
-//! The console's pages for gates and channels.
+//! The console's figures from a leader's real state: gates, channels and unserved buyers.
 
 use std::{collections::BTreeMap, time::Instant};
 
@@ -80,6 +80,40 @@ fn with_view(read: impl FnOnce(&NodeView<'_>, &dyn Fn(Option<&str>) -> SaleFacts
         let facts = SaleFacts::of(&view, concert, vitals.into()).unwrap();
         SaleFacts { elected_age_ms: 3_600_000, ..facts }
     });
+}
+
+/// Whether the console finds unserved buyers of `demo` after these reports of east. Each has the
+/// smallest request, the time that the first has waited, and the released tickets.
+fn finds_unserved_buyers(reports: &[(u64, u64, u64)]) -> bool {
+    let stored = StoredRaftState::first(vec![1], state().snapshot());
+    let driver = RaftDriver::new(RaftSettings::new(1), stored, ReplicatedState::default()).unwrap();
+    let (region, mut leader) =
+        ("east".parse().unwrap(), QuotaLeader::new(RebalancingPolicy::default()));
+    let current = driver.machine().issuer().current_registration(&region);
+    let (incarnation, epoch) = (current.incarnation, current.epoch);
+    for (quantity, waited_ms, released) in reports {
+        let row = json!({"pool": "demo/A",
+            "counters": {"granted": 2, "returned": 0, "held_in": 2, "released": released,
+                "sold": 0, "refunded": 0},
+            "demand": {"queued": quantity, "head_quantities": [quantity], "waited_ms": waited_ms,
+                "rate_per_min": 0}});
+        let pools = vec![serde_json::from_value(row).unwrap()];
+        leader.receive_report(0, RegionReport { region, incarnation, epoch, pools });
+    }
+    let queue = QueueVitals { concert: "demo".parse().unwrap(), waiting: 1, typical_wait_ms: None };
+    let vitals = RegionVitals(vec![NodeVitals { queues: vec![queue], ..NodeVitals::default() }]);
+
+    let (sales, heard_at) = (SalesHistory::default(), BTreeMap::<u64, Instant>::new());
+    let view = NodeView::of(&driver, &leader, &sales, &heard_at, Instant::now());
+    SaleFacts::of(&view, None, [(region, vitals)].into()).unwrap().has_unserved_buyers
+}
+
+#[test]
+fn a_buyer_is_unserved_only_if_free_tickets_fit_and_have_had_time_to_arrive() {
+    assert!(finds_unserved_buyers(&[(470, 60_000, 0)]));
+    assert!(!finds_unserved_buyers(&[(471, 60_000, 0)]), "too few are free");
+    assert!(!finds_unserved_buyers(&[(2, 1_000, 0)]), "the buyer has just joined");
+    assert!(!finds_unserved_buyers(&[(2, 60_000, 0), (2, 61_000, 2)]), "a hold has just ended");
 }
 
 #[test]

@@ -18,20 +18,19 @@ use axum::{
 use common::http::Refusal;
 use http::{StatusCode, Uri};
 use quota_protocol::{ConcertId, RegionId};
+use region_api::{Timestamp, venue_zone::venue_second_text};
 
 use super::{draw_table::draw_rows, overview::read_facts};
 use crate::{
     contents::{
         charts::{BarPart, SalesChart, stock_bar},
-        concert_state::SoldTickets,
-        layout::{
-            MessagePage, clock_text, duration_text, grouped, list_text, page, rate_text,
-            second_text,
-        },
+        demand_table::DemandTable,
+        layout::{MessagePage, duration_text, grouped, list_text, page, rate_text},
         sales_overview::describe,
     },
     context::ConsoleContext,
-    parts::{concert_head::ConcertHead, controls::ConcertControls},
+    parts::{concert_head::ConcertHead, controls::ConcertControls, demand::watch_demand},
+    relay::Relay,
     roles::ConsoleRole,
     sessions::ConsoleOperator,
 };
@@ -62,6 +61,8 @@ pub(crate) struct OverviewPage<'a> {
     silent_regions: String,
     ages: String,
     figures: Vec<KeyFigure>,
+    /// Set if the page is about one concert, once the regions have answered.
+    demand: Option<DemandTable>,
     moves: String,
     arrow: Option<MoveArrow>,
     regions: Vec<RegionRow>,
@@ -101,28 +102,32 @@ struct RegionRow {
 /// `GET /console`
 pub(crate) async fn show_overview(
     State(context): State<Arc<ConsoleContext>>,
-    _: ConsoleOperator,
+    operator: ConsoleOperator,
     role: ConsoleRole,
+    relay: Result<Relay, Response>,
     uri: Uri,
 ) -> Response {
-    show(&context, None, role, &uri).await
+    show(&context, None, operator, role, relay.ok(), &uri).await
 }
 
 /// `GET /console/concerts/{concert}`
 pub(crate) async fn show_concert(
     State(context): State<Arc<ConsoleContext>>,
-    _: ConsoleOperator,
+    operator: ConsoleOperator,
     role: ConsoleRole,
+    relay: Result<Relay, Response>,
     path: PathSegments,
     uri: Uri,
 ) -> Result<Response, Refusal> {
-    Ok(show(&context, Some(path.get(0, "concert")?), role, &uri).await)
+    Ok(show(&context, Some(path.get(0, "concert")?), operator, role, relay.ok(), &uri).await)
 }
 
 async fn show(
     context: &ConsoleContext,
     concert: Option<ConcertId>,
+    ConsoleOperator(operator): ConsoleOperator,
     role: ConsoleRole,
+    relay: Option<Relay>,
     uri: &Uri,
 ) -> Response {
     let facts = match read_facts(context, concert).await {
@@ -136,10 +141,14 @@ async fn show(
     let shown = OverviewPage::new(&overview, controls, is_updating);
     let head = concert.and(facts.only.clone()).map(|order| {
         let mut head = ConcertHead::new(order, facts.meta.as_of, role, "");
-        head.tickets = SoldTickets { sold: facts.sold(), total: facts.total };
+        head.tickets = facts.tickets();
         head
     });
-    page(StatusCode::OK, &OverviewPage { head, role, ..shown })
+    let demand = match facts.only.as_ref().zip(relay) {
+        Some((order, relay)) => watch_demand(context, relay, operator, order).await,
+        None => None,
+    };
+    page(StatusCode::OK, &OverviewPage { head, role, demand, ..shown })
 }
 
 fn unavailable_page(error: &NodeUnavailable) -> MessagePage {
@@ -198,10 +207,22 @@ impl<'a> OverviewPage<'a> {
                 None => "No region reports.".to_owned(),
             },
             figures: key_figures(overview),
+            demand: None,
             moves: moves_text(overview),
             arrow: MoveArrow::new(overview),
             regions: region_rows(&overview.regions),
         }
+    }
+
+    /// Date and time of day at the venue.
+    fn time_text(&self, at: &Timestamp) -> String {
+        venue_second_text(self.overview.time_zone.as_ref(), *at)
+    }
+
+    /// The present time of day at the venue.
+    fn clock_text(&self) -> String {
+        let now = self.time_text(&self.overview.meta.as_of);
+        now.split_once(' ').map_or("", |(_, time)| time).to_owned()
     }
 }
 

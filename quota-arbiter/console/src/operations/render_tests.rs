@@ -65,6 +65,8 @@ pub(crate) fn selling() -> SaleFacts {
         busiest: vec![concert],
         only: None,
         seat_map: None,
+        time_zone: None,
+        has_unserved_buyers: true,
         opened_ms: Some(571_000),
         next_opening: None,
         total: 8_000,
@@ -72,7 +74,7 @@ pub(crate) fn selling() -> SaleFacts {
         regions: vec![east, west],
         elected_age_ms: 901_000,
         last_sale_age_ms: Some(1_000),
-        history: SalesCurve { step_ms: 5_000, sold: vec![0, 60, 70, 65] },
+        history: SalesCurve { step_ms: 5_000, sold: vec![0, 60, 70, 65], most_in_10_s: 140 },
         paused: Default::default(),
         frozen: Default::default(),
         awaited: None,
@@ -113,6 +115,7 @@ pub(crate) fn check(overview: &SaleFacts, expected: &[&str], absent: &[&str]) {
 fn a_sale_shows_its_rate_and_where_tickets_move() {
     let expected = [
         "Tickets are selling 13 a second The last ticket was sold 1 s ago.",
+        "at most 14 a second",
         "Nothing to do",
         "8,000 tickets on sale 6,000 sold 400 on hold, being paid 1,600 free",
         "people wait 38,300 expected wait 4 min longest so far 9 min people pay 212",
@@ -214,6 +217,26 @@ fn a_sale_that_does_not_move_is_an_alarm_and_a_finished_or_future_one_is_none() 
         &["No concert is on sale", "Tidal Songs goes on sale on 2027-01-16 09:00 UTC."],
         &[],
     );
+}
+
+#[test]
+fn all_on_hold_is_no_alarm_and_has_the_end_of_the_holds_instead_of_a_wait() {
+    let mut overview = selling();
+    (overview.last_sale_age_ms, overview.has_unserved_buyers) = (Some(180_000), false);
+    (overview.total, overview.unallocated, overview.blocked) = (6_410, 10, 10);
+    overview.time_zone = Some("Europe/Berlin".parse().unwrap());
+    overview.regions.iter_mut().for_each(|region| region.unsold = region.held);
+    for (region, end, back) in [
+        (0, "2027-01-15T09:19:00Z", "may come back"),
+        (1, "2027-01-15T09:17:00Z", "come back by 10:19"),
+        (1, "2027-01-16T09:00:00Z", "come back by Sat 16 Jan 2027, 10:00"),
+    ] {
+        let ends = &mut overview.regions[region].vitals.0[0].last_hold_ends;
+        ends.insert("ferries".parse().unwrap(), end.parse().unwrap());
+        let headline = format!("All tickets are taken. 400 are unpaid, and {back}");
+        let expected = [headline.as_str(), "Nothing to do", "expected wait –", "10:09:31 CET"];
+        check(&overview, &expected, &["Nothing has been sold", "UTC"]);
+    }
 }
 
 #[test]

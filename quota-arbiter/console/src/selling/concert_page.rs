@@ -101,7 +101,7 @@ fn summarise_passes(
         }
         let pools = pass.pools.iter().filter_map(|&pool| sold.get(usize::from(pool)));
         let left = pools.map(SoldTickets::left).min().unwrap_or_default();
-        let tickets = SoldTickets { sold: sums.tickets(), total: sums.tickets() + left };
+        let tickets = SoldTickets { sold: sums.tickets(), held: 0, total: sums.tickets() + left };
         passes
             .push(TierSummary { revenue: sums.revenue(), ..TierSummary::new(&pass.body, tickets) });
     }

@@ -1,5 +1,5 @@
 //! `/console/concerts/{concert}/report`: the result of a sale, to print. Tickets come from the log,
-//! money from the regions, and times from the history of the last two hours.
+//! money and demand from the regions, and times from the history of the last two hours.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -25,11 +25,12 @@ use region_api::{
 use crate::{
     contents::{
         charts::SalesChart,
+        demand_table::DemandTable,
         layout::{duration_text, grouped, list_text, page},
         sale_facts::pools_of,
     },
     context::ConsoleContext,
-    parts::{concert_head::ConcertHead, takings::ConcertTakings},
+    parts::{concert_head::ConcertHead, demand::ask_demand, takings::ConcertTakings},
     relay::Relay,
     roles::ConsoleRole,
 };
@@ -46,6 +47,7 @@ pub(crate) struct ReportPage {
     /// Names and values.
     facts: Vec<(&'static str, String)>,
     chart: Option<SalesChart>,
+    demand: Option<DemandTable>,
     tiers: Vec<TierResult>,
     regions: BTreeMap<RegionId, TicketCounts>,
     /// Each with the title of its tier.
@@ -120,14 +122,16 @@ impl ReportPage {
     pub(crate) fn new(ReportFigures { head, pools, series, silent }: ReportFigures) -> Self {
         let order = &head.order.clone();
         let definition = &order.definition;
+        let facts = openings(order, head.now);
         let mut report = Self {
             concert: order.concert,
             head,
             caveats: Vec::new(),
             total: 0,
             all: TicketCounts::default(),
-            facts: vec![("Sale opened", definition.time_text(definition.sale_opens_at))],
+            facts,
             chart: None,
+            demand: None,
             tiers: Vec::new(),
             regions: BTreeMap::new(),
             channels: Vec::new(),
@@ -204,10 +208,10 @@ impl ReportPage {
         if let Some(series) = series {
             let (first_ms, last_ms) = (series.first_sale_ms(), series.last_sale_ms());
             // The history may begin in the middle of the sale.
-            if series.tickets() == self.all.sold + self.all.refunded {
-                self.facts.push(("First ticket", second_text(Timestamp::from_ms(first_ms))));
-                self.facts.push(("Selling took", duration_text(last_ms.saturating_sub(first_ms))));
-            }
+            let is_whole = series.tickets() == self.all.sold + self.all.refunded;
+            let first_ms = is_whole.then_some(first_ms);
+            let first = first_ms.map(|ms| ("First ticket", second_text(Timestamp::from_ms(ms))));
+            self.facts.extend(first.into_iter().chain(selling_time(order, first_ms, last_ms)));
             self.facts.push(("Last ticket", second_text(Timestamp::from_ms(last_ms))));
             let step_ms = series.curve(last_ms + 1_000).step_ms;
             self.chart = SalesChart::new(&series.curve(last_ms + 2 * step_ms));
@@ -235,6 +239,30 @@ impl ReportPage {
     }
 }
 
+/// The beginning of the presale if there is one, and of the sale for everybody.
+fn openings(order: &ConcertOrder, now: Timestamp) -> Vec<(&'static str, String)> {
+    let definition = &order.definition;
+    let fact = |at, past, future| (if at <= now { past } else { future }, definition.time_text(at));
+    let (first, public) = (definition.sale_opens_at, definition.public_opens_at);
+    let presale = public.map(|_| fact(first, "Presale opened", "Presale opens"));
+    let sale = fact(public.unwrap_or(first), "Sale opened", "Sale opens");
+    presale.into_iter().chain([sale]).collect()
+}
+
+/// The time until the last ticket: from the end of a presale, or else from the first ticket.
+fn selling_time(
+    order: &ConcertOrder,
+    first_ms: Option<u64>,
+    last_ms: u64,
+) -> Option<(&'static str, String)> {
+    let (name, start_ms) = match order.definition.public_opens_at {
+        Some(public) if public.ms() <= last_ms => ("Selling took", public.ms()),
+        Some(_) => ("Selling in the presale took", first_ms?),
+        None => ("Selling took", first_ms?),
+    };
+    Some((name, duration_text(last_ms.saturating_sub(start_ms))))
+}
+
 /// `GET /console/concerts/{concert}/report`
 pub(crate) async fn show_report(
     State(context): State<Arc<ConsoleContext>>,
@@ -249,7 +277,10 @@ pub(crate) async fn show_report(
     let mut shown = ReportPage::new(read.await?.ok_or_else(|| Refusal::not_found("concert"))?);
     if !shown.is_gate {
         let names = [concert.as_str()];
-        shown.add_money(ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names).await);
+        let takings = ConcertTakings::ask(&relay, role, RevenueGrouping::Tier, &names);
+        let (takings, demand) = tokio::join!(takings, ask_demand(&relay, &shown.head.order));
+        shown.demand = demand;
+        shown.add_money(takings);
     }
     Ok(page(StatusCode::OK, &shown))
 }
@@ -277,6 +308,21 @@ mod tests {
         ReportPage::new(ReportFigures::of(&view, order, ConsoleRole::of(Default::default())))
             .render()
             .unwrap()
+    }
+
+    #[test]
+    fn a_presale_has_its_own_opening_and_is_no_part_of_the_time_of_selling() {
+        let mut order = crate::operations::readiness_tests::order("a", "2020-01-13T09:00:00Z");
+        let (presale, public) = (order.definition.sale_opens_at, "2020-01-15T09:00:00Z");
+        let public: Timestamp = public.parse().unwrap();
+        order.definition.public_opens_at = Some(public);
+        let dated = |name, at| (name, order.definition.time_text(at));
+        let expected = [dated("Presale opened", presale), dated("Sale opens", public)];
+        assert_eq!(openings(&order, presale), expected);
+
+        let took = |last: Timestamp| selling_time(&order, Some(presale.ms()), last.ms()).unwrap();
+        assert_eq!(took(public.plus_ms(240_000)), ("Selling took", "4 min".to_owned()));
+        assert_eq!(took(presale.plus_ms(9_000)), ("Selling in the presale took", "9 s".to_owned()));
     }
 
     #[test]

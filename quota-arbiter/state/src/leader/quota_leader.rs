@@ -23,7 +23,7 @@ use super::{
     seated_draws::DrawProgress,
 };
 use crate::{
-    limits::{DEMAND_MAX_TICKETS, SILENT_AFTER_HEARTBEATS},
+    limits::{DEMAND_MAX_TICKETS, FREED_LATELY_MS, SILENT_AFTER_HEARTBEATS},
     state::{ChangeSet, ReplicatedState},
 };
 
@@ -60,6 +60,8 @@ pub struct QuotaLeader {
     move_history: MoveHistory,
     /// Buyers without a decision, as each region counted them last.
     waiting_buyers: BTreeMap<RegionId, u64>,
+    /// When a release or a refund was last reported, for the pools that had one lately.
+    freed_ms: BTreeMap<PoolId, u64>,
     /// When this node became the leader.
     elected_ms: u64,
 }
@@ -88,6 +90,7 @@ impl QuotaLeader {
             draws: DrawProgress::default(),
             move_history: MoveHistory::default(),
             waiting_buyers: BTreeMap::new(),
+            freed_ms: BTreeMap::new(),
             elected_ms: 0,
         }
     }
@@ -129,7 +132,12 @@ impl QuotaLeader {
         if matches!(order, SpanOrder::Late | SpanOrder::Gap) {
             return order;
         }
+        self.freed_ms.retain(|_, at_ms| now_ms.saturating_sub(*at_ms) < FREED_LATELY_MS);
         for row in &mut report.pools {
+            let freed = |row: &PoolReport| (row.counters.released, row.counters.refunded);
+            if self.row(&region, &row.pool).is_some_and(|before| freed(before) != freed(row)) {
+                self.freed_ms.insert(row.pool, now_ms);
+            }
             let most = Tickets::from_u32(DEMAND_MAX_TICKETS);
             row.demand.queued = row.demand.queued.min(most);
             row.demand.rate_per_min = row.demand.rate_per_min.min(most);
@@ -262,6 +270,11 @@ impl QuotaLeader {
     /// A region's latest counters and demand for a pool.
     pub fn row(&self, region: &RegionId, pool: &PoolId) -> Option<&PoolReport> {
         self.reports.get(region).and_then(|received| received.row(pool))
+    }
+
+    /// Whether tickets of a pool have just come back, and may be on their way to the next buyer.
+    pub fn was_freed_lately(&self, pool: &PoolId) -> bool {
+        self.freed_ms.contains_key(pool)
     }
 
     /// How many buyers wait in a region; `None` if it has not said so.

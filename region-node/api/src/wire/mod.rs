@@ -18,6 +18,7 @@ mod code_series_actions;
 mod code_series_checks;
 pub mod concert;
 mod concert_dates;
+pub mod concert_demand;
 pub mod contact;
 pub mod definition;
 mod definition_checks;

@@ -54,6 +54,13 @@ impl ConcertView {
         Some(Timestamp::from_ms(last_ms.next_multiple_of(MINUTE_MS)))
     }
 
+    /// The end of this region's last hold. Known only while a tier is all on hold.
+    #[doc(hidden)]
+    pub fn last_hold_end(&self) -> Option<Timestamp> {
+        let last_ms = self.hold_ends.iter().map(|it| it.ends_ms).max()?;
+        Some(Timestamp::from_ms(last_ms.next_multiple_of(MINUTE_MS)))
+    }
+
     /// Whether most buyers wait for holds to end: they are on the waitlist, or the last free
     /// tickets do not fit every order.
     pub(super) fn waits_for_holds(&self) -> bool {

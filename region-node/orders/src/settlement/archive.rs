@@ -70,6 +70,7 @@ kept AS (", keep_invoice_recipients!(), ")
 SELECT count(*) FROM batch");
     BILLING_ADDRESSES finds ["billing_address_pkey(concert_id)"] = delete_batch!("billing_address");
     JOIN_DISCOUNTS finds ["join_discount_pkey(concert_id)"] = delete_batch!("join_discount");
+    JOIN_BATCHES finds [] = delete_batch!("join_batch");
     JOIN_PRICES finds ["join_prices_pkey(concert_id)"] = delete_batch!("join_prices");
     CONDITIONS finds ["accepted_conditions_pkey(concert_id)"] =
         delete_batch!("accepted_conditions");
@@ -170,6 +171,7 @@ const DELETIONS: &[SaleStatement] = &[
     CONTACTS,
     BILLING_ADDRESSES,
     JOIN_DISCOUNTS,
+    JOIN_BATCHES,
     JOIN_PRICES,
     CONDITIONS,
     TRACES,

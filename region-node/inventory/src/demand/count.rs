@@ -1,0 +1,204 @@
+//! Counts the demand of one concert in this region, from its recorded joins and its books.
+
+use foldhash::HashMap;
+use region_api::wire::concert_demand::{ConcertDemand, DemandOutcomes, PeopleAndTickets};
+use region_api::{Entry, ProductNo, unpack_products};
+use std::sync::Arc;
+use store::concerts::snapshot::QueueGeneration;
+use store::db::statements::statements;
+use store::db::{Db, DbError, ReadColumns as _};
+use tokio_postgres::Row;
+
+use super::join_log::{JoinRecord, PersonKey, person_key};
+use crate::catalog::concert_view::ConcertView;
+use crate::limits::JOIN_LOG_READ_MAX_BYTES;
+
+statements! {
+    RECORDED_JOINS finds [] = "
+SELECT joins FROM (
+    SELECT joins, sum(length(joins)) OVER (ORDER BY batch_id) AS bytes
+    FROM join_batch WHERE concert_id = $1
+) b WHERE bytes <= $2::bigint";
+
+    WAITING_REQUESTS finds ["waitlist_arrival(concert_id)"] = "
+SELECT entry, user_hash, tier, quantity, CASE WHEN is_away THEN 'away' ELSE 'waiting' END AS state
+FROM waitlist WHERE concert_id = $1 AND tier = tiers[1] ORDER BY arrival_ms";
+
+    DECIDED_REQUESTS finds ["reservation_pkey(concert_id)"] = "
+SELECT entry, user_hash, tier, quantity, state::text
+FROM reservation WHERE concert_id = $1 ORDER BY entry";
+}
+
+/// The result of a request. A person counts with the first that any of their requests has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum RequestOutcome {
+    Bought,
+    OnHold,
+    Waiting,
+    Away,
+    Unpaid,
+    Nothing,
+}
+
+/// One request of a person.
+#[derive(Debug, Clone, Copy)]
+struct PersonWish {
+    person: PersonKey,
+    outcome: RequestOutcome,
+    /// `None` for a reservation that never had a hold.
+    product: Option<ProductNo>,
+    tickets: u16,
+}
+
+/// Counts on a blocking thread, because a rush can have a million joins.
+pub async fn count_demand(db: &Db, view: Arc<ConcertView>) -> Result<ConcertDemand, DbError> {
+    // After the view, and in the order in which an entry moves, so that no read misses it.
+    let id = view.concert_id();
+    let batches = db.query(RECORDED_JOINS.sql, &[&id, &JOIN_LOG_READ_MAX_BYTES]).await?;
+    let mut rows = db.query(WAITING_REQUESTS.sql, &[&id]).await?;
+    rows.extend(db.query(DECIDED_REQUESTS.sql, &[&id]).await?);
+
+    let counted = tokio::task::spawn_blocking(move || count_rows(&view, &batches, &rows)).await;
+    counted.map_err(|error| DbError::Corrupt(format!("count of the demand: {error}")))?
+}
+
+fn count_rows(view: &ConcertView, batches: &[Row], rows: &[Row]) -> Result<ConcertDemand, DbError> {
+    let mut wishes = Vec::from_iter(rows.iter().map(read_wish));
+    let mut entries = rows.iter().map(|row| row.entry()).collect::<Result<Vec<_>, _>>()?;
+    entries.sort_unstable_by_key(|entry| entry.to_i64());
+    let has_row = |entry: Entry| entries.binary_search_by_key(&entry.to_i64(), |it| it.to_i64());
+
+    let mut recorded = Vec::new();
+    for join in batches.iter().flat_map(|row| JoinRecord::read_all(row.get("joins"))) {
+        let without_row = join.entry.filter(|entry| has_row(*entry).is_err());
+        let waits = without_row.is_some_and(|entry| is_undecided(view, entry, &join));
+        recorded.extend(without_row);
+        wishes.push(PersonWish {
+            person: join.person,
+            outcome: if waits { RequestOutcome::Waiting } else { RequestOutcome::Nothing },
+            product: unpack_products(&join.tiers).next(),
+            tickets: join.quantity.into(),
+        });
+    }
+
+    entries.append(&mut recorded);
+    entries.sort_unstable_by_key(|entry| entry.to_i64());
+    entries.dedup();
+    let assigned: u64 = view.parts().snapshot.generations.iter().map(|it| it.tail_seq).sum();
+    let is_assigned = |entry: &&Entry| {
+        generation_of(view, **entry).is_some_and(|it| entry.sequence() <= it.tail_seq)
+    };
+    let known = entries.iter().filter(is_assigned).count() as u64;
+
+    for wish in &mut wishes {
+        wish.product = wish.product.map(|it| view.parts().concert.definition.sold_as(it));
+    }
+    let (all, by_product) = count_people(wishes);
+    let tiers = by_product.into_iter().filter_map(|(number, outcomes)| {
+        Some((view.products().get(number)?.body.tier.to_string(), outcomes))
+    });
+    let unrecorded_joins = assigned.saturating_sub(known);
+    Ok(ConcertDemand { all, tiers: tiers.collect(), unrecorded_joins })
+}
+
+fn read_wish(row: &Row) -> PersonWish {
+    let product = row.get::<_, Option<i16>>("tier").map(i16::unsigned_abs);
+    let outcome = match row.get::<_, &str>("state") {
+        "sold" | "refunded" => RequestOutcome::Bought,
+        "held" | "expiring" => RequestOutcome::OnHold,
+        "waiting" => RequestOutcome::Waiting,
+        "away" => RequestOutcome::Away,
+        _ if product.is_some() => RequestOutcome::Unpaid,
+        _ => RequestOutcome::Nothing,
+    };
+    PersonWish { person: person_key(row.user()), outcome, product, tickets: row.small("quantity") }
+}
+
+fn generation_of(view: &ConcertView, entry: Entry) -> Option<&QueueGeneration> {
+    let mut generations = view.parts().snapshot.generations.iter();
+    generations.find(|it| (it.shard, it.generation) == (entry.shard(), entry.generation()))
+}
+
+/// Whether an entry without a row waits in Redis, or for its draw.
+fn is_undecided(view: &ConcertView, entry: Entry, join: &JoinRecord) -> bool {
+    let is_queued = generation_of(view, entry).is_none_or(|it| entry.sequence() > it.cursor_seq);
+    (is_queued || view.parts().concert.awaits_draw())
+        && !view.is_lost(entry)
+        && view.range_rejection_for(entry, join.min_quantity.into(), &join.tiers).is_none()
+}
+
+/// The outcomes of all people, and by product. Buyers count with all their orders, and others with
+/// one request: the earliest of those with their best outcome.
+fn count_people(
+    mut wishes: Vec<PersonWish>,
+) -> (DemandOutcomes, HashMap<ProductNo, DemandOutcomes>) {
+    wishes.sort_by_key(|it| (it.person, it.outcome, it.product.is_none()));
+    let mut all = DemandOutcomes::default();
+    let mut by_product: HashMap<ProductNo, DemandOutcomes> = HashMap::default();
+    for of_person in wishes.chunk_by_mut(|a, b| a.person == b.person) {
+        let orders = of_person.partition_point(|it| it.outcome == RequestOutcome::Bought);
+        let counted = &mut of_person[..orders.max(1)];
+        add_person(&mut all, counted);
+
+        counted.sort_by_key(|it| it.product);
+        for of_product in counted.chunk_by(|a, b| a.product == b.product) {
+            if let Some(product) = of_product[0].product {
+                add_person(by_product.entry(product).or_default(), of_product);
+            }
+        }
+    }
+    (all, by_product)
+}
+
+/// `wishes` are of one person, and have the same outcome.
+fn add_person(outcomes: &mut DemandOutcomes, wishes: &[PersonWish]) {
+    let tickets = wishes.iter().map(|it| u64::from(it.tickets)).sum();
+    let person = PeopleAndTickets { people: 1, tickets };
+    outcomes.came += person;
+    let of_outcome = match wishes[0].outcome {
+        RequestOutcome::Bought => &mut outcomes.bought,
+        RequestOutcome::OnHold => &mut outcomes.on_hold,
+        RequestOutcome::Waiting => &mut outcomes.waiting,
+        RequestOutcome::Away => &mut outcomes.away,
+        RequestOutcome::Unpaid => &mut outcomes.unpaid,
+        RequestOutcome::Nothing => &mut outcomes.got_nothing,
+    };
+    *of_outcome += person;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_person_counts_once_with_the_best_outcome_and_a_buyer_with_all_orders() {
+        use RequestOutcome::{Away, Bought, Nothing, OnHold, Unpaid, Waiting};
+        let wishes = [
+            (1, Nothing, Some(0), 4),
+            (1, Bought, Some(1), 2),
+            (1, Bought, Some(0), 1),
+            (1, Bought, Some(1), 1),
+            (2, Nothing, None, 2),
+            (2, Nothing, Some(0), 2),
+            (2, Nothing, Some(1), 6),
+            (3, Unpaid, Some(0), 2),
+            (3, Away, Some(0), 3),
+            (4, Nothing, Some(1), 5),
+            (4, Unpaid, Some(1), 5),
+            (5, Waiting, Some(1), 1),
+            (6, OnHold, Some(0), 1),
+        ];
+        let wishes = wishes.map(|(person, outcome, product, tickets)| PersonWish {
+            person: [person; 8],
+            outcome,
+            product,
+            tickets,
+        });
+
+        let (all, tiers) = count_people(wishes.to_vec());
+        let pairs = |of: &DemandOutcomes| of.columns().map(|(_, it)| (it.people, it.tickets));
+        assert_eq!(pairs(&all), [(6, 16), (1, 4), (1, 1), (1, 1), (1, 3), (1, 5), (1, 2)]);
+        assert_eq!(pairs(&tiers[&0]), [(4, 7), (1, 1), (1, 1), (0, 0), (1, 3), (0, 0), (1, 2)]);
+        assert_eq!(pairs(&tiers[&1]), [(3, 9), (1, 3), (0, 0), (1, 1), (0, 0), (1, 5), (0, 0)]);
+    }
+}
