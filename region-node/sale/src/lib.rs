@@ -16,6 +16,7 @@ pub mod pass_demand;
 #[doc(hidden)]
 pub mod passes;
 pub mod payment;
+pub mod presence;
 pub mod prices;
 pub mod reservation_state;
 #[doc(hidden)]

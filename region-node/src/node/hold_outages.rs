@@ -1,8 +1,10 @@
-//! Starts the tasks that keep holds while nobody can pay: see [`store::hold_clock`].
+//! Starts the tasks that keep holds while nobody can pay, and places while nobody can poll: see
+//! [`store::hold_clock`] and [`poll_clock`].
 
 use crate::app::AppState;
 use crate::config::NodeRole;
 use crate::limits::HOLD_CLOCK_START_WAIT;
+use inventory::presence::poll_clock;
 use std::sync::Arc;
 use store::hold_clock;
 use tokio::task::JoinSet;
@@ -17,6 +19,11 @@ pub(super) async fn start(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
 
     // Balancers send buyers to no other node.
     let (has_intake, services) = (app.config.has_role(NodeRole::Intake), app.services.clone());
+    if has_intake {
+        let node = app.clone();
+        let has_missed_polls = move || node.admission.take_missed_polls();
+        tasks.spawn(poll_clock::run(app.db.clone(), has_missed_polls, stop()));
+    }
     let takes_payments = move || {
         has_intake && services.arbiter_lease.is_registered() && !services.has_unsafe_setting()
     };

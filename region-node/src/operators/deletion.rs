@@ -22,7 +22,7 @@ use crate::requests::handler_helpers::{PathParam, json_response};
 
 /// The traces of buyers in the database and in the queue.
 pub(crate) async fn find_usage(app: &AppState, concert: &str) -> Result<ConcertUsage, Refusal> {
-    let is_awaited = app.catalog.find(concert).await?.is_some_and(|view| view.waiting() > 0);
+    let is_awaited = app.catalog.find(concert).await?.is_some_and(|view| view.has_undecided());
     let mut found = usage::load(&app.db, concert).await?;
     found.obstacle = found.obstacle.or_else(|| is_awaited.then(|| "waiting buyers".to_owned()));
     Ok(found)

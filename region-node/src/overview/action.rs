@@ -216,7 +216,7 @@ async fn read_places(
 ) -> Result<Vec<(ReservationId, String)>, Refusal> {
     let active = app.queue.active_concerts().await?;
     let has_buyers = |view: &&Arc<ConcertView>| {
-        let is_active = view.waiting() > 0 || active.contains(&view.concert_id());
+        let is_active = view.has_undecided() || active.contains(&view.concert_id());
         is_active && view.parts().concert.closed_at_ms.is_none()
     };
     let open: Vec<_> = app.catalog.views().values().filter(has_buyers).cloned().collect();

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
+use inventory::presence;
 use inventory::waiting_list::{self, ListContext, ListQuestion};
 use region_api::Code;
 use std::sync::Arc;
@@ -29,7 +30,7 @@ pub(crate) async fn get_waiting_lists(
     Ok(json_response(StatusCode::OK, &lists))
 }
 
-/// Runs until shutdown.
+/// Runs until shutdown. The rounds for away buyers ask the other regions the same question.
 pub(crate) async fn run_rounds(app: Arc<AppState>) {
     let context = ListContext {
         services: app.services.clone(),
@@ -39,5 +40,6 @@ pub(crate) async fn run_rounds(app: Arc<AppState>) {
         peers: app.peers.clients().cloned().collect(),
         backups: app.backups.clone(),
     };
-    waiting_list::run(context, app.shutdown.clone()).await;
+    let stop = || app.shutdown.clone();
+    tokio::join!(waiting_list::run(&context, stop()), presence::run(&context, stop()));
 }

@@ -11,7 +11,7 @@ use common::http::{Cause, Refusal, client_request_id};
 use http::{HeaderMap, HeaderValue};
 use sale::overload::OverloadLevel;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use store::clock;
 
 /// Admits requests, and counts and logs their results.
@@ -22,6 +22,7 @@ pub struct RequestAdmission {
     id_prefix: u32,
     id_next: AtomicU64,
     logged_at_s: AtomicU64,
+    has_missed_polls: AtomicBool,
     /// Metrics of the HTTP side.
     pub metrics: HttpMetrics,
 }
@@ -36,6 +37,7 @@ impl RequestAdmission {
             id_prefix: rand::random(),
             id_next: AtomicU64::new(1),
             logged_at_s: AtomicU64::new(0),
+            has_missed_polls: AtomicBool::new(false),
             metrics: HttpMetrics::default(),
         }
     }
@@ -66,6 +68,9 @@ impl RequestAdmission {
         });
         let slot = slot.ok_or_else(|| {
             ::metrics::counter!("boxoffice_http_refused_total", "kind" => kind.name()).increment(1);
+            if kind == RequestKind::Poll {
+                self.note_missed_poll();
+            }
             Refusal::overloaded("too many requests of this kind are in progress")
         })?;
 
@@ -87,6 +92,18 @@ impl RequestAdmission {
     /// How overloaded the node is.
     pub(crate) fn overload_level(&self) -> OverloadLevel {
         self.turns.level()
+    }
+
+    /// Notes that a buyer's sign of life was lost through no fault of the buyer.
+    pub(crate) fn note_missed_poll(&self) {
+        self.has_missed_polls.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether that has happened since the last call. During severe overload, a balancer may give
+    /// up on polls that the node never sees.
+    pub(crate) fn take_missed_polls(&self) -> bool {
+        self.has_missed_polls.swap(false, Ordering::Relaxed)
+            || self.overload_level() == OverloadLevel::Severe
     }
 
     /// Requests in progress.

@@ -1,7 +1,7 @@
 //! Finds the caller's reservation, or forwards the request to its home region.
 
 use super::copied_reservations::CopiedReservation;
-use super::offered_hold;
+use super::{offered_hold, reservation_lookup};
 use crate::app::AppState;
 use crate::concerts::lookup;
 use crate::legacy::guests;
@@ -17,6 +17,7 @@ use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use orders::order_access::ContactKey;
 use region_api::{Code, RegionName, ReservationId, Session, Timestamp};
+use sale::presence::is_late_hold;
 use std::sync::Arc;
 
 /// A reservation of this region that belongs to the caller.
@@ -204,7 +205,13 @@ pub(crate) fn find_or_forward<'a>(
 ) -> BoxFuture<'a, Result<FoundReservation, Refusal>> {
     Box::pin(async move {
         match find_reservation(app, session, text).await? {
-            ReservationHome::ThisRegion(owned) => Ok(FoundReservation::Here(owned)),
+            ReservationHome::ThisRegion(owned) => {
+                // A sign of life. It also keeps a hold from giving way while it is being changed.
+                if is_late_hold(owned.id.arrival_ms, app.catalog.now_ms()) {
+                    reservation_lookup::look_up(app, &owned.view, &owned.id).await?;
+                }
+                Ok(FoundReservation::Here(owned))
+            }
             ReservationHome::WrittenOff(id) => Err(region_lost(&id.region)),
             ReservationHome::OtherRegion(id) => {
                 let answer = app.peers.forward(&id.region, parts, Some(token), body).await?;

@@ -25,5 +25,6 @@ mod queued_view;
 pub(crate) mod receipt_view;
 pub(crate) mod reservation_lookup;
 pub(crate) mod reservation_view;
+mod signs_of_life;
 pub(crate) mod visit_pass;
 pub(crate) mod visit_view;

@@ -28,11 +28,7 @@ impl QueuePlace {
     ) -> Self {
         let (parts, hold_ms) = (view.parts(), view.hold_ms());
         let ahead = match (&parts.concert.draw, waitlist_ms) {
-            (Some(_), Some(place_ms)) => {
-                let waitlist = &parts.snapshot.waitlist;
-                let samples = waitlist.arrivals_ms.partition_point(|&at| at < place_ms) as u64;
-                (samples * waitlist.step).min(waitlist.count)
-            }
+            (Some(_), Some(place_ms)) => parts.snapshot.waitlist.before(place_ms),
             (Some(draw), None) if parts.concert.awaits_draw() => {
                 // All entrants wait for the same moment, so a large crowd has to pause longer.
                 let crowd = parts.shards.iter().map(|shard| shard.tail_seq).sum();

@@ -2,7 +2,8 @@
 //!
 //! In order of precedence: the reservation's row, the waitlist, a rejected range, the queue.
 //!
-//! The first lookup of a hold gives it the discount of its join, so no answer has the price before.
+//! A lookup is a sign of life. The first one of a hold keeps it from giving way, and gives it the
+//! discount of its join, so no answer has the hold or its price before.
 
 use common::http::Refusal;
 use inventory::catalog::concert_view::{CachedStatus, ConcertView};
@@ -16,8 +17,10 @@ use region_api::{Entry, Money, ReservationId, SeatRun, Timestamp};
 use sale::overload::OverloadLevel;
 use sale::reservation_state::ReservationState;
 use std::sync::Arc;
+use store::db::write_error;
 
 use super::queue_place::QueuePlace;
+use super::signs_of_life::{self, WaitlistedEntry};
 use super::visit_pass;
 use crate::app::AppState;
 use crate::limits::OPENING_POLL_PAUSE_MIN_MS;
@@ -28,8 +31,8 @@ use crate::{limits, queue_progress};
 pub(crate) enum ReservationLookup {
     /// In the queue, or among the entries of a draw.
     Queued,
-    /// On the waitlist, which is ordered by this time.
-    Waitlisted { arrival_ms: u64 },
+    /// On the waitlist.
+    Waitlisted(WaitlistedEntry),
     /// In a rejected range, without a row of its own.
     Rejected(ReservationReason),
     /// Read from the database.
@@ -64,6 +67,12 @@ impl ReservationLookup {
         row.awaits_discount.then_some(row.entry)
     }
 
+    /// The entry of a hold that may still give way.
+    fn unseen_entry(&self) -> Option<Entry> {
+        let row = self.row()?;
+        row.is_unseen.then_some(row.entry)
+    }
+
     /// Status in the API.
     pub(crate) fn status(&self) -> ReservationStatus {
         match self {
@@ -91,7 +100,8 @@ impl ReservationLookup {
         id: &ReservationId,
         shown: &Reservation,
     ) -> Option<ProgressLink> {
-        if shown.position? <= limits::FAR_BACK_AHEAD {
+        let must_poll = matches!(self, Self::Waitlisted(entry) if !entry.may_read_document);
+        if shown.position? <= limits::FAR_BACK_AHEAD || must_poll {
             return None;
         }
         queue_progress::document::link(view, id, self.waitlist_ms())
@@ -99,7 +109,7 @@ impl ReservationLookup {
 
     fn waitlist_ms(&self) -> Option<u64> {
         match self {
-            Self::Waitlisted { arrival_ms } => Some(*arrival_ms),
+            Self::Waitlisted(entry) => Some(entry.arrival_ms),
             _ => None,
         }
     }
@@ -189,14 +199,15 @@ pub(crate) async fn look_up(
         CachedStatus::Queued => Ok(ReservationLookup::Queued),
         CachedStatus::Rejected(reason) => Ok(ReservationLookup::Rejected(reason)),
         CachedStatus::ReadRow => {
-            let found = app.status_reader.read(view.concert_id(), id.entry).await?;
-            match lookup_from_row(view, id, found) {
+            let found = app.status_reader.read(view.concert_id(), id.entry).await;
+            let found = found.inspect_err(|_| app.admission.note_missed_poll())?;
+            match lookup_from_row(app, view, id, found).await {
                 // The range that ends a draw also covers its winners and reserves, and may be
                 // newer than the cached absence of their rows.
                 ReservationLookup::Rejected(_) if view.parts().concert.draw.is_some() => {
                     Box::pin(look_up_uncached(app, view, id)).await
                 }
-                lookup if lookup.entry_to_discount().is_some() => {
+                lookup if lookup.unseen_entry().or(lookup.entry_to_discount()).is_some() => {
                     Box::pin(look_up_uncached(app, view, id)).await
                 }
                 lookup => Ok(lookup),
@@ -212,11 +223,25 @@ pub(crate) async fn look_up_uncached(
     id: &ReservationId,
 ) -> Result<ReservationLookup, Refusal> {
     let concert_id = view.concert_id();
-    let lookup = lookup_from_row(view, id, app.status_reader.read_now(concert_id, id.entry).await?);
+    let mut lookup = read_now(app, view, id).await?;
+    while let Some(entry) = lookup.unseen_entry() {
+        app.signs.note_seen(concert_id, entry).await.map_err(write_error)?;
+        lookup = read_now(app, view, id).await?;
+    }
     let Some(entry) = lookup.entry_to_discount() else { return Ok(lookup) };
 
     apply_join_discounts(&app.db, concert_id, entry, &view.parts().concert.definition).await?;
-    Ok(lookup_from_row(view, id, app.status_reader.read_now(concert_id, id.entry).await?))
+    read_now(app, view, id).await
+}
+
+async fn read_now(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<ReservationLookup, Refusal> {
+    let found = app.status_reader.read_now(view.concert_id(), id.entry).await;
+    let found = found.inspect_err(|_| app.admission.note_missed_poll())?;
+    Ok(lookup_from_row(app, view, id, found).await)
 }
 
 /// The end of the sale of the tickets that a reservation holds, if they have one of their own.
@@ -248,7 +273,8 @@ pub(crate) async fn has_own_row(
         || look_up_uncached(app, view, id).await?.entry().is_some())
 }
 
-fn lookup_from_row(
+async fn lookup_from_row(
+    app: &AppState,
     view: &ConcertView,
     id: &ReservationId,
     found: Arc<StoredReservation>,
@@ -257,8 +283,9 @@ fn lookup_from_row(
         StoredReservation::Decided(row) if row.user == id.user => {
             return ReservationLookup::Row(found);
         }
-        StoredReservation::Waitlisted { user, arrival_ms } if *user == id.user => {
-            return ReservationLookup::Waitlisted { arrival_ms: *arrival_ms };
+        &StoredReservation::Waitlisted { user, arrival_ms, there_until_ms } if user == id.user => {
+            let entry = signs_of_life::note(app, view, id, arrival_ms, there_until_ms).await;
+            return ReservationLookup::Waitlisted(entry);
         }
         // The row is another buyer's: Redis lost the entry, and assigned its number again before
         // the loss was noticed. The place cannot be restored.

@@ -134,8 +134,8 @@ const MIGRATIONS: &[(&str, &str)] = &[
         include_str!("../../../migrations/V55__ended_queues_compatible.sql"),
     ),
     (
-        "V59__free_anywhere_compatible",
-        include_str!("../../../migrations/V59__free_anywhere_compatible.sql"),
+        "V56__free_anywhere_compatible",
+        include_str!("../../../migrations/V56__free_anywhere_compatible.sql"),
     ),
 ];
 

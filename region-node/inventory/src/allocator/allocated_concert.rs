@@ -20,18 +20,22 @@ pub(super) struct AllocatedConcert {
     /// The next batch, already taken from `merged_queue`.
     pub(super) next: Option<PreparedBatch>,
     pub(super) busy_buyers: BusyBuyers,
-    /// No tickets are available: nothing is decided, the cursors stay.
+    /// No tickets are available: requests only move to the waitlist.
     pub(super) no_stock: bool,
     /// The arbiters already know that buyers here wait for tickets that this region does not have.
     pub(super) notified_arbiters: bool,
     /// Entries on the waitlist: counted by housekeeping, plus those added since.
     pub(super) waitlist: u64,
     pub(super) bound: WaitlistBound,
+    /// The database's clock at the latest housekeeping, milliseconds since 1970.
+    pub(super) now_ms: u64,
     /// Cursors that are decided in SQL and not yet trimmed in Redis.
     pub(super) to_trim: Vec<CursorMove>,
     pub(super) untrimmed_batches: usize,
     /// When the last batch began, if its size was limited.
     pub(super) slowed_at: Option<Instant>,
+    /// When the queue was last searched for requests to move to the waitlist.
+    pub(super) waitlisted_at: Option<Instant>,
 }
 
 impl AllocatedConcert {
@@ -52,9 +56,11 @@ impl AllocatedConcert {
             notified_arbiters: false,
             waitlist: 0,
             bound: WaitlistBound::default(),
+            now_ms: 0,
             to_trim: Vec::new(),
             untrimmed_batches: 0,
             slowed_at: None,
+            waitlisted_at: None,
         }
     }
 

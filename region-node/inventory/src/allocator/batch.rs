@@ -17,6 +17,7 @@ use super::won_seats::WonSeats;
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
 use futures::future::try_join_all;
+use queue::QueueEntry;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use store::concerts::ConcertRow;
@@ -41,6 +42,8 @@ pub(super) struct BatchDecider {
     pub(super) connections: Arc<SpareConnections>,
     pub(super) shared: SharedTransactions,
     pub(super) waitlist_max: u64,
+    /// See [`sale::presence::QUEUE_WAIT_MAX_MS`].
+    pub(super) queue_wait_max_ms: u64,
 }
 
 /// When a concert needs its next batch.
@@ -78,9 +81,48 @@ impl BatchProgress {
 }
 
 impl BatchDecider {
-    /// Decides one batch of a concert, if it has open requests and available tickets. After an
-    /// error, drop `state`.
+    /// Decides one batch of a concert. If no tickets are left, moves requests to the waitlist.
+    /// After an error, drop `state`.
     pub(super) async fn decide_batch(
+        &self,
+        state: &mut AllocatedConcert,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<BatchProgress, RegionServicesError> {
+        let progress = self.serve(state, slot).await?;
+        let may_write = !state.concert.sale_paused && self.services.may_allocate();
+        let is_due = state.waitlisted_at.is_none_or(|at| at.elapsed() >= limits::WAITLISTING_PAUSE);
+        if state.no_stock && !state.is_idle() && may_write && is_due {
+            state.waitlisted_at = Some(Instant::now());
+            Box::pin(self.move_to_waitlist(state, slot)).await?;
+        }
+        Ok(progress)
+    }
+
+    /// Moves requests that have waited for some time into the table, which notes their buyers'
+    /// signs of life. Those without a place there stay in the queue. An overloaded node waits.
+    async fn move_to_waitlist(
+        &self,
+        state: &mut AllocatedConcert,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<(), RegionServicesError> {
+        let (id, hold_ms) = (state.concert.concert_id, state.concert.definition.hold_ms);
+        let is_old = |it: &QueueEntry| it.arrival_ms + self.queue_wait_max_ms <= state.now_ms;
+        state.merged_queue.put_back(state.next.take().map_or_else(Vec::new, |next| next.taken));
+        if !state.merged_queue.heads().any(is_old)
+            || self.allocator.hold_pace.allowed(id, hold_ms).is_some()
+        {
+            return Ok(());
+        }
+
+        state.merged_queue.refill(&self.services.queue).await?;
+        let mut taken = state.merged_queue.take(BATCH_MAX);
+        state.merged_queue.put_back(taken.split_off(taken.partition_point(is_old)));
+        let check = CheckedBatch { check: BuyerCheck::for_waitlisting(), size_max: BATCH_MAX };
+        self.decide_taken(state, PreparedBatch::of(taken), check, slot).await.map(drop)
+    }
+
+    /// Decides one batch, if the concert has open requests and available tickets.
+    async fn serve(
         &self,
         state: &mut AllocatedConcert,
         slot: &mut TurnSlot<'_>,
@@ -168,7 +210,7 @@ impl BatchDecider {
         CheckedBatch { check, size_max }: CheckedBatch,
         slot: &mut TurnSlot<'_>,
     ) -> Result<BatchProgress, RegionServicesError> {
-        let full = taken.len() >= BATCH_MAX / 2;
+        let full = taken.len() >= BATCH_MAX / 2 && !check.only_waitlists;
         let (concert, products) = (state.concert.clone(), state.products.clone());
         let waitlist_limit =
             WaitlistLimit { taken: state.bound.taken.clone(), extra_max: self.waitlist_max };

@@ -30,9 +30,16 @@ pub(crate) struct BuyerCheck {
     answers: RegionAnswers,
     /// The announcement to withdraw.
     batch: Option<Uuid>,
+    /// The batch holds nothing, and only moves requests from the queue to the waitlist.
+    pub(super) only_waitlists: bool,
 }
 
 impl BuyerCheck {
+    /// For a batch that only moves requests to the waitlist. No other region is asked.
+    pub(super) fn for_waitlisting() -> Self {
+        Self { asked: Some(HashSet::default()), only_waitlists: true, ..Self::default() }
+    }
+
     pub(super) fn hold_intent(&self) -> Option<HoldIntent> {
         Some(HoldIntent { batch: self.batch?, buyers: self.asked.as_ref()?.len() as u64 })
     }
@@ -143,7 +150,7 @@ pub(super) async fn check_buyers(
         false => announcer.announce_alone(request).await?,
     };
     busy.note(&asked, &answers);
-    Ok(BuyerCheck { asked: Some(asked), answers, batch: Some(batch) })
+    Ok(BuyerCheck { asked: Some(asked), answers, batch: Some(batch), only_waitlists: false })
 }
 
 /// Withdraws the announcement of a batch that was not committed. If that fails, it expires.
@@ -235,7 +242,7 @@ mod tests {
         let check = BuyerCheck {
             asked: Some([USER.to_uuid()].into_iter().collect()),
             answers: RegionAnswers::new(3),
-            batch: None,
+            ..BuyerCheck::default()
         };
         let free = BuyerStatus::Free { of_user: 0, of_identity: 0 };
         assert_eq!(check.status(&request(None)), free);
@@ -253,7 +260,7 @@ mod tests {
         let check = BuyerCheck {
             asked: Some([next.user.to_uuid()].into_iter().collect()),
             answers: RegionAnswers::new(3),
-            batch: None,
+            ..BuyerCheck::default()
         };
         let opens_at = Timestamp::from_ms(1_000);
         let definition = serde_json::json!({ "title": "", "sale_opens_at": opens_at, "tiers": [] });

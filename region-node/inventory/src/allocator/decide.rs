@@ -130,6 +130,7 @@ pub(crate) fn decide(
                     Some(decision) => decision,
                     // Stays on the waitlist.
                     None if !may_hold && n < from_waitlist => AllocationDecision::Wait,
+                    None if check.only_waitlists => AllocationDecision::Wait,
                     None => break,
                 };
                 let is_postponed = !may_hold && decision.held().is_some();
@@ -175,8 +176,11 @@ pub(crate) fn decide(
                     }
                     (AllocationDecision::Wait, None) => {
                         let request = &requests[n];
-                        if places.take(&request.tiers, request.min_quantity(), 1) || is_postponed {
+                        let is_owed_place = is_postponed && !check.only_waitlists;
+                        if places.take(&request.tiers, request.min_quantity(), 1) || is_owed_place {
                             decided.waitlisted.push(n);
+                        } else if check.only_waitlists {
+                            break;
                         } else {
                             decided.add_non_hold(n, NonHoldOutcome::RejectedWaitlistFull);
                         }

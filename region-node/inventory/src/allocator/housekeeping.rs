@@ -54,7 +54,7 @@ pub(crate) async fn run(
     // First without the concert lock, because usually there is nothing to do.
     let asked = std::time::Instant::now();
     let now = snapshot::load_snapshot(&services.db, id).await?;
-    let (stock, waitlist) = (&now.stock, now.waitlist.count);
+    let (stock, waitlist) = (&now.stock, now.waitlist.entries());
     let unchanged = HousekeepingResult { waitlist, now_ms: now.now_ms, ..Default::default() };
     if !services.db.clock().accepts(asked, now.now_ms) {
         return Ok(unchanged);
@@ -73,7 +73,7 @@ pub(crate) async fn run(
     };
     let plan = plan(concert, now.now_ms, stock, &generations, &now.rejected_ranges, &overflows);
     let reject_waitlist = match &plan.waitlist {
-        Some(rejection) if now.waitlist.count > 0 => (rejection.unsold(products))
+        Some(rejection) if waitlist > 0 => (rejection.unsold(products))
             .is_none_or(|unsold| bound.groups.iter().any(|group| group.is_unservable(&unsold))),
         _ => false,
     };
@@ -108,18 +108,19 @@ pub(crate) async fn run(
     before_commit()?;
     tx.commit().await.map_err(DbError::from)?;
     drop(client);
-    trim_rejected(services, concert, &plan, &generations).await?;
+    let decided = Vec::from_iter(plan.decided_ranges().copied());
+    trim_rejected(services, concert, &decided, &generations).await?;
     Ok(result)
 }
 
 /// Removes the ranges that were rejected as a whole from Redis.
-async fn trim_rejected(
+pub(super) async fn trim_rejected(
     services: &RegionServices,
     concert: &ConcertRow,
-    plan: &HousekeepingPlan,
+    ranges: &[ShardRange],
     generations: &[QueueGeneration],
 ) -> Result<(), RegionServicesError> {
-    for range in plan.decided_ranges() {
+    for range in ranges {
         // Entries decided one by one keep their deduplication record in Redis until the outbox has
         // sent their final state. The records of all others are removed here.
         let (shard, generation) = (range.shard, range.generation);

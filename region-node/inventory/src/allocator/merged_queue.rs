@@ -65,12 +65,21 @@ impl MergedQueue {
         self.shards.iter().all(|shard| shard.buffer.is_empty())
     }
 
-    /// Whether the buffers belong to these generations. If not, the merged queue has to be created
-    /// again.
+    /// The first buffered entry of each shard.
+    pub(crate) fn heads(&self) -> impl Iterator<Item = &QueueEntry> {
+        self.shards.iter().filter_map(|shard| shard.buffer.front())
+    }
+
+    /// Whether the buffers belong to these generations, and have nothing that their cursors have
+    /// passed. If not, the merged queue has to be created again.
     pub(crate) fn covers(&self, generations: &[QueueGeneration]) -> bool {
         let is_here = |g: &QueueGeneration| {
             let key = (g.shard, g.generation);
-            self.shards.iter().any(|shard| shard.key == key && shard.end_seq == g.survived_seq)
+            self.shards.iter().any(|shard| {
+                let first_seq = shard.buffer.front().map(|first| first.entry.sequence());
+                let is_current = first_seq.unwrap_or(shard.read_seq + 1) > g.cursor_seq;
+                shard.key == key && shard.end_seq == g.survived_seq && is_current
+            })
         };
         unfinished(generations).all(is_here)
     }

@@ -23,6 +23,8 @@
 //!
 //! Until a concert's draw is done, only its waitlist is decided, and nobody is rejected early.
 //!
+//! Buyers who are away are passed, see [`crate::presence`].
+//!
 //! A gate holds no more places than [`gate_pace`] allows. Housekeeping brings its next turn.
 //!
 //! An overloaded node makes no more holds than [`hold_pace`] allows.
@@ -52,6 +54,7 @@ mod lease_task;
 mod merged_queue;
 mod past_days;
 mod prepared_batch;
+pub mod queue_end;
 pub mod rejected_ranges;
 pub(crate) mod sale_products;
 mod scheduler;

@@ -8,24 +8,24 @@ use sale::passes::PassPools;
 /// The tiers, passes and trips of a concert.
 #[derive(Debug, Default)]
 pub(crate) struct SaleProducts {
-    pub(super) table: Products,
+    pub(crate) table: Products,
     passes: PassPools,
 }
 
 impl SaleProducts {
-    pub(super) fn new(definition: &ConcertDefinition) -> Self {
+    pub(crate) fn new(definition: &ConcertDefinition) -> Self {
         let table = Products::new(definition);
         Self { passes: pass_pools(&table), table }
     }
 
     /// The stock of all products, from that of each tier.
-    pub(super) fn stock(&self, by_tier: impl IntoIterator<Item = u64>) -> TicketsByTier {
+    pub(crate) fn stock(&self, by_tier: impl IntoIterator<Item = u64>) -> TicketsByTier {
         TicketsByTier::new(by_tier).with_passes(&self.passes)
     }
 
     /// Continues unsold tickets by tier number with those of the passes. An unknown number has
     /// enough, because it may have been added since.
-    pub(super) fn unsold_by_number(&self, by_tier: &[u16]) -> Vec<u16> {
+    pub(crate) fn unsold_by_number(&self, by_tier: &[u16]) -> Vec<u16> {
         let of_pool = |pool: &TierNo| by_tier.get(usize::from(*pool)).copied();
         let mut unsold = by_tier.to_vec();
         for pass in self.table.iter().filter(|it| !it.is_tier()) {

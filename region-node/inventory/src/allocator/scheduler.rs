@@ -86,6 +86,7 @@ impl Allocator {
                 connections,
                 shared,
                 waitlist_max,
+                queue_wait_max_ms: sale::presence::QUEUE_WAIT_MAX_MS,
             },
             lanes: Arc::default(),
             waiting: HashMap::default(),
@@ -101,6 +102,13 @@ impl Allocator {
     #[must_use]
     pub fn with_waitlist_max(mut self, waitlist_max: u64) -> Self {
         self.decider.waitlist_max = waitlist_max;
+        self
+    }
+
+    /// Moves requests to the waitlist as soon as no tickets are left. For tests.
+    #[must_use]
+    pub fn without_queue_wait(mut self) -> Self {
+        self.decider.queue_wait_max_ms = 0;
         self
     }
 

@@ -191,7 +191,9 @@ impl BatchInput {
             };
             return PendingBatch { snapshot, requests, decided: BatchDecision::default(), result };
         }
-        if self.size_max < BATCH_MAX {
+        if check.only_waitlists {
+            requests.clear();
+        } else if self.size_max < BATCH_MAX {
             requests.truncate(self.size_max);
         }
         let from_waitlist = requests.len();
@@ -202,7 +204,7 @@ impl BatchInput {
         let mut places =
             WaitlistPlaces::new(definition, &products.table, &snapshot.stock, extra_max)
                 .with_taken(&waitlist_limit.taken);
-        let decide::DecidedBatch { decided, taken, no_stock } = decide::decide(
+        let decide::DecidedBatch { mut decided, taken, no_stock } = decide::decide(
             decide::HoldTerms { definition, products, jitter: rand::random() },
             &snapshot,
             check,
@@ -210,6 +212,9 @@ impl BatchInput {
             from_waitlist,
             &mut places,
         );
+        let held = decided.holds.iter().map(|hold| hold.request_index);
+        let now_ms = snapshot.now_ms();
+        decided.unseen = held.filter(|&n| may_give_way(concert, &requests[n], now_ms)).collect();
         let result = BatchResult {
             decided: decided.holds.len()
                 + decided.non_holds.len()
@@ -224,6 +229,14 @@ impl BatchInput {
         };
         PendingBatch { snapshot, requests, decided, result }
     }
+}
+
+/// A gate's pass cannot be taken back, and the entrants of a draw were told that they may leave.
+fn may_give_way(concert: &ConcertRow, request: &QueuedRequest, now_ms: u64) -> bool {
+    let entered_until_ms = concert.draw.as_ref().map_or(0, |it| it.settings.entry_closes_at.ms());
+    concert.definition.gate.is_none()
+        && request.arrival_ms >= entered_until_ms
+        && sale::presence::is_late_hold(request.arrival_ms, now_ms)
 }
 
 /// Gives each hold with a price the time from which it can be paid, if the provider has a limit.

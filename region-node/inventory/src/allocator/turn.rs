@@ -274,8 +274,8 @@ impl ScheduledConcert {
         let opens_in = opens_in_ms.map(Duration::from_millis);
         self.prepared_until = (opens_in.filter(|opens_in| *opens_in <= limits::QUEUE_LEAD))
             .map(|opens_in| Instant::now() + opens_in + PREPARED_AFTER_OPENING);
-        self.state =
-            Some(AllocatedConcert { concert, products, waitlist: done.waitlist, bound, ..state });
+        let housekeeping::HousekeepingResult { waitlist, now_ms, .. } = done;
+        self.state = Some(AllocatedConcert { concert, products, waitlist, bound, now_ms, ..state });
         Ok(())
     }
 }

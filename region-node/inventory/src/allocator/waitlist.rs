@@ -1,5 +1,5 @@
-//! The waitlist: its demand, for the report to the arbiters, and the removal of entries that can no
-//! longer be served.
+//! The waitlist: the demand of buyers who are there, for the report to the arbiters, and the
+//! removal of entries that can no longer be served.
 //!
 //! With seats, most losers of a rush end up in the table. So in a region with others, a batch reads
 //! only as many of its requests as there are free tickets. From 1,000 requests on, a report to the
@@ -20,14 +20,14 @@ SELECT tiers, sum(quantity) AS tickets, min(min_quantity)::bigint AS least,
        min(arrival_ms) AS first_ms, max(arrival_ms) AS last_ms,
        (array_agg(min_quantity::bigint))[:$2::bigint] AS head
 FROM (
-    SELECT * FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
+    SELECT * FROM waitlist WHERE concert_id = $1 AND tier = tiers[1] AND is_away IS NOT TRUE
         AND arrival_ms > coalesce(($4::bigint[])[array_position($3::integer[], $1)], -1)
     ORDER BY arrival_ms, entry
 ) w GROUP BY tiers";
 
     GROUPS finds ["waitlist_arrival(concert_id)"] = "
-SELECT tiers, min_quantity, count(*) AS requests
-FROM (SELECT tiers, min_quantity FROM waitlist
+SELECT tiers, min_quantity, count(*) FILTER (WHERE NOT is_away) AS requests
+FROM (SELECT tiers, min_quantity, is_away FROM waitlist
       WHERE concert_id = $1 AND tier = tiers[1] ORDER BY arrival_ms) w
 GROUP BY tiers, min_quantity";
 
@@ -115,6 +115,7 @@ impl ArrivedDemand {
 pub(super) struct WaitlistGroup {
     pub(super) tiers: TierPreferences,
     pub(super) min_quantity: u16,
+    /// Those whose buyers are there. The others take no place.
     pub(super) requests: u64,
 }
 

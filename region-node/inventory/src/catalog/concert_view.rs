@@ -193,9 +193,17 @@ impl ConcertView {
     pub fn queue(&self) -> ConcertQueue {
         self.parts.concert.queue()
     }
-    /// Undecided reservations, in the queue and on the waitlist.
+    /// Undecided reservations in the queue, and those on the waitlist whose buyers are there.
     pub fn waiting(&self) -> u64 {
         self.waiting
+    }
+    /// The other undecided reservations.
+    pub fn away(&self) -> u64 {
+        self.parts.snapshot.waitlist.away
+    }
+    /// Whether any reservation is undecided.
+    pub fn has_undecided(&self) -> bool {
+        self.waiting + self.away() > 0
     }
     /// Time of the data, by the database's clock.
     pub fn as_of(&self) -> Timestamp {
@@ -332,9 +340,7 @@ impl ConcertView {
     }
 
     pub(super) fn waitlisted_before(&self, time_ms: u64) -> u64 {
-        let waiting = &self.parts.snapshot.waitlist;
-        let samples = waiting.arrivals_ms.partition_point(|&at| at < time_ms) as u64;
-        (samples * waiting.step).min(waiting.count)
+        self.parts.snapshot.waitlist.before(time_ms)
     }
 
     /// Estimated time until `ahead` entries are decided, milliseconds. `None` while nothing is

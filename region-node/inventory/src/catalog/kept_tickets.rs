@@ -4,7 +4,7 @@
 use super::concert_view::{ConcertView, FEW_TICKETS};
 use region_api::wire::TierAvailability;
 use region_api::{ProductNo, unpack_products};
-use store::concerts::snapshot::GlobalStock;
+use store::concerts::snapshot::TierStock;
 
 impl ConcertView {
     /// The stock that new joins see. `None` unless the list keeps tickets of one of its pools.
@@ -26,14 +26,8 @@ impl ConcertView {
     /// The most tickets that a new join could get without waiting, as far as this region knows.
     #[doc(hidden)]
     pub fn free_tickets(&self, product: ProductNo) -> u64 {
-        let stock = self.product_stock(product);
-        let free = match stock.global {
-            GlobalStock::Reported { .. } => {
-                stock.free_anywhere().min(stock.largest_future_order()).unwrap_or(0)
-            }
-            GlobalStock::Standalone | GlobalStock::Unknown => stock.largest_order(),
-        };
-        free.min(self.open_tickets(product).unwrap_or(u64::MAX))
+        let open_tickets = self.open_tickets(product);
+        TierStock { open_tickets, ..self.product_stock(product) }.free_for_a_join()
     }
 
     /// `None` unless the list leaves few tickets or none.

@@ -78,7 +78,7 @@ pub(super) async fn run(catalog: &ConcertCatalog, builder: &ViewBuilder) {
 async fn confirm_while_unused(catalog: &ConcertCatalog, builder: &ViewBuilder, until: Instant) {
     loop {
         sleep(store::clock::until_next(limits::CATALOG_REFRESH)).await;
-        let is_used = catalog.views.load().values().any(|it| it.is_used() || it.waiting() > 0);
+        let is_used = catalog.views.load().values().any(|it| it.is_used() || it.has_undecided());
         if is_used || until <= Instant::now() {
             return;
         }
@@ -132,7 +132,7 @@ impl CatalogRefresher {
         let marked = marks.as_ref().unwrap_or(&no_marks);
         let built = self.rebuild(catalog, builder, pinned.collect(), marked, &cancelled).await?;
         let is_unmarked = |view: &&Arc<ConcertView>| {
-            view.waiting() > 0 && marks.is_some() && !marked.contains_key(&view.concert_id())
+            view.has_undecided() && marks.is_some() && !marked.contains_key(&view.concert_id())
         };
         for view in built.iter().filter(is_unmarked) {
             // The next refresh tries again.
@@ -182,10 +182,10 @@ impl CatalogRefresher {
             cached.used_at = if is_used { now } else { cached.used_at };
             let age = now - cached.built_at;
             let may_have_joins = marks.get(&id).is_some_and(|mark| *mark < age + JOINS_AFTER_MARK);
-            if view.waiting() > 0 {
+            if view.has_undecided() {
                 pinned.insert(id);
             }
-            if view.waiting() > 0 || may_have_joins || (is_used && age >= USED_VIEW_LIFE) {
+            if view.has_undecided() || may_have_joins || (is_used && age >= USED_VIEW_LIFE) {
                 stale.insert(id);
             }
         }

@@ -15,6 +15,7 @@ statements! {
         "ticket_concert_id_entry_number_key(concert_id, entry)",
         "contact_pkey(concert_id, entry, user_hash)", "card_charge_pkey(concert_id, entry)",
         "join_discount_pkey(concert_id, user_hash)", "join_prices_pkey(concert_id, user_hash)",
+        "unseen_hold_pkey(concert_id, entry)",
     ] = "
 SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, r.reason, r.tier,
        r.quantity, r.amount, r.lines, r.full_price, r.opened_prices, r.first_seat, r.changed_seats,
@@ -50,7 +51,13 @@ SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, 
             WHERE j.concert_id = r.concert_id AND j.user_hash = r.user_hash LIMIT 1))
        END AS awaits_discount,
        (extract(epoch FROM r.changed_at) * 1000)::bigint AS changed_at_ms,
-       w.arrival_ms AS waitlisted_since_ms
+       CASE WHEN r.state = 'held' THEN
+           (SELECT true FROM unseen_hold u
+            WHERE u.concert_id = r.concert_id AND u.entry = r.entry LIMIT 1)
+       END AS is_unseen,
+       w.arrival_ms AS waitlisted_since_ms,
+       CASE WHEN w.joined_ms IS NULL
+           THEN (date_part('epoch', w.there_until) * 1000)::bigint END AS there_until_ms
 FROM unnest($1::int[], $2::bigint[]) WITH ORDINALITY AS q (concert_id, entry, n)
 LEFT JOIN LATERAL (
     SELECT alias_of FROM reservation a
@@ -61,7 +68,7 @@ LEFT JOIN LATERAL (
     WHERE r.concert_id = q.concert_id AND r.entry = coalesce(a.alias_of, q.entry) LIMIT 1
 ) r ON r.state <> 'alias'
 LEFT JOIN LATERAL (
-    SELECT arrival_ms, user_hash FROM waitlist w
+    SELECT arrival_ms, user_hash, joined_ms, there_until FROM waitlist w
     WHERE r.entry IS NULL AND w.concert_id = q.concert_id
         AND w.entry = coalesce(a.alias_of, q.entry) LIMIT 1
 ) w ON true
@@ -163,6 +170,8 @@ pub struct ReservationRow {
     /// The buyer has joined with a discount code, and this hold does not have its price yet.
     #[doc(hidden)]
     pub awaits_discount: bool,
+    /// The hold may still give way, so nothing may show it yet.
+    pub is_unseen: bool,
     /// Last change, milliseconds since 1970.
     pub changed_at_ms: u64,
 }
@@ -191,6 +200,7 @@ impl ReservationRow {
             refunded_tickets: ids("refunded_tickets"),
             has_contact: row.get::<_, Option<bool>>("has_contact").unwrap_or_default(),
             awaits_discount: row.get::<_, Option<bool>>("awaits_discount").unwrap_or_default(),
+            is_unseen: row.get::<_, Option<bool>>("is_unseen").unwrap_or_default(),
             changed_at_ms: row.number("changed_at_ms"),
         })
     }
@@ -207,6 +217,8 @@ pub enum StoredReservation {
         arrival_ms: u64,
         /// The buyer.
         user: UserHash,
+        /// When the buyer is away, milliseconds since 1970. `None`: never.
+        there_until_ms: Option<u64>,
     },
     /// No row: still queued, rejected by a range, or lost.
     NotStored,
@@ -218,7 +230,10 @@ impl StoredReservation {
             return Ok(Self::Decided(Box::new(ReservationRow::read(row)?)));
         }
         Ok(match row.number_or_null("waitlisted_since_ms") {
-            Some(arrival_ms) => Self::Waitlisted { arrival_ms, user: row.user() },
+            Some(arrival_ms) => {
+                let there_until_ms = row.number_or_null("there_until_ms");
+                Self::Waitlisted { arrival_ms, user: row.user(), there_until_ms }
+            }
             None => Self::NotStored,
         })
     }

@@ -129,8 +129,9 @@ impl ViewBuilder {
                 s.generation == entry.generation() && s.cursor_seq < entry.sequence()
             })
         });
-        let decided: u64 = snapshot.generations.iter().map(|g| g.cursor_seq).sum();
-        memory.rate.observe(snapshot.now_ms, decided);
+        // A move to the waitlist brings nobody nearer to a hold.
+        let read: u64 = snapshot.generations.iter().map(|g| g.cursor_seq).sum();
+        memory.rate.observe(snapshot.now_ms, read.saturating_sub(snapshot.waitlist.count));
         ConcertView::new(ConcertViewParts {
             region: self.region.clone(),
             concert,

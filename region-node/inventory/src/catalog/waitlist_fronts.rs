@@ -12,14 +12,14 @@ use crate::limits;
 
 statements! {
     /// The arrival behind `$4` others, for the tiers `$2` and each size of an order up to `$3`.
-    FRONTS finds ["waitlist_order(concert_id, tier, min_quantity)"]
+    FRONTS finds ["waitlist_there(concert_id, tier, min_quantity)"]
     returns WaitlistFrontRow { tier: i16, need: i32, arrival_ms: i64 } = "
 SELECT t.tier, n.need, front.arrival_ms
 FROM unnest($2::smallint[]) t (tier) CROSS JOIN generate_series(1, $3::integer) n (need)
 CROSS JOIN LATERAL (
     SELECT arrival_ms FROM waitlist w
     WHERE w.concert_id = $1 AND w.tier = t.tier AND w.min_quantity = n.need::smallint
-        AND w.min_quantity > 0
+        AND NOT w.is_away
     ORDER BY w.arrival_ms, w.entry OFFSET $4 LIMIT 1
 ) front";
 }

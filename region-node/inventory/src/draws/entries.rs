@@ -61,9 +61,9 @@ ORDER BY e.entry");
     MOVE_TO_WAITLIST finds ["draw_entry_pkey(concert_id)"] = "
 WITH moved AS (DELETE FROM draw_entry WHERE concert_id = $1 RETURNING *)
 INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash, request_id,
-    identity_hash, quantity, any_quantity, tiers)
+    identity_hash, quantity, any_quantity, tiers, there_until)
 SELECT $1, entry, unnest(tiers), CASE WHEN any_quantity THEN 1 ELSE quantity END, arrival_ms,
-    user_hash, request_id, identity_hash, quantity, any_quantity, tiers
+    user_hash, request_id, identity_hash, quantity, any_quantity, tiers, NULL
 FROM moved
 ON CONFLICT DO NOTHING";
 

@@ -232,6 +232,7 @@ fn read_departure(row: &Row) -> Result<ReservationRow, DbError> {
         refunded_tickets: Vec::new(),
         has_contact: false,
         awaits_discount: false,
+        is_unseen: false,
         changed_at_ms: row.number("changed_at_ms"),
     })
 }

@@ -22,7 +22,7 @@ macro_rules! unopened_payment_time {
 }
 
 /// Continues a `WITH` whose query `released` has ended holds: writes their ledger rows, counters
-/// and outbox rows. `$1` is the concert and `$2` the commit sequence.
+/// and, with a state, outbox rows. `$1` is the concert and `$2` the commit sequence.
 ///
 /// PostgreSQL sorts the runs of a union. That is twice as fast with the released seats in front,
 /// because they precede most free ones.
@@ -39,25 +39,34 @@ macro_rules! record_release {
     };
     (@state $state_sql:expr) => {
         concat!(
-            ", ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
-    SELECT $1, $2, 'release', unnest(coalesce(pools, ARRAY[tier])), entry, quantity,
-        multirange(seat_run(first_seat, quantity))
-    FROM released
-), messages AS (
+            ", messages AS (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
     SELECT $1, entry, user_hash, ",
             $state_sql,
             " FROM released
+)",
+            $crate::record_release!(@counters "")
+        )
+    };
+    // Holds that give way.
+    () => {
+        $crate::record_release!(@counters ", gave_way = q.gave_way + s.tickets")
+    };
+    (@counters $more:literal) => {
+        concat!(", ledger_rows AS (
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets, seats)
+    SELECT $1, $2, 'release', unnest(coalesce(pools, ARRAY[tier])), entry, quantity,
+        multirange(seat_run(first_seat, quantity))
+    FROM released
 ), counters AS (
-    UPDATE quota q SET released = q.released + s.tickets, free_seats = s.seats + q.free_seats
+    UPDATE quota q SET released = q.released + s.tickets, free_seats = s.seats + q.free_seats",
+            $more, "
     FROM (SELECT tier, sum(quantity) AS tickets, range_agg(seat_run(first_seat, quantity)) AS seats
           FROM (SELECT unnest(coalesce(pools, ARRAY[tier])) AS tier, quantity, first_seat
                 FROM released) by_pool
           GROUP BY tier) s
     WHERE q.concert_id = $1 AND q.tier = s.tier
-)"
-        )
+)")
     };
 }
 pub use record_release;

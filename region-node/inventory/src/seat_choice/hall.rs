@@ -20,10 +20,10 @@ use store::db::{Db, DbError, ReadColumns as _, to_i64};
 
 statements! {
     /// A buyer who arrived before `$2` has waited long.
-    OWN_SEATS finds ["waitlist_order(concert_id, tier, arrival_ms)"] = "
+    OWN_SEATS finds ["waitlist_there(concert_id, tier, arrival_ms)"] = "
 SELECT q.tier, packed_seats(q.owned_seats) AS owned_seats, packed_seats(q.free_seats) AS free_seats,
        (SELECT w.min_quantity FROM waitlist w
-        WHERE w.concert_id = $1 AND w.tier = q.tier AND w.min_quantity > 0 AND w.arrival_ms < $2
+        WHERE w.concert_id = $1 AND w.tier = q.tier AND NOT w.is_away AND w.arrival_ms < $2
         ORDER BY w.min_quantity, w.arrival_ms LIMIT 1) AS least_awaited
 FROM quota q WHERE q.concert_id = $1";
 

@@ -13,8 +13,8 @@
 //! discounts and the mail.
 
 use super::call_sql::{
-    BEGIN_CALL, END_ENTRY, KEEP_PLACE, MAKE_OFFER, OPEN_CALLS, PASS_ENTRY, SHORTEN_OFFER,
-    STORE_JOIN,
+    BEGIN_CALL, END_ENTRY, HAS_BOUGHT, KEEP_PLACE, MAKE_OFFER, OPEN_CALLS, PASS_ENTRY,
+    SHORTEN_OFFER, STORE_JOIN,
 };
 use super::call_terms::CallTerms;
 use super::own_entries::{HinderedEntry, read_codes};
@@ -209,6 +209,10 @@ impl ConcertCalls<'_> {
         let Some(CallTerms { identity, .. }) = self.terms_of(call) else {
             return Ok(self.keep_place(call, CallFailure::Interrupted).await?);
         };
+        let (id, user) = (concert.concert_id, call.user.to_uuid());
+        if services.db.query_one(HAS_BOUGHT.sql, &[&id, &user]).await?.get(0) {
+            return Ok(self.end_entry(call, None).await?);
+        }
         match services.queue.join(concert.queue(), QueueItem { identity, ..call.item() }).await {
             Ok(joined) if joined.item.request_id == call.request_id => {
                 let id = joined.into_id(&services.region, &concert.concert);
@@ -242,6 +246,14 @@ impl ConcertCalls<'_> {
             Some(StoredReservation::NotStored) => {
                 !self.find_rejections(other.entry, &other.item).await?.is_empty()
             }
+            // A buyer who has left the queue's page for the list gets the offer in its place.
+            Some(StoredReservation::Waitlisted { there_until_ms: Some(until_ms), .. })
+                if until_ms < self.now_ms =>
+            {
+                let AcceptedJoin { entry, arrival_ms, .. } = *other;
+                let queued = queue::QueueEntry { entry, arrival_ms, item: other.item.clone() };
+                self.cancel_queued(queued).await? == CancelResult::LeftQueue
+            }
             _ => false,
         };
         if has_ended {
@@ -256,7 +268,7 @@ impl ConcertCalls<'_> {
         call: &ListCall,
         entry: Entry,
     ) -> Result<(), RegionServicesError> {
-        let (services, item) = (self.services, call.item());
+        let item = call.item();
         let ranges = self.find_rejections(entry, &item).await?;
         if call.age_ms < CALL_LIFE_MS && ranges.is_empty() {
             return Ok(());
@@ -266,9 +278,7 @@ impl ConcertCalls<'_> {
         let failure = if is_for_all { CallFailure::Interrupted } else { CallFailure::NoTickets };
 
         let queued = queue::QueueEntry { entry, arrival_ms: call.arrival_ms, item };
-        let (id, request) = (self.concert.concert_id, QueuedRequest::from(queued));
-        let reason = CancelReason::OtherTickets;
-        match cancel_reservation(&services.db, id, &request, reason, services).await? {
+        match self.cancel_queued(queued).await? {
             CancelResult::LeftQueue => {
                 self.free_buyer(call, entry).await?;
                 self.keep_place(call, failure).await?;
@@ -278,6 +288,12 @@ impl ConcertCalls<'_> {
             CancelResult::Unchanged(_) | CancelResult::HoldReleased { .. } => {}
         }
         Ok(())
+    }
+
+    async fn cancel_queued(&self, queued: queue::QueueEntry) -> Result<CancelResult, DbError> {
+        let (id, request) = (self.concert.concert_id, QueuedRequest::from(queued));
+        let (services, reason) = (self.services, CancelReason::OtherTickets);
+        cancel_reservation(&services.db, id, &request, reason, services).await
     }
 
     /// The ranges that reject a join.

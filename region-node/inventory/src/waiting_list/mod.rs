@@ -16,4 +16,5 @@ mod round;
 
 pub use entry_review::{EntryObstacle, EntryReview};
 pub use questions::{ListQuestion, answer, survey};
+pub(crate) use round::log_failure;
 pub use round::{ListContext, ListRounds, run};

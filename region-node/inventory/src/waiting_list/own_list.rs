@@ -55,9 +55,19 @@ SELECT e.* FROM share, kinds k CROSS JOIN LATERAL (
     ORDER BY place_ms, user_hash LIMIT share.entries
 ) e";
 
-    FIRST_WAITLISTED finds ["waitlist_arrival(concert_id)"] = "
-SELECT entry, arrival_ms, user_hash, request_id, identity_hash, quantity, any_quantity, tiers
-FROM waitlist WHERE concert_id = $1 AND tier = tiers[1] ORDER BY arrival_ms LIMIT $2";
+    /// The first buyers who are there, and the smallest order of each tier, which they may hide.
+    FIRST_WAITLISTED finds ["waitlist_arrival(concert_id)", "waitlist_there(concert_id, tier)"] = "
+SELECT DISTINCT entry, arrival_ms, user_hash, request_id, identity_hash, quantity, any_quantity,
+       tiers
+FROM (
+    (SELECT * FROM waitlist WHERE concert_id = $1 AND tier = tiers[1] AND is_away IS NOT TRUE
+     ORDER BY arrival_ms LIMIT $2)
+    UNION ALL
+    SELECT w.* FROM tier t CROSS JOIN LATERAL (
+        SELECT * FROM waitlist w WHERE w.concert_id = $1 AND w.tier = t.tier AND NOT w.is_away
+        ORDER BY w.min_quantity, w.arrival_ms, w.entry LIMIT 1
+    ) w WHERE t.concert_id = $1
+) w";
 
     /// The range keeps PostgreSQL from reading the primary key backwards.
     RECENT_SALES finds ["ledger_concert(concert_id)"] = "

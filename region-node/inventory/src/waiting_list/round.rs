@@ -54,10 +54,17 @@ pub struct ListContext {
     pub backups: Arc<BackupRegions>,
 }
 
+impl ListContext {
+    /// The other regions, without those that were written off.
+    pub(crate) fn present_peers(&self) -> Vec<PeerClient> {
+        self.peers.iter().filter(|peer| !self.backups.is_gone(&peer.region)).cloned().collect()
+    }
+}
+
 /// Runs until shutdown.
-pub async fn run(context: ListContext, shutdown: CancellationToken) {
+pub async fn run(context: &ListContext, shutdown: CancellationToken) {
     let task = BackgroundTask::on_work("lists", &context.services.db, WorkKind::WaitingLists);
-    let state = (&context, ListRounds::default());
+    let state = (context, ListRounds::default());
     task.run(&shutdown, state, |(context, rounds)| Box::pin(run_round(context, rounds))).await;
 }
 
@@ -69,9 +76,7 @@ async fn run_round(context: &ListContext, rounds: &mut ListRounds) -> Result<Nex
         return Ok(NextRound::WHEN_DUE);
     }
 
-    let mut peers = context.peers.clone();
-    peers.retain(|peer| !context.backups.is_gone(&peer.region));
-    let keys = context.keys.load_full();
+    let (keys, peers) = (context.keys.load_full(), context.present_peers());
     rounds.round(&context.services, &keys, peers, context.catalog.now_ms()).await?;
     Ok(NextRound::After(LIST_ROUND_PAUSE))
 }
@@ -250,7 +255,7 @@ fn is_selling(concert: &ConcertRow, now_ms: u64) -> bool {
     has_opened && !concert.sale_paused && !concert.awaits_draw()
 }
 
-fn log_failure(concert: &ConcertRow, error: &RegionServicesError) {
+pub(crate) fn log_failure(concert: &ConcertRow, error: &RegionServicesError) {
     if error.is_transient() {
         tracing::debug!(concert = %concert.concert, %error, "waiting_list.concert_delayed");
     } else {

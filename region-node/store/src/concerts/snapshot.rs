@@ -14,7 +14,7 @@ use tokio_postgres::types::ToSql;
 
 statements! {
     READ_STOCK finds ["sale_to_roll_up_pkey(concert_id)"] = "
-SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
+SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.gave_way, q.sold, q.refunded,
        q.last_served_arrival_ms, q.longest_free_run, g.longest_run, g.free_at_most,
        coalesce(s.tickets, 0)::bigint AS sales_to_roll_up,
        (SELECT mode = 'arbiters' FROM region) AS has_arbiters,
@@ -27,14 +27,22 @@ FROM quota q LEFT JOIN (SELECT tier, sum(tickets) AS tickets FROM sale_to_roll_u
 LEFT JOIN global_stock g ON g.concert_id = q.concert_id AND g.tier = q.tier
 WHERE q.concert_id = $1 ORDER BY q.tier";
 
-    /// One row per waitlist entry (that of its first tier), by arrival.
+    /// Reads one row per entry, that of its first tier. The sample has the first 512 buyers who are
+    /// there, and then ever fewer: each gap is about a hundredth of its position, or less.
     SAMPLE_WAITLIST finds ["waitlist_arrival(concert_id)"] = "
-SELECT entries::bigint, step::bigint,
-       ARRAY(SELECT arrivals[n] FROM generate_series(1, entries, step) n) AS arrivals_ms
+SELECT there::bigint, entries - there AS away, sample.*
 FROM (
-    SELECT ARRAY(SELECT arrival_ms FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
-                 ORDER BY arrival_ms) AS arrivals OFFSET 0
-) w, cardinality(arrivals) entries, greatest(1, entries / 256) step";
+    SELECT count(*) AS entries,
+           coalesce(array_agg(arrival_ms) FILTER (WHERE NOT is_away), '{}') AS arrivals
+    FROM (SELECT arrival_ms, is_away FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
+          ORDER BY arrival_ms) w OFFSET 0
+) w, cardinality(arrivals) there, LATERAL (
+    SELECT coalesce(array_agg(ahead::bigint), '{}') AS ahead,
+           coalesce(array_agg(arrivals[ahead + 1]), '{}') AS arrivals_ms
+    FROM (SELECT n + (greatest(n - 512, 0) ^ 2 / 8)::integer AS ahead
+          FROM generate_series(0, least(there, 512 + sqrt(8 * there)::integer)) n) s
+    WHERE ahead < there
+) sample";
 
     DEPARTURES finds ["reservation_departure(concert_id, changed_at)"] = "
 SELECT asked.concert_id, d.entry, (extract(epoch FROM d.changed_at) * 1000)::bigint AS at_ms
@@ -94,6 +102,8 @@ pub struct TierStock {
     pub held_in: u64,
     /// Tickets of holds that ended without a sale.
     pub released: u64,
+    /// The part of `released` whose holds gave way unseen.
+    pub gave_way: u64,
     /// Tickets sold and rolled up.
     pub sold: u64,
     /// Tickets refunded.
@@ -143,6 +153,7 @@ impl TierStock {
             returned: row.number("returned"),
             held_in: row.number("held_in"),
             released: row.number("released"),
+            gave_way: row.number("gave_way"),
             sold: row.number("sold"),
             refunded: row.number("refunded"),
             sales_to_roll_up: row.number("sales_to_roll_up"),
@@ -182,6 +193,16 @@ impl TierStock {
     pub fn free_anywhere(&self) -> Option<u64> {
         let not_held_here = self.unsold_anywhere()?.saturating_sub(self.held());
         Some(not_held_here.min(self.reported_free.unwrap_or(u64::MAX)).max(self.available()))
+    }
+    /// The most tickets that a new join could get without waiting, as far as this region knows.
+    pub fn free_for_a_join(&self) -> u64 {
+        let free = match self.global {
+            GlobalStock::Reported { .. } => {
+                self.free_anywhere().min(self.largest_future_order()).unwrap_or(0)
+            }
+            GlobalStock::Standalone | GlobalStock::Unknown => self.largest_order(),
+        };
+        free.min(self.open_tickets.unwrap_or(u64::MAX))
     }
     /// Whether no ticket is free in any region, but some are on hold.
     pub fn is_all_on_hold(&self) -> bool {
@@ -339,21 +360,33 @@ pub fn is_unservable(unsold: &[u16], need: u16, tiers: &[TierNo]) -> bool {
     tiers.iter().all(|&tier| unsold.get(usize::from(tier)).is_some_and(|&left| left < need))
 }
 
-/// Size of the waitlist, with a sample of arrival times.
+/// Size of the waitlist, with a sample of the arrivals of those who are there.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct WaitlistSample {
-    /// Number of entries.
+    /// Entries whose buyers are there.
     pub count: u64,
-    /// Every `step`-th arrival time is in the sample.
-    pub step: u64,
-    /// The sampled arrival times in ascending order, milliseconds since 1970.
-    pub arrivals_ms: Vec<u64>,
+    /// Entries whose buyers are away.
+    pub away: u64,
+    /// Ascending pairs of an arrival, in milliseconds since 1970, and the buyers before it.
+    sample: Vec<(u64, u64)>,
 }
 
 impl WaitlistSample {
     fn read(row: &Row) -> Self {
-        let arrivals_ms = row.get::<_, Vec<i64>>("arrivals_ms").into_iter().map(to_u64).collect();
-        Self { count: row.number("entries"), step: row.number("step"), arrivals_ms }
+        let numbers = |column| row.get::<_, Vec<i64>>(column).into_iter().map(to_u64);
+        let sample = numbers("arrivals_ms").zip(numbers("ahead")).collect();
+        Self { count: row.number("there"), away: row.number("away"), sample }
+    }
+
+    /// All entries.
+    pub fn entries(&self) -> u64 {
+        self.count + self.away
+    }
+
+    /// Buyers who are there and arrived before this time, or slightly more.
+    pub fn before(&self, time_ms: u64) -> u64 {
+        let next = self.sample.partition_point(|(arrival_ms, _)| *arrival_ms < time_ms);
+        self.sample.get(next).map_or(self.count, |(_, ahead)| *ahead)
     }
 }
 

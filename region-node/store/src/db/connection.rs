@@ -219,7 +219,7 @@ impl DbServer {
         connects: Arc<AtomicU64>,
     ) -> Result<Pool, DbError> {
         let manager = Manager::from_config(
-            config.to_postgres(host, "region-node"),
+            config.to_postgres(host, "region-node pool"),
             config.tls(),
             ManagerConfig { recycling_method: RecyclingMethod::Fast },
         );

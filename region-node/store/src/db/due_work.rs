@@ -88,6 +88,10 @@ work_kinds! {
     Pictures = "SELECT true FROM picture WHERE jpeg IS NULL AND fetch_at <= soon ORDER BY fetch_at";
     /// Tiers that are kept for a waiting list.
     WaitingLists = "SELECT true FROM list_due";
+    /// Buyers who may be away, and holds that may give way.
+    WaitingBuyers = "
+        (SELECT true FROM waitlist ORDER BY concert_id, entry LIMIT 1) UNION ALL
+        (SELECT true FROM unseen_hold ORDER BY concert_id, entry LIMIT 1)";
     /// Draws from the opening of their entry to their last mail.
     Draws = "SELECT true FROM concert c WHERE draw_name IS NOT NULL AND closed_at IS NULL
         AND (c.draw ->> 'entry_opens_at')::timestamptz <= soon
@@ -103,7 +107,9 @@ impl WorkKind {
     pub(super) fn clock_need(self) -> Option<ClockNeed> {
         match self {
             Self::Sales | Self::Outbox | Self::Revocations => None,
-            Self::PaymentChecks | Self::Cards | Self::WaitingLists => Some(ClockNeed::Checked),
+            Self::PaymentChecks | Self::Cards | Self::WaitingLists | Self::WaitingBuyers => {
+                Some(ClockNeed::Checked)
+            }
             _ => Some(ClockNeed::Uncontradicted),
         }
     }
@@ -117,6 +123,7 @@ statements! {
         "webhook_event_open(try_after)", "payment_open(check_after)",
         "payment_cancelled(check_after)", "refund_open(try_after)", "card_charge_due()",
         "draw_card_check(check_after)", "draw_card_customer()", "codes_mail_due_at(due_at)",
+        "waitlist_pkey()", "unseen_hold_pkey()",
     ] = SEARCH;
 }
 

@@ -181,6 +181,8 @@ pub struct BatchDecision {
     pub cursors: Vec<CursorMove>,
     /// Tickets to hold.
     pub holds: Vec<Hold>,
+    /// The requests whose holds give way unless they are seen, as indexes.
+    pub unseen: Vec<usize>,
     /// Rejections and aliases.
     pub non_holds: Vec<NonHoldRow>,
     /// Requests to add to the waitlist, as indexes.

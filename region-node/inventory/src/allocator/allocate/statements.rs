@@ -30,6 +30,7 @@ pub(super) struct AllocatorStatements {
     pub(super) find_conflicts: Statement,
     pub(super) insert_non_holds: Statement,
     pub(super) insert_waitlisted: Statement,
+    pub(super) insert_unseen: Statement,
     pub(super) delete_waitlisted: Statement,
     pub(super) send_range_rejections: Statement,
     pub(super) store_notifications: Statement,
@@ -84,12 +85,12 @@ CROSS JOIN LATERAL (
 GROUP BY i.concert_id, i.identity_hash";
 
     /// For each tier or pass with stock, and for each number of tickets that the stock can serve,
-    /// the first waitlist entries by arrival, or by their places in a draw. A train has hundreds of
-    /// trips, so the numbers end at the largest order that waits for each.
+    /// the first buyers who are there, by arrival or by their places in a draw. A train has hundreds
+    /// of trips, so the numbers end at the largest order that waits for each.
     SERVABLE_WAITLIST finds [
         "waitlist_pkey(concert_id)",
-        "waitlist_order(concert_id, tier)",
-        "waitlist_order(concert_id, tier, min_quantity)",
+        "waitlist_there(concert_id, tier)",
+        "waitlist_there(concert_id, tier, min_quantity)",
     ] = "
 SELECT DISTINCT ON (w.arrival_ms, w.entry)
        w.entry, coalesce(w.joined_ms, w.arrival_ms) AS arrival_ms, w.user_hash, w.request_id,
@@ -102,7 +103,7 @@ FROM (
 CROSS JOIN tier t
 CROSS JOIN LATERAL (
     SELECT min_quantity FROM waitlist w
-    WHERE w.concert_id = $1 AND w.tier = t.tier AND w.min_quantity > 0
+    WHERE w.concert_id = $1 AND w.tier = t.tier AND NOT w.is_away
     ORDER BY w.min_quantity DESC LIMIT 1
 ) largest
 CROSS JOIN LATERAL generate_series(1, least(largest.min_quantity, (
@@ -110,7 +111,7 @@ CROSS JOIN LATERAL generate_series(1, least(largest.min_quantity, (
 ))) n
 CROSS JOIN LATERAL (
     SELECT * FROM waitlist w
-    WHERE w.concert_id = $1 AND w.tier = t.tier AND w.min_quantity = n AND w.min_quantity > 0
+    WHERE w.concert_id = $1 AND w.tier = t.tier AND w.min_quantity = n AND NOT w.is_away
     ORDER BY w.arrival_ms, w.entry LIMIT $2
 ) w
 WHERE t.concert_id = $1 AND EXISTS (SELECT FROM waitlist WHERE concert_id = $1)
@@ -196,8 +197,14 @@ LEFT JOIN LATERAL (
 ) own ON true
 WHERE own.entry IS NULL";
 
-    INSERT_NON_HOLDS finds [] = "
-WITH decided AS (
+    /// A hold with an alias does not give way, because the alias needs its row.
+    INSERT_NON_HOLDS finds ["unseen_hold_pkey(concert_id, entry)"] = "
+WITH seen AS (
+    DELETE FROM unseen_hold WHERE ctid = ANY (ARRAY(
+        SELECT u.ctid FROM unnest($10::bigint[]) a (entry) CROSS JOIN LATERAL (
+            SELECT ctid FROM unseen_hold u WHERE u.concert_id = $1 AND u.entry = a.entry LIMIT 1
+        ) u WHERE a.entry IS NOT NULL))
+), decided AS (
     INSERT INTO reservation
         (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, reason,
             quantity, alias_of, refusal)
@@ -223,6 +230,13 @@ FROM unnest($2::bigint[], $3::smallint[], $4::bigint[], $5::uuid[], $6::uuid[], 
     w (entry, min_quantity, arrival_ms, user_hash, request_id, identity_hash, quantity,
         any_quantity, tiers)
 CROSS JOIN LATERAL unnest(w.tiers::smallint[]) t (tier)
+ON CONFLICT DO NOTHING";
+
+    INSERT_UNSEEN finds [] = "
+INSERT INTO unseen_hold (concert_id, entry, quantity, any_quantity, tiers)
+SELECT $1, entry, quantity, any_quantity, tiers::smallint[]
+FROM unnest($2::bigint[], $3::smallint[], $4::boolean[], $5::text[])
+    u (entry, quantity, any_quantity, tiers)
 ON CONFLICT DO NOTHING";
 
     DELETE_WAITLISTED finds ["waitlist_pkey(concert_id, entry)"] = "
@@ -288,6 +302,7 @@ impl AllocatorStatements {
                 find_conflicts: client.prepare(FIND_CONFLICTS.sql).await?,
                 insert_non_holds: client.prepare(INSERT_NON_HOLDS.sql).await?,
                 insert_waitlisted: client.prepare(INSERT_WAITLISTED.sql).await?,
+                insert_unseen: client.prepare(INSERT_UNSEEN.sql).await?,
                 delete_waitlisted: client.prepare(DELETE_WAITLISTED.sql).await?,
                 send_range_rejections: client.prepare(SEND_RANGE_REJECTIONS.sql).await?,
                 store_notifications: client.prepare(notifications::store::STORE.sql).await?,

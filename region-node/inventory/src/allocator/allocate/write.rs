@@ -243,11 +243,25 @@ impl AllocatorConnection {
     /// Writes the rows of the requests that get no hold. Most small batches have none.
     pub(super) async fn write_other_rows(&self, batch: BatchToWrite<'_>) -> Result<(), DbError> {
         let BatchToWrite { concert_id, requests, decided, .. } = batch;
+        // Sent in this order, because an alias deletes a row of the first statement.
         try_join!(
+            self.write_unseen(batch),
             self.write_non_holds(batch, &decided.non_holds),
             self.write_waitlisted(concert_id, requests, &decided.waitlisted),
             self.send_range_rejections(concert_id, requests, &decided.rejected_by_range),
         )?;
+        Ok(())
+    }
+
+    async fn write_unseen(&self, batch: BatchToWrite<'_>) -> Result<(), DbError> {
+        let unseen = || batch.decided.unseen.iter().map(|&n| &batch.requests[n]);
+        let entries = Vec::from_iter(unseen().map(|request| request.entry.to_i64()));
+        if !entries.is_empty() {
+            let WishColumns { quantities, any, tiers } = WishColumns::of(unseen());
+            let values: [Parameter<'_>; 5] =
+                [&batch.concert_id, &entries, &quantities, &any, &tiers];
+            self.dedicated.client.execute(&self.statements.insert_unseen, &values).await?;
+        }
         Ok(())
     }
 
@@ -333,10 +347,7 @@ impl AllocatorConnection {
         let columns = RequestColumns::of(waitlist());
         let min_quantities: Vec<i16> =
             waitlist().map(|request| to_i16(request.min_quantity())).collect();
-        let quantities: Vec<i16> = waitlist().map(|request| to_i16(request.quantity)).collect();
-        let any: Vec<bool> = waitlist().map(|request| request.any_quantity).collect();
-        let tiers: Vec<String> =
-            waitlist().map(|it| array_text(unpack_products(&it.tiers).map(to_i16))).collect();
+        let WishColumns { quantities, any, tiers } = WishColumns::of(waitlist());
         let values: [Parameter<'_>; 10] = [
             &concert_id,
             &columns.entries,
@@ -401,6 +412,26 @@ impl RequestColumns {
             columns.request_ids.push(request.request_id);
             columns.identities.push(request.identity.map(IdentityHash::to_uuid));
             columns.arrivals.push(to_i64(request.arrival_ms));
+        }
+        columns
+    }
+}
+
+/// The columns for what buyers have asked for.
+#[derive(Default)]
+struct WishColumns {
+    quantities: Vec<i16>,
+    any: Vec<bool>,
+    tiers: Vec<String>,
+}
+
+impl WishColumns {
+    fn of<'a>(requests: impl Iterator<Item = &'a QueuedRequest>) -> Self {
+        let mut columns = Self::default();
+        for request in requests {
+            columns.quantities.push(to_i16(request.quantity));
+            columns.any.push(request.any_quantity);
+            columns.tiers.push(array_text(unpack_products(&request.tiers).map(to_i16)));
         }
         columns
     }

@@ -85,7 +85,7 @@ UPDATE reservation SET signed_id = coalesce(signed_id, $3) WHERE concert_id = $1
     REVIVABLE finds [
         "reservation_pkey(concert_id, entry)", "reservation_request(concert_id, user_hash)",
         "reservation_identity(concert_id, identity_hash)",
-        "waitlist_order(concert_id, tier, min_quantity)",
+        "waitlist_there(concert_id, tier, min_quantity)",
     ] = "
 WITH paid AS MATERIALIZED (
     SELECT user_hash, identity_hash, coalesce(pools, ARRAY[tier]) AS pools, quantity, first_seat
@@ -128,7 +128,7 @@ SELECT of_user.tickets + paid.quantity <= c.max_per_person
        AND NOT EXISTS (
            SELECT FROM rivals CROSS JOIN LATERAL (
                SELECT FROM waitlist w WHERE w.concert_id = $1 AND w.tier = rivals.tier
-                   AND w.min_quantity <= rivals.largest_order AND w.min_quantity > 0
+                   AND w.min_quantity <= rivals.largest_order AND NOT w.is_away
                ORDER BY w.min_quantity LIMIT 1) w)
        AND NOT EXISTS (
            SELECT FROM unnest($3::smallint[], $4::smallint[], $5::bigint[])

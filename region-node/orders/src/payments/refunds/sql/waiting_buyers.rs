@@ -12,14 +12,14 @@ pub use crate::deprecated::is_on_waitlist;
 
 statements! {
     /// The order keeps PostgreSQL from reading the whole waitlist of the concert.
-    FIRST_OF_TIER finds ["waitlist_order(concert_id, tier)"]
+    FIRST_OF_TIER finds ["waitlist_there(concert_id, tier)"]
     returns SmallestOrderRow { min_quantity: i16 } = "
-SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = $2 AND min_quantity > 0
+SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = $2 AND NOT is_away
 ORDER BY min_quantity, arrival_ms, entry LIMIT 1";
 
-    FIRST_OF_PRODUCTS finds ["waitlist_order(concert_id, tier)"] = "
+    FIRST_OF_PRODUCTS finds ["waitlist_there(concert_id, tier)"] = "
 SELECT min(w.min_quantity) FROM unnest($2::smallint[]) product CROSS JOIN LATERAL (
-    SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = product AND min_quantity > 0
+    SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = product AND NOT is_away
     ORDER BY min_quantity, arrival_ms, entry LIMIT 1
 ) w";
 
