@@ -8,6 +8,7 @@ mod invoices;
 mod overload;
 mod passes;
 mod payment;
+mod presence;
 mod seats;
 mod simulation;
 mod tickets_elsewhere;

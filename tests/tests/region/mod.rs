@@ -71,6 +71,7 @@ mod own_times;
 mod pass_sales;
 mod paused_sales;
 mod personal_codes;
+mod presence;
 mod price_categories;
 mod prices;
 mod refunds;

@@ -13,6 +13,7 @@ mod older_copies;
 mod older_queue;
 mod passes;
 mod prefetch;
+mod presence;
 mod queue_end;
 mod sale_region;
 mod seats;

@@ -17,7 +17,7 @@ use tests::seats::{definition_with_seats, hall_with_rows};
 const DUE: &str = "SELECT count(*) FROM list_due";
 const CALLS: &str = "SELECT count(request_id) FROM list_entry";
 
-fn with_list(definition: ConcertDefinition) -> ConcertDefinition {
+pub(super) fn with_list(definition: ConcertDefinition) -> ConcertDefinition {
     ConcertDefinition { waiting_list_hold_ms: Some(12 * 3_600_000), ..definition }
 }
 
@@ -33,7 +33,7 @@ async fn sold_out() -> SaleRegion {
 
 impl SaleRegion {
     /// Adds a confirmed entry for each user and quantity. Its place is the number of its user.
-    async fn enter_list(&self, entries: Vec<(u64, u8)>) {
+    pub(super) async fn enter_list(&self, entries: Vec<(u64, u8)>) {
         let insert = |(user, quantity): (u64, u8)| {
             let (id, hash) = (self.id(), user_hash(user).to_uuid());
             format!(
@@ -57,7 +57,7 @@ impl SaleRegion {
     }
 
     /// Runs the region's tasks until the entries have these states, by place.
-    async fn serve_list_until(&self, expected: &str) {
+    pub(super) async fn serve_list_until(&self, expected: &str) {
         let select = "SELECT string_agg(state, ' ' ORDER BY place_ms) FROM list_entry";
         let mut states = String::new();
         for _ in 0..10 {
