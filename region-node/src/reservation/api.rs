@@ -37,6 +37,10 @@ struct FarBackAnswer<'a> {
 /// node asks queued buyers for up to four times that pause, 60 s at most, and paying buyers for up
 /// to 10 s. For an entry of a draw it is a third of the time until the draw: at most 15 minutes,
 /// and at least 5 to 30 s, by the size of the crowd.
+///
+/// Keep polling while the status is `queued`. Three minutes after a missed poll, the buyer is away
+/// and is passed, until the next request restores the place. After an answer with `progress`, the
+/// poll may be five minutes later. A hold that an answer has shown never returns to `queued`.
 // Only for `HEAD` and unusual spellings of the path: `PublicService` calls `handle_poll` itself.
 #[utoipa::path(
     get, path = "/v1/reservations/{id}",
