@@ -14,6 +14,7 @@
 
 mod arbiter;
 mod auditor;
+mod leaving_crowd;
 mod log_sizes;
 mod messages;
 mod network;
@@ -27,8 +28,11 @@ mod seated_sale;
 mod simulation;
 mod single_seats;
 mod skewed_sale;
+mod stepped_quota;
 mod throughput;
 
+#[doc(hidden)]
+pub use leaving_crowd::{LeavingCrowd, QueueRules, SellOutResults};
 pub use log_sizes::{LogSizes, log_sizes};
 #[doc(hidden)]
 pub use pass_sale::{PassBuyer, PassRush, PassRushResults, PassSale, PassSaleResult};

@@ -5,6 +5,7 @@ mod seat_options;
 
 use std::{
     io::Write,
+    ops::Range,
     panic::catch_unwind,
     process::ExitCode,
     sync::{
@@ -16,7 +17,8 @@ use std::{
 
 use clap::{Parser, value_parser};
 use quota_simulator::{
-    PassRush, PassRushResults, SeatChoiceResults, SimulationSettings, run, run_twice,
+    LeavingCrowd, PassRush, PassRushResults, QueueRules, SeatChoiceResults, SimulationSettings,
+    run, run_twice,
 };
 
 /// Simulates the quota protocol under faults, in virtual time, with the code that the arbiters run.
@@ -61,6 +63,12 @@ struct Arguments {
     #[arg(long, value_name = "POOLS", value_parser = value_parser!(u8).range(2..=64))]
     #[arg(conflicts_with_all = ["regions", "chaos_s", "people", "trace", "SeatOptions"])]
     passes: Option<u8>,
+    /// Instead, time the sale of 5,000 tickets to 100,000 buyers who leave after a mean of so many
+    /// minutes: with whole holds for all, with the shipped rules, and if leavers say goodbye
+    #[arg(long, value_name = "MINUTES", value_parser = value_parser!(u64).range(1..=1_440))]
+    #[arg(conflicts_with_all = ["regions", "tickets", "chaos_s", "people", "trace"])]
+    #[arg(conflicts_with_all = ["passes", "SeatOptions"])]
+    patience: Option<u64>,
     #[command(flatten)]
     seats: seat_options::SeatOptions,
 }
@@ -80,7 +88,10 @@ struct Totals {
 fn main() -> anyhow::Result<ExitCode> {
     let arguments = Arguments::parse();
     let Arguments { seeds, first_seed, regions, tickets, chaos_s, people, .. } = arguments;
-    let Arguments { threads, trace, passes, seats, .. } = arguments;
+    let Arguments { threads, trace, passes, patience, seats, .. } = arguments;
+    if let Some(minutes) = patience {
+        return time_leaving_crowd(minutes, first_seed..first_seed.saturating_add(seeds));
+    }
     if let Some(pools) = passes {
         let rush = PassRush { pools, places: tickets, cut_ms: 0..0 };
         let results = rush.measure(first_seed..first_seed.saturating_add(seeds));
@@ -139,6 +150,30 @@ fn main() -> anyhow::Result<ExitCode> {
     });
     writeln!(std::io::stdout(), "{report}")?;
     Ok(exit_code(failed.is_empty()))
+}
+
+/// Prints the medians of the minutes until a share is sold; `null` is more than three hours.
+fn time_leaving_crowd(patience_min: u64, seeds: Range<u64>) -> anyhow::Result<ExitCode> {
+    let crowd =
+        LeavingCrowd { buyers: 100_000, tickets: 5_000, patience_ms: patience_min * 60_000 };
+    let (mut report, mut passed) = (serde_json::Map::new(), true);
+    for (name, rules) in [
+        ("whole_holds", QueueRules::WholeHolds),
+        ("presence", QueueRules::Presence),
+        ("floor", QueueRules::Goodbyes),
+    ] {
+        let results = crowd.measure(rules, seeds.clone());
+        let minutes = results.sold_ms.map(|sold| sold.map(|ms| (ms / 6_000) as f64 / 10.0));
+        let fields = serde_json::json!({
+            "minutes_until_sold": {"99": minutes[0], "99.9": minutes[1], "all": minutes[2]},
+            "oversold": results.oversold,
+            "passed_pollers": results.passed_pollers,
+        });
+        report.insert(name.to_owned(), fields);
+        passed &= results.oversold == 0 && results.passed_pollers == 0;
+    }
+    writeln!(std::io::stdout(), "{}", serde_json::Value::Object(report))?;
+    Ok(exit_code(passed))
 }
 
 fn pass_report(results: &PassRushResults) -> serde_json::Value {

@@ -1,18 +1,18 @@
-//! A sale of passes, which take one ticket of each of several pools. It runs the shipped policy and
-//! the regions' rule for passes in steps of virtual time, with delayed messages but without raft.
+//! A sale of passes, which take one ticket of each of several pools. It runs the regions' rule for
+//! passes on the [`crate::stepped_quota`].
 
-mod leader;
 mod region;
 mod rush;
 
 use std::ops::Range;
 
-use self::{leader::PassLeader, region::PassRegion};
-use crate::random::SeededRandom;
+use self::region::PassRegion;
+use crate::{
+    random::SeededRandom,
+    stepped_quota::{HEARTBEAT_MS, STEP_MS, SteppedLeader},
+};
 pub use rush::{PassRush, PassRushResults};
 
-const STEP_MS: u64 = 50;
-const HEARTBEAT_MS: u64 = 1_000;
 /// A sale is given up after this time.
 const END_MS: u64 = 1_800_000;
 
@@ -64,7 +64,7 @@ impl PassSale {
     /// Runs until every buyer has an answer. The seed chooses the delays of the messages.
     pub fn run(&self, seed: u64) -> PassSaleResult {
         let mut random = SeededRandom::new(seed);
-        let mut leader = PassLeader::new(&self.slices);
+        let mut leader = SteppedLeader::new(&self.slices);
         let mut regions = Vec::from_iter(self.slices.iter().map(|slice| PassRegion::new(slice)));
         let mut result =
             PassSaleResult { held_at_ms: vec![None; self.buyers.len()], ..Default::default() };
@@ -119,7 +119,11 @@ impl PassBuyer {
     }
 }
 
-fn can_serve_anybody(regions: &[PassRegion<'_>], cut_regions: usize, leader: &PassLeader) -> bool {
+fn can_serve_anybody(
+    regions: &[PassRegion<'_>],
+    cut_regions: usize,
+    leader: &SteppedLeader,
+) -> bool {
     let (connected, mut free) = (&regions[cut_regions..], leader.unallocated());
     for region in connected {
         free.iter_mut().zip(region.available()).for_each(|(sum, tickets)| *sum += tickets);

@@ -29,6 +29,12 @@ impl SeededRandom {
         self.below(1_000) < chance
     }
 
+    /// An exponentially distributed number.
+    pub(crate) fn exponential(&mut self, mean: u64) -> u64 {
+        let uniform = self.between(1, 1 << 53) as f64 / (1_u64 << 53) as f64;
+        (-uniform.ln() * mean as f64) as u64
+    }
+
     pub(crate) fn next_u128(&mut self) -> u128 {
         u128::from(self.next()) << 64 | u128::from(self.next())
     }

@@ -4,6 +4,7 @@
 
 mod command;
 mod gates;
+mod leaving_crowd;
 mod log_sizes;
 mod passes;
 mod seat_choice;

@@ -1,4 +1,4 @@
-//! The arbiters of a sale of passes. They plan each pool alone, and know nothing of passes.
+//! The arbiters. They plan each pool alone, and know nothing of passes.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +14,9 @@ const SILENT_AFTER_MS: u64 = 4 * HEARTBEAT_MS;
 
 /// One pool in a region's report.
 #[derive(Clone, Default)]
-pub(super) struct ReportedSlice {
-    pub(super) counters: SliceCounters,
-    pub(super) demand: QueueDemand,
+pub(crate) struct ReportedSlice {
+    pub(crate) counters: SliceCounters,
+    pub(crate) demand: QueueDemand,
 }
 
 /// One pool in the answer to a region.
@@ -35,14 +35,14 @@ struct PlannedPool {
     is_urgent: bool,
 }
 
-pub(super) struct PassLeader {
+pub(crate) struct SteppedLeader {
     regions: Vec<RegionId>,
     reported_at_ms: BTreeMap<RegionId, u64>,
     pools: Vec<PlannedPool>,
 }
 
-impl PassLeader {
-    pub(super) fn new(slices: &[Vec<u32>]) -> Self {
+impl SteppedLeader {
+    pub(crate) fn new(slices: &[Vec<u32>]) -> Self {
         let names = (0..slices.len()).map(|index| format!("region-{index}"));
         let regions: Vec<RegionId> = names.filter_map(|name| name.parse().ok()).collect();
         let mut pools = Vec::from_iter(slices[0].iter().map(|_| PlannedPool::default()));
@@ -57,7 +57,7 @@ impl PassLeader {
         Self { regions, reported_at_ms: BTreeMap::new(), pools }
     }
 
-    pub(super) fn unallocated(&self) -> Vec<u64> {
+    pub(crate) fn unallocated(&self) -> Vec<u64> {
         self.pools.iter().map(|pool| pool.view.grantable.get()).collect()
     }
 
@@ -75,7 +75,7 @@ impl PassLeader {
     }
 
     /// Plans urgent pools, and all once in a heartbeat.
-    pub(super) fn plan(&mut self, now_ms: u64) {
+    pub(crate) fn plan(&mut self, now_ms: u64) {
         let is_due = now_ms.is_multiple_of(HEARTBEAT_MS);
         for pool in self.pools.iter_mut().filter(|pool| is_due || pool.is_urgent) {
             for (region, stock) in &mut pool.view.regions {
