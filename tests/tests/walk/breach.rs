@@ -16,6 +16,12 @@ impl Rule {
     pub(crate) const SOLD_OUT: Self =
         Self("fair_refusal", "sold_out is said only if no wished tier can serve the request");
     pub(crate) const SERVED: Self = Self("fair_refusal", "a request gets free tickets that fit it");
+    pub(crate) const POLLER: Self =
+        Self("fair_refusal", "a buyer who polls as asked is never passed, and loses no hold early");
+    pub(crate) const PLACE_KEPT: Self =
+        Self("fair_refusal", "a buyer who comes back has the place again, ahead of later ones");
+    pub(crate) const AWAY: Self =
+        Self("fair_refusal", "a silent buyer is passed, and an unseen hold gives way");
     pub(crate) const END_OF_RUN: Self =
         Self("fair_refusal", "an order begins at an end of a free run");
     pub(crate) const CHOICE: Self = Self("fair_refusal", "a buyer gets the chosen free seats");

@@ -1,6 +1,7 @@
 //! The cluster as buyers, door staff and operators reach it. Regions are named by their index.
 
 use crate::breach::{Checked, Rule, WAIT_MAX, eventually};
+use futures::future::try_join_all;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::{ClusterFile, read_secret};
 use harness::mail_server::MailServer;
@@ -27,6 +28,8 @@ pub(crate) struct ClusterClients {
     pub(crate) http: reqwest::Client,
     pub(crate) arbiters: ArbiterClient,
     pub(crate) mail: MailServer,
+    /// By region.
+    pub(crate) databases: Vec<tokio_postgres::Client>,
     file: ClusterFile,
     home: PathBuf,
 }
@@ -51,7 +54,8 @@ pub(crate) struct Answer {
 }
 
 impl ClusterClients {
-    pub(crate) fn new(servers: &TestCluster, mail: MailServer) -> Self {
+    pub(crate) async fn new(servers: &TestCluster, mail: MailServer) -> Self {
+        let databases = (0..REGIONS.len()).map(|region| servers.sql(region));
         Self {
             http: common::http_client::builder()
                 .redirect(reqwest::redirect::Policy::default())
@@ -60,6 +64,7 @@ impl ClusterClients {
                 .unwrap(),
             arbiters: servers.operator().unwrap().with_patience(WAIT_MAX),
             mail,
+            databases: try_join_all(databases).await.unwrap(),
             file: servers.cluster_file(),
             home: servers.write_cluster_file().unwrap().to_owned(),
         }

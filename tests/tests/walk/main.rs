@@ -44,10 +44,11 @@ async fn everybody_gets_what_they_are_owed() {
     let mut cluster = WalkCluster::start(small_or_full(false, true)).await;
 
     let mut reports = cluster.run(seeds.iter().copied().map(WalkPlan::of_seed).collect()).await;
-    let taken = Vec::from_iter(steps::STEP_KINDS.iter().map(|kind| {
+    let mut taken = Vec::from_iter(steps::STEP_KINDS.iter().map(|kind| {
         let steps = reports.iter().flat_map(|report| &report.taken.steps);
         (kind.name, steps.filter(|step| step.kind.name == kind.name).count())
     }));
+    taken.push(("leave_and_come_back", reports.iter().filter(|it| it.has_leaver).count()));
     eprintln!("steps of {} seeds: {taken:?}", seeds.len());
     let verified = cluster.verify().await.inspect_err(|breach| eprintln!("{breach}"));
 

@@ -31,6 +31,7 @@ pub(crate) struct Night {
     pub(crate) tiers: Vec<TierStock>,
     pub(crate) waitlist_factor: Option<usize>,
     pub(crate) is_cancelled: bool,
+    pub(crate) was_paused: bool,
     /// The times of `A` and `B`, if they have any.
     pub(crate) days: Vec<Day>,
     pub(crate) is_train: bool,
@@ -56,6 +57,8 @@ pub(crate) enum OrderState {
     /// An entry of the draw, or a later join, to which nothing is owed yet.
     AwaitsDraw,
     Queued,
+    /// Queued, while its buyer does not poll. Nothing is owed to it.
+    Silent,
     /// Refused as sold out, and the model has not judged that yet.
     Refused,
     Held,
@@ -232,6 +235,10 @@ impl Order {
 
     pub(crate) fn number(&self) -> OrderNumber {
         OrderNumber::of(&ReservationId::parse_unverified(&self.id).unwrap())
+    }
+
+    pub(crate) fn entry(&self) -> i64 {
+        ReservationId::parse_unverified(&self.id).unwrap().entry.to_i64()
     }
 
     pub(crate) fn places_by_pool(&self) -> impl Iterator<Item = (usize, &Vec<usize>)> {

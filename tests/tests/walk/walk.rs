@@ -48,6 +48,8 @@ pub(crate) struct WalkReport {
     /// The plan without the steps that were skipped or not reached.
     pub(crate) taken: WalkPlan,
     pub(crate) breach: Option<Breach>,
+    /// Whether a waiting buyer has fallen silent.
+    pub(crate) has_leaver: bool,
     notes: Vec<String>,
 }
 
@@ -78,7 +80,7 @@ impl Walk {
             exposed: ExposedHolds::default(),
             dice: SmallRng::seed_from_u64(plan.seed),
             steps: std::mem::take(&mut plan.steps),
-            report: WalkReport { taken: plan, breach: None, notes: Vec::new() },
+            report: WalkReport { taken: plan, breach: None, has_leaver: false, notes: Vec::new() },
             persons: 0,
         }
     }
@@ -94,6 +96,8 @@ impl Walk {
 
     pub(crate) async fn take_steps(&mut self, phase: Phase) -> Checked {
         self.phase = phase;
+        // Buyers may have become away while the wave waited for other walks.
+        self.wait_for_owed().await?;
         for step in self.steps_in(phase) {
             let notes = self.report.notes.len();
             self.dice = SmallRng::seed_from_u64(step.dice_seed);
@@ -134,8 +138,9 @@ impl Walk {
 
     /// By tier, the joins that may be waiting in the queue of a wish.
     pub(crate) fn count_waiting(&self, wish: &Wish) -> Vec<usize> {
+        use OrderState::{AwaitsDraw, Left, Queued, Silent};
         let waits_for = |order: &Order, tier| {
-            matches!(order.state, OrderState::AwaitsDraw | OrderState::Queued | OrderState::Left)
+            matches!(order.state, AwaitsDraw | Queued | Silent | Left)
                 && (order.wish.night, order.wish.region) == (wish.night, wish.region)
                 && order.wish.competes_for(tier)
         };

@@ -5,7 +5,7 @@ use crate::breach::{Checked, WAIT_MAX};
 use crate::clients::{ClusterClients, REGIONS};
 use crate::plan::{Phase, WalkPlan};
 use crate::setup::Feature;
-use crate::steps::{days, documents, doors, draws, late_codes, outages, seller};
+use crate::steps::{days, documents, doors, draws, late_codes, outages, presence, seller};
 use crate::walk::{Walk, WalkReport};
 use futures::future::join_all;
 use harness::local::testing::temporary_folder;
@@ -77,7 +77,7 @@ impl WalkCluster {
         // Each walk supplies the beacon of its draw when it is ready for the winners.
         servers.withhold_beacon(true).await.unwrap();
 
-        let clients = Rc::new(ClusterClients::new(&servers, mail));
+        let clients = Rc::new(ClusterClients::new(&servers, mail).await);
         clients.ops("channel add agency").await.unwrap();
         Self { servers, clients, has_crashes, walks_begun: 0 }
     }
@@ -118,6 +118,7 @@ impl WalkCluster {
             walk.take_steps(Phase::Evening).await?;
             days::visit_both_days(walk).await?;
             late_codes::deliver_codes(walk).await?;
+            presence::leave_and_come_back(walk).await?;
             seller::end_sales(walk).await?;
             doors::check_owners(walk).await
         });

@@ -88,6 +88,7 @@ pub(super) async fn crowd(walk: &mut Walk) -> Checked {
     let Some(wish) = random_wish(walk) else { return Ok(()) };
     let (size, is_paused) = (walk.dice.random_range(2..=14), walk.dice.random_bool(0.3));
     let concert = walk.nights[wish.night].name.clone();
+    walk.nights[wish.night].was_paused |= is_paused;
     walk.join(vec![vec![wish]; size]).await?;
 
     if is_paused {

@@ -11,6 +11,7 @@ pub(crate) mod late_codes;
 mod list_changes;
 mod names;
 pub(crate) mod outages;
+pub(crate) mod presence;
 mod review;
 mod seats;
 pub(crate) mod seller;

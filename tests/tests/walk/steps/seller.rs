@@ -179,7 +179,9 @@ pub(super) async fn cancel(walk: &mut Walk) -> Checked {
             OrderState::Sold => &["refunded"],
             OrderState::Held => &["cancelled"],
             // A region may get the freed tickets of another before it hears of the cancellation.
-            OrderState::AwaitsDraw | OrderState::Queued => &["rejected", "cancelled"],
+            OrderState::AwaitsDraw | OrderState::Queued | OrderState::Silent => {
+                &["rejected", "cancelled"]
+            }
             OrderState::Refused | OrderState::Left | OrderState::Ended => continue,
         };
         let has_ended = |shown: &Value| ends.iter().any(|end| shown["status"] == *end);

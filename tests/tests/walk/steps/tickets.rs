@@ -8,7 +8,6 @@ use crate::setup::Feature;
 use crate::walk::Walk;
 use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
-use region_api::ReservationId;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -103,7 +102,7 @@ pub(super) async fn refund(walk: &mut Walk) -> Checked {
 
 pub(super) async fn refund_ticket(walk: &mut Walk, at: usize) -> Checked {
     let (ticket, order) = (&walk.tickets[at], &walk.orders[walk.tickets[at].order]);
-    let entry = ReservationId::parse_unverified(&order.id).unwrap().entry.to_i64();
+    let entry = order.entry();
     let path = format!("/v1/concerts/{}/refund-order", walk.nights[order.wish.night].name);
     let body = json!({"entry": entry, "ticket_numbers": [ticket.position + 1], "reason": "walk"});
     walk.clients.operator(order.wish.region).ask("POST", &path, body).await?;
@@ -120,7 +119,7 @@ pub(super) async fn refund_amount(walk: &mut Walk) -> Checked {
     walk.tickets[at].refunded_part += amount;
 
     let (ticket, order) = (&walk.tickets[at], &walk.orders[walk.tickets[at].order]);
-    let entry = ReservationId::parse_unverified(&order.id).unwrap().entry.to_i64();
+    let entry = order.entry();
     let path = format!("/v1/concerts/{}/refund-amount", walk.nights[order.wish.night].name);
     let body = json!({"entry": entry, "ticket_numbers": [ticket.position + 1], "reason": "walk",
         "amount": {"amount": amount, "currency": "EUR"}, "request_id": Uuid::new_v4()});
