@@ -225,7 +225,8 @@ pub(crate) async fn look_up_uncached(
     let concert_id = view.concert_id();
     let mut lookup = read_now(app, view, id).await?;
     while let Some(entry) = lookup.unseen_entry() {
-        app.signs.note_seen(concert_id, entry).await.map_err(write_error)?;
+        let noted = app.signs.note_seen(concert_id, entry).await;
+        noted.inspect_err(|_| app.admission.note_missed_poll()).map_err(write_error)?;
         lookup = read_now(app, view, id).await?;
     }
     let Some(entry) = lookup.entry_to_discount() else { return Ok(lookup) };
@@ -283,7 +284,9 @@ async fn lookup_from_row(
         StoredReservation::Decided(row) if row.user == id.user => {
             return ReservationLookup::Row(found);
         }
-        &StoredReservation::Waitlisted { user, arrival_ms, there_until_ms } if user == id.user => {
+        &StoredReservation::Waitlisted { user, arrival_ms, there_until_ms, .. }
+            if user == id.user =>
+        {
             let entry = signs_of_life::note(app, view, id, arrival_ms, there_until_ms).await;
             return ReservationLookup::Waitlisted(entry);
         }

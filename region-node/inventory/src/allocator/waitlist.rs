@@ -39,12 +39,8 @@ WITH unservable AS MATERIALIZED (
         SELECT FROM unnest(w.tiers) t
         WHERE coalesce(($2::smallint[])[t + 1] >= w.min_quantity, true)))
     LIMIT $3
-), rows AS MATERIALIZED (
-    SELECT w.ctid FROM unservable u CROSS JOIN LATERAL (
-        SELECT ctid FROM waitlist w WHERE w.concert_id = $1 AND w.entry = u.entry OFFSET 0
-    ) w
 ), removed AS (
-    DELETE FROM waitlist WHERE ctid = ANY (ARRAY(SELECT ctid FROM rows))
+    DELETE FROM waitlist WHERE concert_id = $1 AND entry = ANY (ARRAY(SELECT entry FROM unservable))
 ), messages AS (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
     SELECT $1, entry, user_hash, 'rejected' FROM unservable

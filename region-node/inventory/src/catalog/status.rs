@@ -55,7 +55,7 @@ SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, 
            (SELECT true FROM unseen_hold u
             WHERE u.concert_id = r.concert_id AND u.entry = r.entry LIMIT 1)
        END AS is_unseen,
-       w.arrival_ms AS waitlisted_since_ms,
+       w.arrival_ms AS waitlisted_since_ms, w.is_away,
        CASE WHEN w.joined_ms IS NULL
            THEN (date_part('epoch', w.there_until) * 1000)::bigint END AS there_until_ms
 FROM unnest($1::int[], $2::bigint[]) WITH ORDINALITY AS q (concert_id, entry, n)
@@ -68,7 +68,7 @@ LEFT JOIN LATERAL (
     WHERE r.concert_id = q.concert_id AND r.entry = coalesce(a.alias_of, q.entry) LIMIT 1
 ) r ON r.state <> 'alias'
 LEFT JOIN LATERAL (
-    SELECT arrival_ms, user_hash, joined_ms, there_until FROM waitlist w
+    SELECT arrival_ms, user_hash, joined_ms, there_until, is_away FROM waitlist w
     WHERE r.entry IS NULL AND w.concert_id = q.concert_id
         AND w.entry = coalesce(a.alias_of, q.entry) LIMIT 1
 ) w ON true
@@ -219,6 +219,8 @@ pub enum StoredReservation {
         user: UserHash,
         /// When the buyer is away, milliseconds since 1970. `None`: never.
         there_until_ms: Option<u64>,
+        /// Whether the buyer is passed.
+        is_away: bool,
     },
     /// No row: still queued, rejected by a range, or lost.
     NotStored,
@@ -232,7 +234,12 @@ impl StoredReservation {
         Ok(match row.number_or_null("waitlisted_since_ms") {
             Some(arrival_ms) => {
                 let there_until_ms = row.number_or_null("there_until_ms");
-                Self::Waitlisted { arrival_ms, user: row.user(), there_until_ms }
+                Self::Waitlisted {
+                    arrival_ms,
+                    user: row.user(),
+                    there_until_ms,
+                    is_away: row.get("is_away"),
+                }
             }
             None => Self::NotStored,
         })

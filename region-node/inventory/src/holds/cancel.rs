@@ -30,11 +30,8 @@ WITH leaving AS MATERIALIZED (
         $7::boolean[], $8::smallint[])
         l (entry, user_hash, request_id, identity_hash, arrival_ms, is_voided, quantity)
 ), left_waitlist AS (
-    DELETE FROM waitlist WHERE ctid = ANY (ARRAY(
-        SELECT w.ctid FROM leaving l CROSS JOIN LATERAL (
-            SELECT ctid FROM waitlist w
-            WHERE w.concert_id = $1 AND w.entry = l.entry AND w.user_hash = l.user_hash OFFSET 0
-        ) w))
+    DELETE FROM waitlist WHERE concert_id = $1 AND entry = ANY ($2)
+        AND user_hash = ($3::uuid[])[array_position($2, entry)]
     RETURNING entry, request_id
 ), cancelled AS (
     INSERT INTO reservation

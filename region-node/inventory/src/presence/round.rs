@@ -151,12 +151,15 @@ struct ConcertRound<'a> {
 }
 
 impl ConcertRound<'_> {
-    /// Asks all regions who could use these tickets.
-    async fn find_awaited(&self, tickets: &[u64]) -> Result<AwaitedPools, RegionServicesError> {
-        let AwayBuyers { concert, products, .. } = self.away;
+    /// Asks all regions who could use the unsold tickets. Also free ones are kept from away buyers
+    /// for them, or two single tickets would never come together for a pair.
+    async fn find_awaited(&self) -> Result<AwaitedPools, RegionServicesError> {
+        let AwayBuyers { db, concert, products } = self.away;
+        let stock = snapshot::load_stocks(db, &[concert.concert_id]).await?.concat();
+        let tickets = stock.iter().map(|it| it.largest_future_order().unwrap_or(it.unsold()));
         let survey = waiting_list::survey(self.services, self.peers, concert).await?;
         let has_list = concert.definition.waiting_list_hold_ms.is_some();
-        Ok(AwaitedPools::of(&survey, &products.stock(tickets.iter().copied()), has_list))
+        Ok(AwaitedPools::of(&survey, &products.stock(tickets), has_list))
     }
 
     async fn release_unseen_holds(&self) -> Result<(), RegionServicesError> {
@@ -166,20 +169,19 @@ impl ConcertRound<'_> {
             return Ok(());
         }
 
-        let stock = snapshot::load_stocks(db, &[concert.concert_id]).await?.concat();
-        let awaited = self.find_awaited(&Vec::from_iter(stock.iter().map(unsold))).await?;
+        let awaited = self.find_awaited().await?;
         let is_awaited = |no| products.table.get(no).is_some_and(|it| awaited.has_any(&it.pools));
         let entries = overdue.iter().filter(|(_, product)| is_awaited(*product)).map(|it| it.0);
         let entries = Vec::from_iter(entries);
         Ok(unseen_holds::give_way(self.services, concert.concert_id, &entries).await?)
     }
 
-    /// Gives tickets that have stayed free to away buyers, unless somebody else still waits for them.
+    /// Gives tickets that have stayed free to away buyers, unless others still wait for them.
     async fn offer(&self, mut unwanted: Vec<u64>) -> Result<(), RegionServicesError> {
         if unwanted.iter().all(|&tickets| tickets == 0) {
             return Ok(());
         }
-        let awaited = self.find_awaited(&unwanted).await?;
+        let awaited = self.find_awaited().await?;
         for (tickets, tier) in unwanted.iter_mut().zip(0_u8..) {
             *tickets = if awaited.has_any(&[tier]) { 0 } else { *tickets };
         }
@@ -191,21 +193,17 @@ impl ConcertRound<'_> {
             return Ok(());
         }
         let order_max = self.away.concert.definition.order_limit();
-        let tickets = stock.iter().map(|tier| presence::hoped_for(unsold(tier), order_max));
+        let tickets = stock.iter().map(|tier| presence::hoped_for(tier.unsold(), order_max));
         self.away.remind(&Vec::from_iter(tickets)).await
     }
 
     /// The allocator bounds only those who are there.
     async fn make_room(&self, now: &ConcertSnapshot, extra_max: u64) -> Result<(), DbError> {
+        let unsold = |tier: &TierStock| tier.unsold_anywhere().unwrap_or(tier.unsold());
         let bound = now.stock.iter().map(unsold).sum::<u64>() + extra_max;
         match now.waitlist.entries().saturating_sub(bound) {
             0 => Ok(()),
             excess => self.away.reject_longest_away(self.services, excess).await,
         }
     }
-}
-
-/// Those of this region, while the others' are unknown.
-fn unsold(tier: &TierStock) -> u64 {
-    tier.unsold_anywhere().unwrap_or_else(|| tier.unsold())
 }

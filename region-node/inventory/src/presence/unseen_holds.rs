@@ -63,6 +63,7 @@ WITH due AS MATERIALIZED (
         WHERE r.concert_id = $1 AND r.entry = u.entry LIMIT 1 FOR UPDATE SKIP LOCKED
     ) r
     WHERE ", is_overdue!("$3", "$4"), "
+        AND (SELECT closed_at IS NULL AND NOT sale_paused FROM concert WHERE concert_id = $1)
 ), forgotten AS (
     DELETE FROM unseen_hold WHERE ctid = ANY (ARRAY(SELECT unseen FROM due))
 ), released AS (

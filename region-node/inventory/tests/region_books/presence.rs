@@ -267,7 +267,7 @@ async fn a_hold_stays_if_it_is_early_seen_mailed_not_payable_or_not_awaited() {
 
 #[tokio::test]
 async fn a_hold_that_an_answer_shows_while_others_give_way_is_kept() {
-    let mut sale = RushedSale::of(&definition(&[1]), &format!("h{}", "w".repeat(41))).await;
+    let sale = RushedSale::of(&definition(&[1]), &format!("h{}", "w".repeat(41))).await;
     sale.region.exec(MAKE_HOLDS_LATE).await;
     SaleRegion::put(&sale.region.services, &definition(&[41])).await;
     sale.allocate(&format!("{}w", "h".repeat(41))).await;

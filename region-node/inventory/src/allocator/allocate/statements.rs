@@ -239,15 +239,9 @@ FROM unnest($2::bigint[], $3::smallint[], $4::boolean[], $5::text[])
     u (entry, quantity, any_quantity, tiers)
 ON CONFLICT DO NOTHING";
 
+    /// By key, because a sign of life gives a row another `ctid`.
     DELETE_WAITLISTED finds ["waitlist_pkey(concert_id, entry)"] = "
-WITH rows AS MATERIALIZED (
-    SELECT w.ctid FROM unnest($1::integer[], $2::bigint[]) decided (concert_id, entry)
-    CROSS JOIN LATERAL (
-        SELECT ctid FROM waitlist w
-        WHERE w.concert_id = decided.concert_id AND w.entry = decided.entry OFFSET 0
-    ) w
-)
-DELETE FROM waitlist WHERE ctid = ANY (ARRAY(SELECT ctid FROM rows))";
+DELETE FROM waitlist WHERE concert_id = $1 AND entry = ANY ($2::bigint[])";
 
     SEND_RANGE_REJECTIONS finds [] = "
 INSERT INTO outbox (concert_id, entry, user_hash, state)
