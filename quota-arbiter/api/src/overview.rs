@@ -101,7 +101,7 @@ pub struct GateFigures {
 pub enum SalesActivity {
     /// Tickets were sold in the last seconds, or gates have visitors.
     Selling,
-    /// Buyers wait for tickets that are free, and nothing has been sold for too long.
+    /// Buyers wait for tickets that are free or mostly unpaid, and nothing has sold for too long.
     Stalled,
     /// Operators have paused all sales.
     Paused,

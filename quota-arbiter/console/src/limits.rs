@@ -150,6 +150,9 @@ pub const SALES_STALLED_MS: u64 = 120_000;
 /// region need a few seconds.
 pub(crate) const UNSERVED_WAIT_MS: u64 = 15_000;
 
+/// Tickets on hold of which some are paid in that time if payments work: ten orders of four.
+pub(crate) const STALLED_HOLDS_MIN: u64 = 40;
+
 /// Time between two questions of "Live" for a concert's demand. Longer than an answer may take.
 pub(crate) const DEMAND_REFRESH: Duration = Duration::from_secs(5);
 

@@ -10,6 +10,7 @@ use super::{
     layout::grouped,
     sale_facts::{is_on_sale, pools_of},
 };
+use crate::limits::STALLED_HOLDS_MIN;
 
 /// Sold, held and all tickets, as the regions have reported them. Rendered as a bar.
 #[derive(askama::Template, Clone, Copy, Default)]
@@ -53,6 +54,11 @@ impl SoldTickets {
     /// Whether no ticket is free, but unpaid ones may come back.
     pub(crate) fn are_all_on_hold(&self) -> bool {
         (1..=self.held).contains(&self.left())
+    }
+
+    /// Whether a lack of sales points to failing payments, and not to the last holds of a rush.
+    pub(crate) fn are_mostly_unpaid(&self) -> bool {
+        self.held >= STALLED_HOLDS_MIN && self.held > self.sold
     }
 
     /// Rounded down, so that 100 means sold out.

@@ -52,7 +52,7 @@ pub(crate) struct SaleFacts {
     pub(crate) seat_map: Option<SeatMap>,
     /// The zone that the selected concerts have in common, or else the shop's.
     pub(crate) time_zone: Option<VenueZone>,
-    /// Whether a buyer who is there waits for tickets that are free.
+    /// Whether a buyer who is there waits for tickets that are free, or mostly on hold and unpaid.
     pub(crate) has_unserved_buyers: bool,
     /// How long the sale that opened or was resumed last has been going on. `None` if all sales are
     /// paused or in a draw.
@@ -181,10 +181,14 @@ impl SaleFacts {
         }
         self.gates.list(view.state(), &mut tallies);
         let active = tallies.values().filter(|it| it.waiting > 0 && !it.order.paused);
-        let active = active.filter(|it| ends.get(&it.order.concert) != Some(&None));
-        self.has_unserved_buyers = active
-            .flat_map(|tally| pools_of(view.state(), tally.order))
-            .any(|(id, pool)| self.could_serve(view, &id, &pool));
+        let mut active = active.filter(|it| ends.get(&it.order.concert) != Some(&None));
+        self.has_unserved_buyers = active.any(|ConcertTally { order, .. }| {
+            // The winners of a draw have hours to pay.
+            let pays_at_once = order.definition.draw.is_none();
+            pays_at_once && SoldTickets::of(view.state(), order).are_mostly_unpaid()
+                || pools_of(view.state(), order)
+                    .any(|(id, pool)| self.could_serve(view, &id, &pool))
+        });
         self.busiest = busiest(tallies);
     }
 
@@ -332,7 +336,7 @@ impl SaleFacts {
         self.reporting().fold(0.0, |sum, region| sum + region.sold_per_s)
     }
 
-    /// How long nothing has been sold, if buyers wait for tickets that are free and it is too long.
+    /// How long nothing has been sold, if there are unserved buyers and it is too long.
     pub(crate) fn stalled_ms(&self) -> Option<u64> {
         let since_sale_ms = self.last_sale_age_ms.unwrap_or(self.elected_age_ms);
         let stalled_ms = since_sale_ms.min(self.opened_ms?);

@@ -240,6 +240,14 @@ fn all_on_hold_is_no_alarm_and_has_the_end_of_the_holds_instead_of_a_wait() {
 }
 
 #[test]
+fn only_many_holds_beside_fewer_sales_point_to_failing_payments() {
+    for (sold, held, expected) in [(0, 800, true), (715, 85, false), (0, 4, false)] {
+        let tickets = crate::contents::concert_state::SoldTickets { sold, held, total: 800 };
+        assert_eq!(tickets.are_mostly_unpaid(), expected, "{sold}, {held}");
+    }
+}
+
+#[test]
 fn buyers_of_a_paused_concert_raise_no_alarm_that_nothing_is_sold() {
     let mut overview = selling();
     overview.last_sale_age_ms = Some(180_000);

@@ -32,7 +32,7 @@ pub(crate) async fn ask_to_end(relay: Relay, path: PathSegments) -> Result<Respo
 
     let waiting = count_text(asked.answers.iter().map(|(_, it)| it.waiting).sum(), "buyer");
     let mut lines = vec![
-        "Everybody who waits, on the page or away, reads that no tickets are left, and loses \
+        "Everybody who waits, on the page or away, reads that they got no tickets, and loses \
          their place. This cannot be undone."
             .to_owned(),
         "The sale stays open, so they can join again. Tickets on hold can still be paid, and a \
