@@ -55,6 +55,8 @@ pub(crate) struct JoinForm {
     pub(crate) email: String,
     /// The rejected reservation whose page has that form. May be empty.
     pub(crate) reservation: String,
+    /// Whether the entry for that reservation also takes tiers that go on sale later.
+    pub(crate) later_tiers: bool,
     /// The region of the entry that such a form changes. May be empty.
     pub(crate) entry_region: String,
     /// A challenge, from the page that solves it. May be empty.
@@ -131,6 +133,7 @@ impl JoinForm {
         fields.extend(given.map(|(name, value)| (name, value.clone())));
         fields.extend(self.code_seen.then(|| ("code_seen", "true".to_owned())));
         fields.extend(self.give_back.then(|| ("give_back", "true".to_owned())));
+        fields.extend(self.later_tiers.then(|| ("later_tiers", "true".to_owned())));
         fields.extend(self.early.then(|| ("early", "true".to_owned())));
         let fields = fields.into_iter().map(|(name, value)| (name.to_owned(), value));
         fields.chain(self.counts.fields()).collect()

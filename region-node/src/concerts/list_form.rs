@@ -3,6 +3,7 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::texts::{HtmlText, PageLanguage};
+use region_api::TierName;
 use region_api::limits::TIERS_PER_REQUEST_MAX;
 use region_api::wire::{Concert, ConcertState, ConcertTier, DrawState, TierAvailability};
 
@@ -48,6 +49,17 @@ pub(crate) fn takes_list_entries(request: &PageRequest<'_>, concert: &Concert) -
         && concert.state == ConcertState::Open
         && (concert.draw.is_none() || concert.draw_state == Some(DrawState::Done))
         && is_sold_here(concert, request.can_sign_in())
+}
+
+/// Whether the form for a join of these tiers presets later ones. Few of those suit a wheelchair,
+/// and the code of a hidden tier may not open the presale.
+pub(crate) fn presets_later_tiers<'a>(
+    concert: &Concert,
+    wished: impl IntoIterator<Item = &'a TierName>,
+) -> bool {
+    let is_presale = presale_end(concert, concert.as_of).is_some();
+    let mut tiers = wished.into_iter().filter_map(|name| concert.product(name.as_str()));
+    tiers.any(|tier| !(tier.wheelchair || is_presale && tier.hidden))
 }
 
 pub(crate) fn list_path(concert: &Concert) -> String {

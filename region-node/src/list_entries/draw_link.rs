@@ -25,7 +25,8 @@ use super::entry_view::{ListEntryFacts, ListEntryStage};
 use super::page::explain;
 use super::place::gives_place;
 use crate::app::AppState;
-use crate::concerts::list_form::takes_list_entries;
+use crate::concerts::concert_view::JoinForm;
+use crate::concerts::list_form::{presets_later_tiers, takes_list_entries};
 use crate::concerts::lookup::find_public_concert;
 use crate::pages::frame::{PageRequest, key_in, redirect, render};
 use crate::requests::handler_helpers::PathParam;
@@ -38,6 +39,7 @@ struct DrawLinkForm {
     address: String,
     asked_for: HtmlText,
     tiers: String,
+    later_tiers: bool,
     problem: Option<HtmlText>,
 }
 
@@ -46,6 +48,7 @@ pub(crate) async fn enter(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,
     parts: Parts,
+    body: Bytes,
 ) -> Result<Response, Refusal> {
     let id = ReservationId::parse_for_routing(&text, &app.keys.load())?;
     let page = PageRequest::of(&app, &parts);
@@ -54,7 +57,7 @@ pub(crate) async fn enter(
         return redirect(&usual_form);
     };
     if id.region != app.config.region {
-        return app.peers.forward(&id.region, &parts, None, Bytes::new()).await;
+        return app.peers.forward(&id.region, &parts, None, body).await;
     }
 
     let view = find_public_concert(&app, id.concert.as_str()).await?;
@@ -71,7 +74,8 @@ pub(crate) async fn enter(
         return redirect(&usual_form);
     }
     let address = page.link_with(parts.uri.path(), &key.to_parameter());
-    Box::pin(show_or_enter(&app, &parts, &view, id, email, address)).await
+    let later_tiers = JoinForm::read(&body).later_tiers;
+    Box::pin(show_or_enter(&app, &parts, &view, id, email, later_tiers, address)).await
 }
 
 async fn show_or_enter(
@@ -80,6 +84,7 @@ async fn show_or_enter(
     view: &ConcertView,
     id: ReservationId,
     email: String,
+    later_tiers: bool,
     address: String,
 ) -> Result<Response, Refusal> {
     let _admitted = app.list_writer.admit()?;
@@ -93,6 +98,7 @@ async fn show_or_enter(
     let request = WaitingListRequest {
         quantity: id.quantity.into(),
         tiers: view.product_names(&id.tiers).into(),
+        later_tiers,
         any_quantity: id.any_quantity,
         email,
         ..WaitingListRequest::default()
@@ -113,6 +119,8 @@ async fn show_or_enter(
         address,
         asked_for: language.fill("asked-for", [("quantity", request.quantity.into())]),
         tiers: list_titles(&concert, &request.tiers),
+        later_tiers: later_tiers
+            || problem.is_none() && presets_later_tiers(&concert, &request.tiers),
         problem,
     })?;
     let page = ListEntryFacts { form: Some(form), ..ListEntryFacts::notice(ListEntryStage::Form) };

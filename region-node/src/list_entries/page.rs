@@ -102,11 +102,15 @@ impl OpenedListForm {
             let number = read(&form.identity_number, "enter-identity-number")?;
             identity = Some(hash_document(&concert.concert, &name, &number));
         }
+        let later_tiers = match rejected {
+            Some(_) => form.later_tiers,
+            None => unchanged.map_or(is_any, |entry| entry.later_tiers),
+        };
         let [code, price_code] = form.codes().map(|typed| typed.map(str::to_owned));
         Ok(WaitingListRequest {
             quantity,
             tiers: tiers.into_iter().collect(),
-            later_tiers: unchanged.map_or(is_any, |entry| entry.later_tiers),
+            later_tiers,
             any_quantity: form.any_quantity,
             identity,
             code,
@@ -165,6 +169,7 @@ pub(crate) async fn show_entry(
     let place = query_value(&parts, "reservation");
     form.reservation =
         place.filter(|text| ReservationId::parse_unverified(text).is_ok()).unwrap_or_default();
+    form.later_tiers = query_value(&parts, "later_tiers").as_deref() == Some("true");
     let Some(visitor) = PageVisitor::of(&app, &parts.headers) else {
         return show(form, None, None);
     };

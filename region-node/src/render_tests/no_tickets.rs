@@ -73,6 +73,7 @@ fn a_buyer_with_a_poor_chance_is_asked_to_stay_and_offered_the_list() {
         "not paid by about 18:15 JST",
         "Keep this page open",
         "/waiting-list?quantity=2",
+        "later_tiers=true",
         "reservation=abc",
         "An address does not replace this page",
         "Updated at 18:03:20 JST",
@@ -98,6 +99,44 @@ fn a_loser_gets_the_list_first_and_chooses_again_only_among_free_tickets() {
     let html = render_loser(&concert, false);
     assert_in_order(&html, &["<h1", "Sorry, no tickets are left", LIST_FORM]);
     assert!(!html.contains(JOIN_AGAIN), "{html}");
+}
+
+#[test]
+fn the_form_of_a_loser_presets_later_tiers_unless_they_may_not_suit() {
+    let is_preset = |concert: &Concert| {
+        render_loser(concert, false).contains(r#"name="later_tiers" value="true" checked"#)
+    };
+    let mut concert = all_on_hold();
+    concert.tiers[0].hidden = true;
+    assert!(is_preset(&concert));
+    concert.public_opens_at = Some(concert.as_of.plus_ms(60_000));
+    assert!(!is_preset(&concert), "the code may not open the presale");
+    concert.tiers[0].hidden = false;
+    assert!(is_preset(&concert));
+    concert.tiers[0].wheelchair = true;
+    assert!(!is_preset(&concert));
+}
+
+#[test]
+fn a_join_that_the_list_may_have_cancelled_leads_to_the_entry() {
+    let cancelled = Reservation { amount: None, ..reservation(ReservationStatus::Cancelled) };
+    let html = render_wish(&all_on_hold(), &cancelled, false);
+    assert_in_order(&html, &["<h1", "no longer in the queue", "/night-ferries/waiting-list"]);
+    assert!(!html.contains("You left the queue"), "{html}");
+}
+
+#[test]
+fn a_loser_who_joined_before_the_last_buyer_reads_how_that_can_be() {
+    let (concert, reason) = (concert(), Some(ReservationReason::SoldOut));
+    let rejected = Reservation { reason, ..reservation(ReservationStatus::Rejected) };
+    let served_until = Some(now().plus_ms(5_000));
+    let facts = ReservationFacts {
+        wished: vec![WishedTier { served_until, ..wished(&concert.tiers[0]) }],
+        ..new_facts(&concert, &rejected)
+    };
+    let zone = TimeZone::UTC;
+    let html = render_reservation(&PageRequest::for_tests("en", "/r/abc", &zone), facts).unwrap();
+    assert_in_order(&html, &["Last buyer", "away from this page", "after your wait had ended"]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! `/r/{reservation}?key=…` on another device than the buyer's: shows one order and its tickets.
 //!
-//! The key begins no session, and opens only this page and the proof of a draw. Opening a link
-//! changes nothing, so mail programs may load it in advance. Changes need a one-time code.
+//! The key begins no session, and opens only this page and the proof of a draw. Opening a link is
+//! only a sign of life, so mail programs may load it in advance. Changes need a one-time code.
 //!
 //! While the order's region is lost, its backup region shows the tickets, without any change.
 

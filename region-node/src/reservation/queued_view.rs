@@ -235,7 +235,8 @@ impl WishTexts {
         let left: Vec<_> = tiers().map(|tier| serde_json::json!(tier.availability)).collect();
         let left: Vec<_> = left.iter().filter_map(|value| value.as_str()).collect();
         let list_address = (is_unlikely && takes_list_entries(request, facts.concert)).then(|| {
-            let wish = format!("quantity={quantity}&any_quantity={}", facts.any_quantity);
+            let (any, later) = (facts.any_quantity, facts.presets_later_tiers());
+            let wish = format!("quantity={quantity}&any_quantity={any}&later_tiers={later}");
             request.link_with(&list_path(facts.concert), &wish)
         });
         Self {

@@ -20,7 +20,9 @@ use super::visit_view::{VisitStep, render_visit};
 use crate::concerts::concert_view::{
     ConcertFacts, JoinForm, ListRow, RowDate, tickets_left, venue_or_trip,
 };
-use crate::concerts::list_form::{render_list_form, takes_list_entries};
+use crate::concerts::list_form::{
+    list_path, presets_later_tiers, render_list_form, takes_list_entries,
+};
 use crate::concerts::on_hold::describe_holds;
 use crate::pages::frame::{PageFrame, PageRequest, render};
 use crate::pages::name_fields::NameFields;
@@ -95,9 +97,14 @@ impl ReservationFacts<'_> {
             quantity: Some(self.reservation.quantity),
             any_quantity: self.any_quantity,
             reservation: self.reservation.reservation.clone(),
+            later_tiers: self.presets_later_tiers(),
             ..JoinForm::default()
         };
         render_list_form(request, self.concert, &form)
+    }
+
+    pub(super) fn presets_later_tiers(&self) -> bool {
+        presets_later_tiers(self.concert, self.wished.iter().map(|wished| &wished.tier.tier))
     }
 
     /// Whether a rejected buyer might have got tickets if the seats could have been apart.
@@ -299,7 +306,8 @@ fn ticket_reach(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Opti
         time: time(until),
     };
     let own = ReachTime { label: language.say("reach-you"), time: time(joined_at) };
-    // Later buyers have got tickets if they asked for fewer, or while this one was away.
+    // Later buyers have got tickets if they asked for fewer, while this one was away, or after the
+    // rejection: by a new join, or from the waiting list.
     let has_seats = facts.tiers_for_a_group().next().is_some();
     let fewer = if has_seats { "seats-reach-fewer" } else { "reach-fewer" };
     let why = if last > joined_at { fewer } else { "reach-order" };
@@ -361,6 +369,11 @@ fn explain_end(
         (ReservationStatus::Voided, _) => free("ended-voided", say("ended-voided-why")),
         (ReservationStatus::Expired, _) => free("ended-expired", say("ended-expired-why")),
         _ if amount.is_some() => (say("ended-given-back"), vec![say("not-charged")]),
+        // The books do not show whether the buyer or a call of the list has cancelled the join.
+        _ if facts.concert.waiting_list_hold_ms.is_some() => {
+            let list = request.link(&list_path(facts.concert));
+            free("ended-wait", language.fill("ended-wait-why", [("list", list.as_str().into())]))
+        }
         _ => (say("ended-left"), vec![say("not-charged")]),
     }
 }

@@ -160,8 +160,9 @@ async fn check_place_in_list(server: &MailServer, other: &TestRegion, loser: &Bu
     let forged = format!("/r/{id}/waiting-list?key={}", "0".repeat(32));
     assert_eq!(ask(other.public(), "POST", &forged, &[], b"").await.status, 403);
     assert_eq!(loser.call("GET", list, &Value::Null).await.status, 404);
-    assert_eq!(ask(other.public(), "POST", &link, &[], b"").await.status, 303);
+    assert_eq!(ask(other.public(), "POST", &link, &[], b"later_tiers=true").await.status, 303);
     assert!(get(other, &link).await.text().contains("You are on the waiting list"));
     let entry = loser.call("GET", list, &Value::Null).await.json();
     assert!(entry["since"] == place && entry["tiers"] == json!(["A", "B"]), "{entry}");
+    assert_eq!(entry["later_tiers"], true, "{entry}");
 }

@@ -151,10 +151,11 @@ async fn enter_from_the_queue_and_leave(buyer: &Buyer) -> String {
     let queued = buyer.join(1).await;
     let page = buyer.call("GET", &format!("{FORM}?reservation={queued}"), &Value::Null).await;
     assert_shows(&page, 200, &format!("name=\"reservation\" value=\"{queued}\""));
-    let form = format!("quantity=1&email=queued@example.org&reservation={queued}");
+    let form = format!("quantity=1&email=queued@example.org&reservation={queued}&later_tiers=true");
     assert_eq!(send_form(buyer, FORM, &form).await.header("location"), Some(FORM));
     let arrival = Timestamp::from_ms(ReservationId::parse_unverified(&queued).unwrap().arrival_ms);
-    assert_eq!(entry(buyer).await["since"], json!(arrival));
+    let entered = entry(buyer).await;
+    assert!(entered["since"] == json!(arrival) && entered["later_tiers"] == true, "{entered}");
     assert_eq!(buyer.poll(&queued).await.json()["status"], "queued");
 
     assert_eq!(buyer.call("DELETE", LIST, &Value::Null).await.status, 204);

@@ -448,7 +448,7 @@ reach = Wer sich wann angestellt hat
 reach-tier = Letzter Kauf für { $tier }
 reach-you = Sie
 reach-order = Die Tickets gingen an die Anwesenden, in der Reihenfolge, in der sie sich angestellt haben.
-reach-fewer = Spätere Käufer kommen nur vor Ihnen dran, solange Sie weg sind oder es weniger Tickets gibt, als Sie wollten.
+reach-fewer = Spätere Käufer kamen nur vor Ihnen dran, solange Sie nicht auf dieser Seite waren, wenn es weniger Tickets gab, als Sie wollten, oder nachdem Ihr Warten beendet war.
 ended-limit = Das ist mehr, als eine Person kaufen kann
 ended-limit-why = Eine Person kann für dieses Konzert { $max ->
     [one] 1 Ticket
@@ -463,6 +463,8 @@ ended-closed-why = Auch sonst erhält niemand mehr Tickets.
 ended-expired = Ihre Frist zum Bezahlen ist abgelaufen
 ended-expired-why = Die Tickets gingen an die nächste Person.
 ended-left = Sie stehen nicht mehr an
+ended-wait = Sie stehen nicht mehr an
+ended-wait-why = Falls Sie nicht selbst gegangen sind, haben wir Ihr Warten beendet, um Ihnen Tickets über <a href="{ $list }">die Warteliste</a> anzubieten.
 ended-given-back = Sie haben die Tickets freigegeben
 ended-voided = Sie haben Ihren Platz verloren
 ended-voided-why = Ein Programm hat Ihren Platz viel zu oft abgefragt.

@@ -20,7 +20,7 @@ seats-waiting = Sie warten auf { $quantity } Plätze nebeneinander. Einzelplätz
 seats-waiting-any = Ihre Plätze liegen nebeneinander. Gibt es keine { $quantity } zusammen, erhalten Sie weniger.
 seats-none-together = Leider sind keine { $quantity } Plätze nebeneinander mehr frei
 seats-none-together-why = Die Plätze einer Bestellung liegen immer zusammen. Auf der <a href="{ $concert }">Seite des Konzerts</a> können Sie es mit weniger Tickets versuchen.
-seats-reach-fewer = Spätere Käufer kommen nur vor Ihnen dran, solange Sie weg sind oder zu wenige freie Plätze nebeneinander liegen.
+seats-reach-fewer = Spätere Käufer kamen nur vor Ihnen dran, solange Sie nicht auf dieser Seite waren, wenn zu wenige freie Plätze nebeneinander lagen, oder nachdem Ihr Warten beendet war.
 seats-returned = Zurückgegeben: { $seats }
 
 seat-map = Hier sitzen Sie

@@ -7,6 +7,7 @@ list-row = Ausverkauft · Warteliste
 list-missing = Ihre Wunschtickets sind ausverkauft?
 list-any-tier = Beliebige Tickets
 list-later-tiers = Wir bieten Ihnen auch andere Tickets an, die später in den Verkauf gehen. Den Preis sehen Sie vor dem Bezahlen.
+list-later-choice = Ich nehme auch andere Tickets, die später in den Verkauf gehen
 list-same-tiers = Wie bisher
 list-quantity = Tickets
 list-enter = Auf die Warteliste

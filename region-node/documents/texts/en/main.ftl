@@ -449,7 +449,7 @@ reach = When people joined the queue
 reach-tier = Last buyer of { $tier }
 reach-you = You
 reach-order = Tickets went to those who were there, in the order in which they joined.
-reach-fewer = Later buyers go first only while you are away, or if fewer tickets are left than you asked for.
+reach-fewer = Later buyers went first only while you were away from this page, if fewer tickets were left than you asked for, or after your wait had ended.
 ended-limit = This is more than one person can buy
 ended-limit-why = { $max ->
     [one] One person can buy 1 ticket for this concert.
@@ -464,6 +464,8 @@ ended-closed-why = Nobody else gets tickets either.
 ended-expired = Your time to pay is over
 ended-expired-why = The tickets went to the next person.
 ended-left = You left the queue
+ended-wait = You are no longer in the queue
+ended-wait-why = If you did not leave it yourself, we ended this wait to offer you tickets from <a href="{ $list }">the waiting list</a>.
 ended-given-back = You gave the tickets back
 ended-voided = You are no longer in the queue
 ended-voided-why = A program asked for your place far too often.

@@ -25,7 +25,7 @@ seats-waiting = You are waiting for { $quantity } seats next to each other. Sing
 seats-waiting-any = Your seats will be next to each other. If there are not { $quantity } together, you get fewer.
 seats-none-together = Sorry, there are no { $quantity } seats left next to each other
 seats-none-together-why = The seats of one order are always together. You may still get fewer tickets on <a href="{ $concert }">the concert’s page</a>.
-seats-reach-fewer = Later buyers go first only while you are away, or if too few free seats are side by side.
+seats-reach-fewer = Later buyers went first only while you were away from this page, if too few free seats were side by side, or after your wait had ended.
 seats-returned = Returned: { $seats }
 
 seat-map = Where you sit

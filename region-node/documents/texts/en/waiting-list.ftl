@@ -7,6 +7,7 @@ list-row = Sold out · Waiting list
 list-missing = Are your tickets sold out?
 list-any-tier = Any tickets
 list-later-tiers = We also offer you other tickets that go on sale later. You see their price before you pay.
+list-later-choice = Other tickets that go on sale later are fine too
 list-same-tiers = As before
 list-quantity = Tickets
 list-enter = Join the waiting list

@@ -447,7 +447,7 @@ reach = Hora de llegada a la cola
 reach-tier = Último comprador de { $tier }
 reach-you = Usted
 reach-order = Las entradas fueron para quienes estaban presentes, por orden de llegada.
-reach-fewer = Quienes llegan después solo pasan antes si usted está ausente o si quedan menos entradas de las que pidió.
+reach-fewer = Quienes llegaron después solo pasaron antes mientras usted no estaba en esta página, si quedaban menos entradas de las que pidió o cuando su espera ya había terminado.
 ended-limit = Supera el máximo por persona
 ended-limit-why = Cada persona puede comprar { $max ->
     [one] 1 entrada
@@ -462,6 +462,8 @@ ended-closed-why = Ya nadie más recibe entradas.
 ended-expired = Su plazo de pago ha terminado
 ended-expired-why = Las entradas han pasado a la siguiente persona.
 ended-left = Ha salido de la cola
+ended-wait = Ya no está en la cola
+ended-wait-why = Si no salió usted, hemos terminado esta espera para ofrecerle entradas de <a href="{ $list }">la lista de espera</a>.
 ended-given-back = Ha liberado las entradas
 ended-voided = Ya no está en la cola
 ended-voided-why = Un programa ha consultado su puesto con demasiada frecuencia.

@@ -23,7 +23,7 @@ seats-waiting = Está esperando { $quantity } asientos juntos. Los asientos suel
 seats-waiting-any = Sus asientos estarán juntos. Si no hay { $quantity } juntos, recibirá menos.
 seats-none-together = Lo sentimos, no quedan { $quantity } asientos juntos
 seats-none-together-why = Los asientos de un pedido siempre están juntos. Quizá aún consiga menos entradas en <a href="{ $concert }">la página del concierto</a>.
-seats-reach-fewer = Quienes llegan después solo pasan antes si usted está ausente o si no hay suficientes asientos libres juntos.
+seats-reach-fewer = Quienes llegaron después solo pasaron antes mientras usted no estaba en esta página, si no había suficientes asientos libres juntos o cuando su espera ya había terminado.
 seats-returned = Devolución: { $seats }
 
 seat-map = Su ubicación

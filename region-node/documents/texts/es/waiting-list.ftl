@@ -7,6 +7,7 @@ list-row = Agotado · Lista de espera
 list-missing = ¿Se agotaron las entradas que busca?
 list-any-tier = Cualquier entrada
 list-later-tiers = También le ofreceremos otras entradas que salgan a la venta más adelante. Verá su precio antes de pagar.
+list-later-choice = También acepto otras entradas que salgan a la venta más adelante
 list-same-tiers = Las mismas
 list-quantity = Entradas
 list-enter = Apuntarme a la lista de espera

@@ -451,7 +451,7 @@ reach = Heure d’arrivée dans la file
 reach-tier = Dernier acheteur pour { $tier }
 reach-you = Vous
 reach-order = Les billets sont allés aux personnes présentes, dans l’ordre d’arrivée.
-reach-fewer = Les personnes arrivées après vous ne passent avant qu’en votre absence, ou s’il reste moins de billets que vous n’en demandez.
+reach-fewer = Les personnes arrivées après vous ne sont passées avant que si vous n’étiez pas sur cette page, s’il restait moins de billets que vous n’en demandiez, ou après la fin de votre attente.
 ended-limit = Cela dépasse le maximum par personne
 ended-limit-why = Chaque personne peut acheter { $max ->
     [one] { $max } billet
@@ -466,6 +466,8 @@ ended-closed-why = Plus personne n’obtient de billets.
 ended-expired = Votre délai de paiement est écoulé
 ended-expired-why = Les billets sont passés à la personne suivante.
 ended-left = Vous avez quitté la file
+ended-wait = Vous n’êtes plus dans la file
+ended-wait-why = Si vous ne l’avez pas quittée vous-même, nous avons mis fin à cette attente pour vous proposer des billets de <a href="{ $list }">la liste d’attente</a>.
 ended-given-back = Vous avez libéré les billets
 ended-voided = Vous n’êtes plus dans la file
 ended-voided-why = Un programme a consulté votre position beaucoup trop souvent.

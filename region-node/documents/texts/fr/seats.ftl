@@ -23,7 +23,7 @@ seats-waiting = Vous attendez { $quantity } places côte à côte. Des places is
 seats-waiting-any = Vos places seront côte à côte. S’il n’y en a pas { $quantity } ensemble, vous en aurez moins.
 seats-none-together = Désolé, il ne reste pas { $quantity } places côte à côte
 seats-none-together-why = Les places d’une commande sont toujours côte à côte. Vous pouvez essayer avec moins de billets sur <a href="{ $concert }">la page du concert</a>.
-seats-reach-fewer = Les personnes arrivées après vous ne passent avant qu’en votre absence, ou si trop peu de places libres sont côte à côte.
+seats-reach-fewer = Les personnes arrivées après vous ne sont passées avant que si vous n’étiez pas sur cette page, si trop peu de places libres étaient côte à côte, ou après la fin de votre attente.
 seats-returned = Vous avez rendu : { $seats }
 
 seat-map = Votre placement

@@ -7,6 +7,7 @@ list-row = Complet · Liste d’attente
 list-missing = Vos billets sont épuisés ?
 list-any-tier = N’importe lesquels
 list-later-tiers = Nous vous proposons aussi d’autres billets mis en vente plus tard. Vous voyez leur prix avant de payer.
+list-later-choice = J’accepte aussi d’autres billets mis en vente plus tard
 list-same-tiers = Comme avant
 list-quantity = Billets
 list-enter = M’inscrire sur la liste d’attente

@@ -388,7 +388,7 @@ reach = 列に並んだ時刻
 reach-tier = { $tier }の最後の購入者
 reach-you = お客様
 reach-order = ページでお待ちだった方を、並んだ順にご案内しました。
-reach-fewer = 後の方を先にご案内するのは、ページを離れている間か、ご希望の枚数が残っていない場合だけです。
+reach-fewer = 後の方を先にご案内したのは、このページを離れていた間、ご希望の枚数が残っていなかった場合、または順番待ちが終了した後だけです。
 ended-limit = お一人様の購入上限を超えています
 ended-limit-why = この公演はお一人様{ $max }枚までです。
 ended-elsewhere = もう一方のお申し込みでチケットを確保しました
@@ -400,6 +400,8 @@ ended-closed-why = ほかの方への販売も終了しています。
 ended-expired = お支払い期限を過ぎました
 ended-expired-why = チケットは次の方に回りました。
 ended-left = 列を離れました
+ended-wait = 順番待ちは終了しました
+ended-wait-why = ご自身で列を離れていない場合は、<a href="{ $list }">キャンセル待ち</a>からチケットをご案内するために、この順番待ちを終了しました。
 ended-given-back = チケットの確保を取り消しました
 ended-voided = 順番は取り消されました
 ended-voided-why = プログラムから順番の照会が過剰に行われました。

@@ -17,7 +17,7 @@ seats-waiting = { $quantity }席の連席をお待ちいただいています。
 seats-waiting-any = 座席は連席です。{ $quantity }席続きの空きがない場合は、枚数が少なくなります。
 seats-none-together = 申し訳ありません。{ $quantity }席の連席は残っていません
 seats-none-together-why = 1回のご注文の座席は必ず連席です。枚数を減らすと、<a href="{ $concert }">公演ページ</a>で購入できる場合があります。
-seats-reach-fewer = 後の方を先にご案内するのは、ページを離れている間か、連席の空きが足りない場合だけです。
+seats-reach-fewer = 後の方を先にご案内したのは、このページを離れていた間、連席の空きが足りなかった場合、または順番待ちが終了した後だけです。
 seats-returned = 払い戻し済み：{ $seats }
 
 seat-map = 座席の位置

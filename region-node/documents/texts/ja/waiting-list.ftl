@@ -7,6 +7,7 @@ list-row = 完売・キャンセル待ち受付中
 list-missing = ご希望のチケットは完売ですか？
 list-any-tier = どのチケットでもよい
 list-later-tiers = 後から発売されるほかのチケットもご案内します。価格はお支払いの前にご確認いただけます。
+list-later-choice = 後から発売されるほかのチケットも希望する
 list-same-tiers = 変更しない
 list-quantity = 枚数
 list-enter = キャンセル待ちに登録する

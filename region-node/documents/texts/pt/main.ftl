@@ -449,7 +449,7 @@ reach = Quando as pessoas entraram na fila
 reach-tier = Última pessoa a comprar { $tier }
 reach-you = Você
 reach-order = Os ingressos foram para quem estava presente, por ordem de chegada.
-reach-fewer = Quem chega depois só passa na frente se você estiver ausente ou se restarem menos ingressos do que você pediu.
+reach-fewer = Quem chegou depois só passou na frente enquanto você não estava nesta página, se restavam menos ingressos do que você pediu ou após o fim da sua espera.
 ended-limit = Isso ultrapassa o limite por pessoa
 ended-limit-why = Cada pessoa pode comprar { $max ->
     [one] { $max } ingresso
@@ -464,6 +464,8 @@ ended-closed-why = Ninguém mais recebe ingressos.
 ended-expired = Seu prazo para pagar acabou
 ended-expired-why = Os ingressos foram para a próxima pessoa.
 ended-left = Você saiu da fila
+ended-wait = Você não está mais na fila
+ended-wait-why = Se você não saiu por conta própria, encerramos esta espera para oferecer ingressos da <a href="{ $list }">lista de espera</a>.
 ended-given-back = Você liberou os ingressos
 ended-voided = Você não está mais na fila
 ended-voided-why = Um programa consultou seu lugar vezes demais.

@@ -23,7 +23,7 @@ seats-waiting = Você aguarda { $quantity } assentos lado a lado. Assentos isola
 seats-waiting-any = Seus assentos ficarão lado a lado. Se não houver { $quantity } juntos, você recebe menos.
 seats-none-together = Infelizmente, não há mais { $quantity } assentos lado a lado
 seats-none-together-why = Os assentos de um pedido ficam sempre juntos. Talvez você ainda consiga menos ingressos na <a href="{ $concert }">página do show</a>.
-seats-reach-fewer = Quem chega depois só passa na frente se você estiver ausente ou se faltarem assentos livres lado a lado.
+seats-reach-fewer = Quem chegou depois só passou na frente enquanto você não estava nesta página, se faltavam assentos livres lado a lado ou após o fim da sua espera.
 seats-returned = Devolução: { $seats }
 
 seat-map = Onde você vai sentar

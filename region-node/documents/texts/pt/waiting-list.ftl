@@ -7,6 +7,7 @@ list-row = Esgotado · Lista de espera
 list-missing = Os ingressos que você quer esgotaram?
 list-any-tier = Qualquer ingresso
 list-later-tiers = Também oferecemos outros ingressos que forem colocados à venda depois. Você vê o preço antes de pagar.
+list-later-choice = Também aceito outros ingressos colocados à venda depois
 list-same-tiers = Os mesmos
 list-quantity = Ingressos
 list-enter = Entrar na lista de espera

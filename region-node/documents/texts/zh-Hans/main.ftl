@@ -385,7 +385,7 @@ reach = 开始排队的时间
 reach-tier = 最后购得{ $tier }的人
 reach-you = 您
 reach-order = 票按开始排队的先后顺序分给了在线等候的人。
-reach-fewer = 只有在您离开期间，或余票少于您想要的张数时，后来的人才会先买到。
+reach-fewer = 只有在您离开本页面期间、余票少于您想要的张数时，或您的排队结束之后，后来的人才会先买到。
 ended-limit = 超过了每人限购张数
 ended-limit-why = 本场每人限购 { $max } 张。
 ended-elsewhere = 您在另一个排队位置已得到票
@@ -397,6 +397,8 @@ ended-closed-why = 其他人也不会再得到票。
 ended-expired = 付款时间已过
 ended-expired-why = 票已留给下一位。
 ended-left = 您已退出排队
+ended-wait = 您已不在队列中
+ended-wait-why = 如果不是您自己退出的，那是我们结束了这次排队，以便通过<a href="{ $list }">候补名单</a>为您提供门票。
 ended-given-back = 您已放弃这些票
 ended-voided = 您已不在队列中
 ended-voided-why = 有程序过于频繁地查询您的位置。

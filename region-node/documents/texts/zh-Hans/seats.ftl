@@ -19,7 +19,7 @@ seats-waiting = 您正在等候 { $quantity } 个相邻座位。零散的座位�
 seats-waiting-any = 您的座位会彼此相邻。如果没有 { $quantity } 个相邻座位，您得到的票会少一些。
 seats-none-together = 很抱歉，已没有 { $quantity } 个相邻的座位
 seats-none-together-why = 同一订单的座位总是相邻的。您可以在<a href="{ $concert }">演出页面</a>减少张数再试。
-seats-reach-fewer = 只有在您离开期间，或相邻的空座不够时，后来的人才会先买到。
+seats-reach-fewer = 只有在您离开本页面期间、相邻的空座不够时，或您的排队结束之后，后来的人才会先买到。
 seats-returned = 已退座位：{ $seats }
 
 seat-map = 您的座位位置

@@ -7,6 +7,7 @@ list-row = 已售罄 · 可候补
 list-missing = 想要的票已售罄？
 list-any-tier = 任意票档
 list-later-tiers = 之后开售的其他票档也会提供给您。付款前可查看价格。
+list-later-choice = 之后开售的其他票档也可以
 list-same-tiers = 保持不变
 list-quantity = 张数
 list-enter = 加入候补名单
