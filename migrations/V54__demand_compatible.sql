@@ -3,6 +3,8 @@
 CREATE TABLE join_batch (
     concert_id integer NOT NULL,
     batch_id   bigint GENERATED ALWAYS AS IDENTITY,
-    joins      bytea STORAGE EXTERNAL NOT NULL, -- see `inventory/src/demand/join_log.rs`
+    joins      bytea NOT NULL, -- see `inventory/src/demand/join_log.rs`
     PRIMARY KEY (concert_id, batch_id)
 );
+-- Hashes do not compress.
+ALTER TABLE join_batch ALTER COLUMN joins SET STORAGE EXTERNAL;

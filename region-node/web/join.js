@@ -222,12 +222,13 @@ async function sendForm(form, isJoin) {
   [isSending, resendTimeout] = [true, 0];
   updateButton();
   await sessionRequests;
-  const resendAt = performance.now() + RESEND_AFTER_S * 1000 + Math.random() * UNANSWERED_SPREAD_MS;
+  const resendAt = performance.now() + RESEND_AFTER_S * 1000;
   try {
     await postForm(form, body);
   } catch {
     // Perhaps only the answer was lost. The same session gets the same place again.
-    if (isJoin) announceResend(resendAt - performance.now());
+    const pauseMs = Math.max(resendAt - performance.now(), 0);
+    if (isJoin) announceResend(pauseMs + Math.random() * UNANSWERED_SPREAD_MS);
     else document.getElementById('offline')?.removeAttribute('hidden');
   }
   isSending = false;

@@ -183,6 +183,10 @@ fn all_statements_on_large_tables_are_declared() {
         for name in ["expire_unpaid", "restarted_hold_end", "move_hold_ends"] {
             text = text.replace(&format!("\nmacro_rules! {name} {{\n"), "\nstatements! {\n");
         }
+        // These are parts of the statements about away buyers.
+        for name in ["first_that_fit", "rows_still_away"] {
+            text = text.replace(&format!("\nmacro_rules! {name} {{\n"), "\nstatements! {\n");
+        }
         // These select the data of a person, for its export and its erasure.
         for name in ["addressed", "received_tickets"] {
             text = text.replace(&format!("\nmacro_rules! {name} {{\n"), "\nstatements! {\n");

@@ -11,6 +11,7 @@ use inventory::demand::count_demand;
 use orders::export::{self, ExportRequest};
 use region_api::export::{ExportPage, ExportQuery};
 use region_api::{Code, ConcertName};
+use sale::overload::OverloadLevel;
 use std::sync::Arc;
 use store::concerts::settlement::find_archived;
 
@@ -49,6 +50,9 @@ pub(crate) async fn get_concert_demand(
     if view.is_gate() || !find_archived(&app.db, &[concert.as_str()]).await?.is_empty() {
         let detail = "a gate or an archived concert has no count of its demand";
         return Err(Refusal::new(Code::Conflict, detail));
+    }
+    if app.admission.overload_level() != OverloadLevel::Normal {
+        return Err(Refusal::overloaded("the demand is not counted while the node is overloaded"));
     }
     let count = async { count_demand(&app.db, view.clone()).await.map_err(Refusal::from) };
     Ok(json_response(StatusCode::OK, &*app.demands.get(view.concert_id(), count).await?))

@@ -31,7 +31,16 @@ FROM (SELECT tiers, min_quantity, is_away FROM waitlist
       WHERE concert_id = $1 AND tier = tiers[1] ORDER BY arrival_ms) w
 GROUP BY tiers, min_quantity";
 
-    /// `$2` has the unsold tickets by tier and pass, or is NULL to remove any entries.
+    /// Precedes a delete by `ctid`, which would miss a row that a sign of life changes meanwhile.
+    LOCK_ENTRIES finds ["waitlist_pkey(concert_id, entry)"] = "
+SELECT count(*) FROM unnest($1::integer[], $2::bigint[]) leaving (concert_id, entry)
+CROSS JOIN LATERAL (
+    SELECT FROM waitlist w WHERE w.concert_id = leaving.concert_id AND w.entry = leaving.entry
+    OFFSET 0 FOR UPDATE
+) w";
+
+    /// `$2` has the unsold tickets by tier and pass, or is NULL to remove any entries. It counts a
+    /// row that it has missed, so the caller repeats it.
     REMOVE_UNSERVABLE finds ["waitlist_pkey(concert_id)", "waitlist_pkey(concert_id, entry)"] = "
 WITH unservable AS MATERIALIZED (
     SELECT DISTINCT entry, user_hash FROM waitlist w
@@ -39,8 +48,12 @@ WITH unservable AS MATERIALIZED (
         SELECT FROM unnest(w.tiers) t
         WHERE coalesce(($2::smallint[])[t + 1] >= w.min_quantity, true)))
     LIMIT $3
+), rows AS MATERIALIZED (
+    SELECT w.ctid FROM unservable u CROSS JOIN LATERAL (
+        SELECT ctid FROM waitlist w WHERE w.concert_id = $1 AND w.entry = u.entry OFFSET 0
+    ) w
 ), removed AS (
-    DELETE FROM waitlist WHERE concert_id = $1 AND entry = ANY (ARRAY(SELECT entry FROM unservable))
+    DELETE FROM waitlist WHERE ctid = ANY (ARRAY(SELECT ctid FROM rows))
 ), messages AS (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
     SELECT $1, entry, user_hash, 'rejected' FROM unservable

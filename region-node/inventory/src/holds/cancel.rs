@@ -9,6 +9,7 @@
 
 use super::release::{LOCK_RESERVATIONS, RELEASE_HOLDS};
 use crate::allocator::allocate::QueuedRequest;
+use crate::allocator::waitlist::LOCK_ENTRIES;
 use crate::catalog::status::{ChosenPrices, ReservationRow};
 use crate::limits;
 use deadpool_postgres::Transaction;
@@ -30,8 +31,11 @@ WITH leaving AS MATERIALIZED (
         $7::boolean[], $8::smallint[])
         l (entry, user_hash, request_id, identity_hash, arrival_ms, is_voided, quantity)
 ), left_waitlist AS (
-    DELETE FROM waitlist WHERE concert_id = $1 AND entry = ANY ($2)
-        AND user_hash = ($3::uuid[])[array_position($2, entry)]
+    DELETE FROM waitlist WHERE ctid = ANY (ARRAY(
+        SELECT w.ctid FROM leaving l CROSS JOIN LATERAL (
+            SELECT ctid FROM waitlist w
+            WHERE w.concert_id = $1 AND w.entry = l.entry AND w.user_hash = l.user_hash OFFSET 0
+        ) w))
     RETURNING entry, request_id
 ), cancelled AS (
     INSERT INTO reservation
@@ -204,6 +208,7 @@ async fn insert_departures(
 
     let values: [&(dyn ToSql + Sync); 8] =
         [&concert_id, &entries, &users, &request_ids, &identities, &arrivals, &voided, &quantities];
+    query(tx, LOCK_ENTRIES.sql, &[&vec![concert_id; entries.len()], &entries]).await?;
     query(tx, LEAVE_QUEUE.sql, &values).await
 }
 

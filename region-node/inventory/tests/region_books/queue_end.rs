@@ -137,7 +137,9 @@ async fn the_reserves_of_a_draw_get_a_mail_and_a_waiting_winner_keeps_the_place(
             "UPDATE waitlist SET joined_ms = arrival_ms WHERE entry IN ({winner}, {reserve});
              INSERT INTO draw_place SELECT 'demo', user_hash, 1, 'east', concert_id, entry,
                  CASE entry WHEN {winner} THEN 0 END, CASE entry WHEN {winner} THEN 3 END
-             FROM waitlist WHERE joined_ms IS NOT NULL"
+             FROM waitlist WHERE joined_ms IS NOT NULL;
+             INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
+             SELECT concert_id, entry, user_hash, '', '', 'fan@example.org', 'en' FROM waitlist"
         ))
         .await;
     let channels = EnabledChannels { mail: true, webhook: false };

@@ -1,5 +1,6 @@
 //! The SQL statements of the allocator's transaction, prepared on the allocator's connection.
 
+use crate::allocator::waitlist;
 use futures::future::BoxFuture;
 use store::concerts::{concert_lock, snapshot};
 use store::db::DbError;
@@ -31,6 +32,7 @@ pub(super) struct AllocatorStatements {
     pub(super) insert_non_holds: Statement,
     pub(super) insert_waitlisted: Statement,
     pub(super) insert_unseen: Statement,
+    pub(super) lock_waitlisted: Statement,
     pub(super) delete_waitlisted: Statement,
     pub(super) send_range_rejections: Statement,
     pub(super) store_notifications: Statement,
@@ -239,9 +241,16 @@ FROM unnest($2::bigint[], $3::smallint[], $4::boolean[], $5::text[])
     u (entry, quantity, any_quantity, tiers)
 ON CONFLICT DO NOTHING";
 
-    /// By key, because a sign of life gives a row another `ctid`.
+    /// Follows `waitlist::LOCK_ENTRIES`.
     DELETE_WAITLISTED finds ["waitlist_pkey(concert_id, entry)"] = "
-DELETE FROM waitlist WHERE concert_id = $1 AND entry = ANY ($2::bigint[])";
+WITH rows AS MATERIALIZED (
+    SELECT w.ctid FROM unnest($1::integer[], $2::bigint[]) decided (concert_id, entry)
+    CROSS JOIN LATERAL (
+        SELECT ctid FROM waitlist w
+        WHERE w.concert_id = decided.concert_id AND w.entry = decided.entry OFFSET 0
+    ) w
+)
+DELETE FROM waitlist WHERE ctid = ANY (ARRAY(SELECT ctid FROM rows))";
 
     SEND_RANGE_REJECTIONS finds [] = "
 INSERT INTO outbox (concert_id, entry, user_hash, state)
@@ -297,6 +306,7 @@ impl AllocatorStatements {
                 insert_non_holds: client.prepare(INSERT_NON_HOLDS.sql).await?,
                 insert_waitlisted: client.prepare(INSERT_WAITLISTED.sql).await?,
                 insert_unseen: client.prepare(INSERT_UNSEEN.sql).await?,
+                lock_waitlisted: client.prepare(waitlist::LOCK_ENTRIES.sql).await?,
                 delete_waitlisted: client.prepare(DELETE_WAITLISTED.sql).await?,
                 send_range_rejections: client.prepare(SEND_RANGE_REJECTIONS.sql).await?,
                 store_notifications: client.prepare(notifications::store::STORE.sql).await?,

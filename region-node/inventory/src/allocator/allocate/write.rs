@@ -10,7 +10,6 @@ use super::{
 };
 use crate::limits::HOT_BATCH_MIN;
 use bytes::Bytes;
-use futures::future::try_join_all;
 use futures::{SinkExt as _, try_join};
 use region_api::wire::ledger::RefusalRecord;
 use region_api::{Entry, IdentityHash, SeatSet, unpack_products};
@@ -86,15 +85,19 @@ impl AllocatorConnection {
         &self,
         batches: &[BatchToWrite<'_>],
     ) -> Result<(), DbError> {
-        let mut deletes = Vec::new();
-        for batch in batches.iter().filter(|it| !it.decided.leaving_waitlist.is_empty()) {
-            let leaving = batch.decided.leaving_waitlist.iter();
-            let entries: Vec<i64> = leaving.map(|entry| entry.to_i64()).collect();
-            let (client, delete) = (&self.dedicated.client, &self.statements.delete_waitlisted);
-            deletes
-                .push(async move { client.execute(delete, &[&batch.concert_id, &entries]).await });
+        let leaving = batches.iter().flat_map(|batch| &batch.decided.leaving_waitlist);
+        let entries: Vec<i64> = leaving.map(|entry| entry.to_i64()).collect();
+        if !entries.is_empty() {
+            let concerts =
+                for_each_row(batches, |it| (it.concert_id, it.decided.leaving_waitlist.len()));
+            let (client, statements) = (&self.dedicated.client, &self.statements);
+            let values: [Parameter<'_>; 2] = [&concerts, &entries];
+            try_join!(
+                client.execute(&statements.lock_waitlisted, &values),
+                client.execute(&statements.delete_waitlisted, &values),
+            )?;
         }
-        Ok(try_join_all(deletes).await.map(drop)?)
+        Ok(())
     }
 
     /// Writes holds, ledger rows and counters for all requests without a conflict. Returns `false`
