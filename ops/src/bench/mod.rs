@@ -57,6 +57,8 @@ pub enum BenchName {
     Codes,
     /// Status polls, compared with a bare axum GET
     Poll,
+    /// The same for 100,000 buyers on the waitlist
+    Waitlist,
     /// Visits of a concert's page, compared with a bare axum GET of as many bytes
     Page,
     /// Paid purchases from the session to the ticket, compared with an echo of as many requests
@@ -234,6 +236,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         BenchName::Codes,
         BenchName::HumanCheck,
         BenchName::Poll,
+        BenchName::Waitlist,
         BenchName::Page,
         BenchName::Gate,
         BenchName::Purchase,
@@ -265,6 +268,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Telemetry => telemetry::run(&options).await,
             BenchName::Codes | BenchName::HumanCheck => codes::run(name, &options).await,
             BenchName::Poll => poll::run(&options).await,
+            BenchName::Waitlist => poll::run_on_waitlist(&options).await,
             BenchName::Page => page::run(&options).await,
             BenchName::Gate => gate::run(&options).await,
             BenchName::Purchase => purchase::run(&options).await,

@@ -203,7 +203,7 @@ fn a_sale_that_does_not_move_is_an_alarm_and_a_finished_or_future_one_is_none() 
     overview.opened_ms = Some(30_000);
     check(&overview, &["No sales at the moment", "Nothing to do"], &[]);
     overview.opened_ms = Some(3_600_000);
-    overview.unallocated = 0;
+    (overview.unallocated, overview.has_unserved_buyers) = (0, false);
     for region in &mut overview.regions {
         (region.sold, region.held, region.unsold) = (4_000, 0, 0);
     }
