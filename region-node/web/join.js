@@ -23,12 +23,10 @@ const RESEND_AFTER_S = 5;
 /** Interval at which a page without refresh looks for a moved opening. */
 const WATCH_MS = 20000;
 /**
- * Longest wait for an answer. After the first, DNS names another site if this one is lost. The next
- * request waits longer, because an overloaded node delays a handshake by up to 25 s.
+ * Longest wait for an answer. After the first, DNS names another site if this one is lost. Later
+ * requests wait longer, because an overloaded node delays a handshake by up to 25 s.
  */
 const FIRST_PATIENCE_MS = 15000, PATIENCE_MS = 30000;
-/** Random addition to the pause after a join without an answer. */
-const UNANSWERED_SPREAD_MS = 2000;
 
 /** @type {Promise<void> | undefined} */
 let preparation;
@@ -59,18 +57,9 @@ export const lacksForm = (page) => !!joinForm() && isAnnounced(page)
 /** @param {string} address @param {RequestInit} [options] */
 async function fetchText(address, options) {
   const patience = new AbortController();
-  const timer = setTimeout(() => {
-    patienceMs = PATIENCE_MS;
-    patience.abort();
-  }, patienceMs);
-  try {
-    const answer = await fetch(address, { cache: 'no-cache', ...options, signal: patience.signal });
-    const text = await answer.text();
-    patienceMs = FIRST_PATIENCE_MS;
-    return { answer, text };
-  } finally {
-    clearTimeout(timer);
-  }
+  setTimeout(() => patience.abort(), patienceMs);
+  const answer = await fetch(address, { cache: 'no-cache', ...options, signal: patience.signal });
+  return { answer, text: await answer.text() };
 }
 
 /** @param {string} address @param {RequestInit} [options] */
@@ -171,15 +160,11 @@ function resendIn(delayMs) {
   }, delayMs);
 }
 
-/** @param {number} delayMs */
-function announceResend(delayMs) {
-  document.getElementById('resending')?.removeAttribute('hidden');
-  resendIn(delayMs);
-}
-
 /** @param {number} seconds that the server asks for */
-const resendLater = (seconds) =>
-  announceResend(Math.max(seconds || 0, RESEND_AFTER_S) * 1000 * (1 + Math.random()));
+function resendLater(seconds, leastS = RESEND_AFTER_S) {
+  document.getElementById('resending')?.removeAttribute('hidden');
+  resendIn(Math.max(seconds || 0, leastS) * 1000 * (1 + Math.random()));
+}
 
 /** @param {HTMLFormElement} form @param {URLSearchParams} body */
 async function postForm(form, body) {
@@ -221,14 +206,14 @@ async function sendForm(form, isJoin) {
   clearTimeout(resendTimeout);
   [isSending, resendTimeout] = [true, 0];
   updateButton();
-  await sessionRequests;
-  const resendAt = performance.now() + RESEND_AFTER_S * 1000;
   try {
+    await sessionRequests;
     await postForm(form, body);
-  } catch {
+  } catch (error) {
+    const hasWaited = /** @type {Error} */ (error).name === 'AbortError';
+    if (hasWaited) patienceMs = PATIENCE_MS;
     // Perhaps only the answer was lost. The same session gets the same place again.
-    const pauseMs = Math.max(resendAt - performance.now(), 0);
-    if (isJoin) announceResend(pauseMs + Math.random() * UNANSWERED_SPREAD_MS);
+    if (isJoin) resendLater(0, hasWaited ? 1 : RESEND_AFTER_S);
     else document.getElementById('offline')?.removeAttribute('hidden');
   }
   isSending = false;

@@ -26,6 +26,8 @@ use tokio::time::{Instant, sleep_until, timeout};
 const FIRST_PATIENCE: Duration = Duration::from_secs(15);
 /// The same after a request without an answer.
 const PATIENCE: Duration = Duration::from_secs(30);
+/// The page's longest pause after that.
+const UNANSWERED_PAUSE: Duration = Duration::from_secs(2);
 /// The page's longest pause after a refusal.
 const REFUSAL_PAUSE: Duration = Duration::from_secs(10);
 /// Time after which a resolver asks the next name server.
@@ -91,7 +93,7 @@ pub(super) async fn run(home: &ClusterHome) -> Result<()> {
         let repeat_at = match timeout(patience, region.join(&session, &join)).await {
             Ok(Ok(_)) => break,
             Ok(Err(CallError::NoAnswer(_))) | Err(_) => {
-                sent_at + std::mem::replace(&mut patience, PATIENCE)
+                sent_at + std::mem::replace(&mut patience, PATIENCE) + UNANSWERED_PAUSE
             }
             Ok(Err(error)) if error.retryable() => Instant::now() + REFUSAL_PAUSE,
             Ok(Err(error)) => return Err(error.into()),

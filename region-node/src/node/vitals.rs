@@ -33,7 +33,6 @@ use inventory::quota::{ArbiterClient, ArbiterClientError};
 use orders::history::{console, order_history};
 use orders::provider::provider_watch::ProviderCallCounts;
 use orders::tickets::sql::inherited_tickets;
-use quota_protocol::ConcertId;
 use region_api::wire::OrderHistory;
 use region_api::{ReservationId, Timestamp};
 use std::cmp::Reverse;
@@ -372,7 +371,7 @@ fn longest_queues(app: &AppState) -> Vec<QueueVitals> {
     queues
 }
 
-fn last_hold_ends(app: &AppState) -> BTreeMap<ConcertId, Timestamp> {
+fn last_hold_ends<Id: FromStr + Ord>(app: &AppState) -> BTreeMap<Id, Timestamp> {
     let views = app.catalog.views();
     let ends = views.iter().filter_map(|(name, view)| {
         let end = view.last_hold_end()?;

@@ -70,14 +70,20 @@ fn seat_script() -> String {
     ])
 }
 
-/// Modules as one script, so that they take one request. Their top-level names must differ.
+/// Modules as one script, so that they take one request. Their top-level names must differ, and no
+/// string may contain ` = ` or ` => `.
 fn join_modules(modules: &[&str]) -> String {
     let lines = modules.iter().copied().flat_map(str::lines).map(str::trim_start);
-    lines
+    let script: String = lines
         .filter(|line| !["//", "/**", "* ", "*/", "import "].iter().any(|it| line.starts_with(*it)))
         .filter(|line| !line.is_empty())
-        .flat_map(|line| without_comments(line.trim_start_matches("export ")).chain(["\n"]))
-        .collect()
+        .flat_map(|line| {
+            let is_closed = line.ends_with([';', '{', ',']) && !line.contains("//");
+            let end = if is_closed { "" } else { "\n" };
+            without_comments(line.trim_start_matches("export ")).chain([end])
+        })
+        .collect();
+    script.replace(" = ", "=").replace(" => ", "=>")
 }
 
 /// The parts of a line outside its comments, such as type casts. No string may contain `/*`.
@@ -172,7 +178,7 @@ mod tests {
     #[test]
     fn a_joined_script_has_only_code() {
         let module = "// a\n\nexport const b = (/** @type {C} */ c) => /** @type {D} */ (c * 2);";
-        assert_eq!(join_modules(&[module]), "const b = ( c) =>  (c * 2);\n");
+        assert_eq!(join_modules(&[module]), "const b=( c)=> (c * 2);");
     }
 
     #[test]

@@ -188,7 +188,8 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
 
     // The drill `machine-lost` follows "A new machine", and `acme-renewal.sh` runs certbot. The
     // operator's test of a bucket with versions brings the continuous backup's files back.
-    let only_parsed = ["Run a drill", "Rehearse with touts"];
+    let only_parsed =
+        ["Run a drill", "Rehearse with touts", "Rehearse with buyers who leave", "End the queue"];
     let elsewhere = [ARCHIVE, "A new machine", "The public certificate", "The continuous backup"];
     assert_eq!(reader.unread, elsewhere.into_iter().chain(only_parsed).collect());
     let drills = reader.cluster.run_as_operator("cargo ops drill list").await.unwrap();

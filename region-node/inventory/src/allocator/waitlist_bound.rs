@@ -1,7 +1,7 @@
 //! Counts the waiting requests of each tier, and finds where in the queue its waitlist is full.
 //!
-//! While all tickets are on hold, the queue moves only as far as the table has places. So this reads
-//! ahead of the cursors: only with a `waitlist_factor`, and only while the queue could fill a tier.
+//! While all tickets are on hold, the queue moves only as far as the table has places. So this
+//! reads ahead of the cursors: only with a `waitlist_factor`, while the queue could fill a tier.
 //!
 //! The places are counted about once a second, so that of a buyer who leaves is free after that
 //! time. Sales lower the bound, which rejects the last requests in the queue, but none in the

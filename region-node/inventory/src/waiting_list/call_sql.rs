@@ -33,15 +33,17 @@ WHERE concert_id = $1 AND user_hash = $2 AND (
         AND $4::smallint BETWEEN min_quantity AND quantity
         AND coalesce(called_at < now() - make_interval(secs => $6), true) FROM own)";
 
-    /// Whether the join from which the entry has its place has got tickets after all.
+    /// Whether the join from which the entry has its place has got tickets since the entry was last
+    /// changed.
     HAS_BOUGHT finds [
         "reservation_request(concert_id, user_hash)", "list_entry_pkey(concert_id, user_hash)",
     ] = "
-SELECT (SELECT place_ms FROM list_entry WHERE concert_id = $1 AND user_hash = $2) IN (
-    SELECT arrival_ms FROM (
-        SELECT * FROM reservation WHERE concert_id = $1 AND user_hash = $2 AND state <> 'alias'
-        ORDER BY request_id OFFSET 0
-    ) r WHERE state IN ('sold', 'refunded')) IS TRUE";
+SELECT count(*) > 0
+FROM (SELECT * FROM list_entry WHERE concert_id = $1 AND user_hash = $2 LIMIT 1) e, (
+    SELECT * FROM reservation WHERE concert_id = $1 AND user_hash = $2 AND state <> 'alias'
+    ORDER BY request_id OFFSET 0
+) r
+WHERE r.state = 'sold' AND r.arrival_ms = e.place_ms AND r.changed_at > e.waiting_since";
 
     STORE_JOIN finds ["list_entry_pkey(concert_id, user_hash)"] = "
 WITH own AS MATERIALIZED (

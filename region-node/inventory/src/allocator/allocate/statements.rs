@@ -87,8 +87,8 @@ CROSS JOIN LATERAL (
 GROUP BY i.concert_id, i.identity_hash";
 
     /// For each tier or pass with stock, and for each number of tickets that the stock can serve,
-    /// the first buyers who are there, by arrival or by their places in a draw. A train has hundreds
-    /// of trips, so the numbers end at the largest order that waits for each.
+    /// the first buyers who are there, by arrival or by their places in a draw. A train has
+    /// hundreds of trips, so the numbers end at the largest order that waits for each.
     SERVABLE_WAITLIST finds [
         "waitlist_pkey(concert_id)",
         "waitlist_there(concert_id, tier)",
