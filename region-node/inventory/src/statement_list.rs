@@ -27,7 +27,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("presence::poll_clock", crate::presence::poll_clock::STATEMENTS),
     ("presence::round", crate::presence::round::STATEMENTS),
     ("presence::signs", crate::presence::signs::STATEMENTS),
-    ("presence::unseen_holds", crate::presence::unseen_holds::STATEMENTS),
+    ("unseen", crate::holds::unseen::STATEMENTS),
     ("reclaim", crate::holds::reclaim::STATEMENTS),
     ("release", crate::holds::release::STATEMENTS),
     ("seat_choice::exchange", crate::seat_choice::exchange::STATEMENTS),

@@ -37,6 +37,7 @@ use region_api::wire::OrderHistory;
 use region_api::{ReservationId, Timestamp};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
+use std::str::FromStr;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};

@@ -400,9 +400,17 @@ struct DemandCount {
     demand: BTreeMap<Vec<TierNo>, (u64, u64)>,
 }
 
+impl DemandCount {
+    fn add(&mut self, tiers: &[u8], need: u16, added: u64) {
+        let (requests, least) = self.demand.entry(tiers.to_vec()).or_insert((0, need.into()));
+        (*requests, *least) = (*requests + added, u64::from(need).min(*least));
+        self.requests += added;
+    }
+}
+
 /// `GET /v1/queue?concert=`: the demand of all undecided queue entries, per set of tiers. Lets
 /// `ops verify` detect unsold tickets that are stranded in a region without demand. Reads the
-/// entries from Redis and changes nothing.
+/// entries from Redis, and those of the waitlist whose buyers are there.
 pub(crate) async fn get_queue_demand(
     State(app): State<Arc<AppState>>,
     query: Result<Query<QueueQuery>, QueryRejection>,
@@ -420,6 +428,11 @@ pub(crate) async fn get_queue_demand(
             count_generation(&app, &view, of, (generation.cursor_seq, to), &mut count).await;
         counted.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
     }
+    let waitlist = inventory::allocator::waitlist::load_groups(&app.db, view.concert_id()).await?;
+    for group in waitlist.iter().filter(|group| group.requests > 0) {
+        count.add(&group.tiers, group.min_quantity, group.requests);
+    }
+
     let demand = |(tiers, (requests, least))| TierDemand { tiers, requests, least };
     let answer = QueueDemand {
         concert,
@@ -457,11 +470,7 @@ async fn count_generation(
             if rejected || view.parts().cancelled.contains(&entry.entry) {
                 continue;
             }
-            let need = u64::from(need);
-            let (requests, least) =
-                count.demand.entry(entry.item.tiers.to_vec()).or_insert((0, need));
-            (*requests, *least) = (*requests + 1, need.min(*least));
-            count.requests += 1;
+            count.add(&entry.item.tiers, need, 1);
         }
         if last {
             return Ok(());

@@ -121,11 +121,13 @@ impl ArrivedDemand {
 
 /// Waitlist entries that accept the same tickets.
 #[derive(Debug)]
-pub(super) struct WaitlistGroup {
-    pub(super) tiers: TierPreferences,
-    pub(super) min_quantity: u16,
+pub struct WaitlistGroup {
+    /// Packed tiers and passes in order of preference.
+    pub tiers: TierPreferences,
+    /// The fewest tickets that each accepts.
+    pub min_quantity: u16,
     /// Those whose buyers are there. The others take no place.
-    pub(super) requests: u64,
+    pub requests: u64,
 }
 
 impl WaitlistGroup {
@@ -137,7 +139,7 @@ impl WaitlistGroup {
 }
 
 /// Counts the entries of a waitlist. Those with the fewest tiers come first.
-pub(super) async fn load_groups(db: &Db, concert_id: i32) -> Result<Vec<WaitlistGroup>, DbError> {
+pub async fn load_groups(db: &Db, concert_id: i32) -> Result<Vec<WaitlistGroup>, DbError> {
     let read = |row: &Row| WaitlistGroup {
         tiers: row.tiers(),
         min_quantity: row.small("min_quantity"),

@@ -12,3 +12,4 @@ pub mod release;
 pub mod sales_rollup;
 #[doc(hidden)]
 pub mod staff_hold;
+pub mod unseen;

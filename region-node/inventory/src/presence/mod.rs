@@ -12,6 +12,5 @@ pub(crate) mod away_buyers;
 pub mod poll_clock;
 pub(crate) mod round;
 pub mod signs;
-pub(crate) mod unseen_holds;
 
 pub use round::{PresenceRounds, run};

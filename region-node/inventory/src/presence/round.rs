@@ -3,9 +3,10 @@
 //! Every round begins with the state in SQL. What is kept between rounds can only delay a step.
 
 use super::away_buyers::AwayBuyers;
-use super::{poll_clock, unseen_holds};
+use super::poll_clock;
 use crate::allocator::sale_products::SaleProducts;
 use crate::fencing::services::{RegionServices, RegionServicesError};
+use crate::holds::unseen;
 use crate::limits::{PRESENCE_INTERVAL, TIME_AFTER_SILENCE, WAITLIST_MAX};
 use crate::peers::peer_tls::PeerClient;
 use crate::waiting_list::{self, ListContext};
@@ -113,7 +114,7 @@ impl PresenceRounds {
     ) -> Result<(), RegionServicesError> {
         let (db, id) = (&services.db, concert.concert_id);
         let memory = self.concerts.entry(id).or_default();
-        unseen_holds::forget_ended(db, id).await?;
+        unseen::forget_ended(db, id).await?;
         if concert.sale_paused || concert.halted.is_some() {
             *memory = ConcertMemory { stopped_at: Some(Instant::now()), free: Vec::new() };
             return Ok(());
@@ -164,7 +165,7 @@ impl ConcertRound<'_> {
 
     async fn release_unseen_holds(&self) -> Result<(), RegionServicesError> {
         let AwayBuyers { db, concert, products } = self.away;
-        let overdue = unseen_holds::load_overdue(db, concert.concert_id).await?;
+        let overdue = unseen::load_overdue(db, concert.concert_id).await?;
         if overdue.is_empty() {
             return Ok(());
         }
@@ -173,7 +174,7 @@ impl ConcertRound<'_> {
         let is_awaited = |no| products.table.get(no).is_some_and(|it| awaited.has_any(&it.pools));
         let entries = overdue.iter().filter(|(_, product)| is_awaited(*product)).map(|it| it.0);
         let entries = Vec::from_iter(entries);
-        Ok(unseen_holds::give_way(self.services, concert.concert_id, &entries).await?)
+        Ok(unseen::give_way(self.services, concert.concert_id, &entries).await?)
     }
 
     /// Gives tickets that have stayed free to away buyers, unless others still wait for them.

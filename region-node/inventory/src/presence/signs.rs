@@ -1,6 +1,7 @@
 //! Stores signs of life, and that a hold is about to be shown. Both are batched, and committed
 //! before the answer leaves.
 
+use crate::holds::unseen::note_seen;
 use crate::limits::SIGNS_PER_BATCH_MAX;
 use region_api::Entry;
 use store::db::batcher::DbBatcher;
@@ -23,15 +24,6 @@ WITH found AS MATERIALIZED (
 UPDATE waitlist w SET is_away = false, there_until = greatest(w.there_until, found.until),
     reminded_at = nullif(w.reminded_at, 'infinity')
 FROM found WHERE w.ctid = found.ctid RETURNING found.n";
-
-    /// Waits for a transaction in which the hold gives way. Locks in the order of the arrays.
-    NOTE_SEEN finds ["unseen_hold_pkey(concert_id, entry)"] = "
-DELETE FROM unseen_hold WHERE ctid = ANY (ARRAY(
-    SELECT u.ctid FROM unnest($1::integer[], $2::bigint[]) s (concert_id, entry)
-    CROSS JOIN LATERAL (
-        SELECT ctid FROM unseen_hold u
-        WHERE u.concert_id = s.concert_id AND u.entry = s.entry LIMIT 1 FOR UPDATE
-    ) u))";
 }
 
 /// A request about an entry of the waitlist.
@@ -87,11 +79,4 @@ pub async fn store_signs(db: &Db, signs: &[SignOfLife]) -> Result<Vec<bool>, DbE
         is_stored[row.get::<_, i64>(0) as usize - 1] = true;
     }
     Ok(is_stored)
-}
-
-/// Keeps these holds, each a concert's id with an entry, from giving way.
-pub async fn note_seen(db: &Db, mut holds: Vec<(i32, i64)>) -> Result<(), DbError> {
-    holds.sort_unstable();
-    let (concerts, entries): (Vec<i32>, Vec<i64>) = holds.into_iter().unzip();
-    db.execute(NOTE_SEEN.sql, &[&concerts, &entries]).await.map(drop)
 }

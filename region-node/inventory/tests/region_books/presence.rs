@@ -96,7 +96,9 @@ impl RushedSale {
     }
 
     async fn see_hold(&self, buyer: usize) {
-        signs::note_seen(self.db(), vec![(self.region.id(), self.entry(buyer))]).await.unwrap();
+        inventory::holds::unseen::note_seen(self.db(), vec![(self.region.id(), self.entry(buyer))])
+            .await
+            .unwrap();
     }
 
     async fn letter(&self, buyer: usize) -> String {

@@ -4,8 +4,8 @@
 //! The ledger keeps the hold and its release. The reservation's row is deleted, because its entry
 //! is undecided again. Redis hears nothing, so the hold does not count as unpaid.
 
+use super::release::record_release;
 use crate::fencing::services::RegionServices;
-use crate::holds::release::record_release;
 use crate::limits::{AWAY_BUYERS_AT_ONCE, POLL_CLOCK_GAP_MAX};
 use metrics::counter;
 use region_api::ProductNo;
@@ -32,6 +32,15 @@ macro_rules! is_overdue {
 }
 
 statements! {
+    /// Waits for a transaction in which the hold gives way. Locks in the order of the arrays.
+    NOTE_SEEN finds ["unseen_hold_pkey(concert_id, entry)"] = "
+DELETE FROM unseen_hold WHERE ctid = ANY (ARRAY(
+    SELECT u.ctid FROM unnest($1::integer[], $2::bigint[]) s (concert_id, entry)
+    CROSS JOIN LATERAL (
+        SELECT ctid FROM unseen_hold u
+        WHERE u.concert_id = s.concert_id AND u.entry = s.entry LIMIT 1 FOR UPDATE
+    ) u))";
+
     /// Deletes the rows of holds that have ended.
     FORGET_ENDED finds ["unseen_hold_pkey(concert_id)", "reservation_pkey(concert_id, entry)"] = "
 DELETE FROM unseen_hold WHERE ctid = ANY (ARRAY(
@@ -89,12 +98,12 @@ const UNSEEN_S: f64 = UNSEEN_HOLD_MS as f64 / 1_000.0;
 const NOTICED_S: f64 = POLL_CLOCK_GAP_MAX.as_secs_f64();
 
 /// Deletes the rows of the holds that have ended.
-pub(super) async fn forget_ended(db: &Db, concert_id: i32) -> Result<(), DbError> {
+pub(crate) async fn forget_ended(db: &Db, concert_id: i32) -> Result<(), DbError> {
     db.execute(FORGET_ENDED.sql, &[&concert_id]).await.map(drop)
 }
 
 /// The entries of the holds that may give way now, each with its tier or pass.
-pub(super) async fn load_overdue(
+pub(crate) async fn load_overdue(
     db: &Db,
     concert_id: i32,
 ) -> Result<Vec<(i64, ProductNo)>, DbError> {
@@ -106,7 +115,7 @@ pub(super) async fn load_overdue(
 }
 
 /// Releases those of these holds that are still unseen.
-pub(super) async fn give_way(
+pub(crate) async fn give_way(
     services: &RegionServices,
     concert_id: i32,
     entries: &[i64],
@@ -129,4 +138,11 @@ pub(super) async fn give_way(
         }
     }
     Ok(())
+}
+
+/// Keeps these holds, each a concert's id with an entry, from giving way.
+pub async fn note_seen(db: &Db, mut holds: Vec<(i32, i64)>) -> Result<(), DbError> {
+    holds.sort_unstable();
+    let (concerts, entries): (Vec<i32>, Vec<i64>) = holds.into_iter().unzip();
+    db.execute(NOTE_SEEN.sql, &[&concerts, &entries]).await.map(drop)
 }
