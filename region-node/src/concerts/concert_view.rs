@@ -231,6 +231,7 @@ pub(crate) fn tickets_left(
         TierAvailability::Plenty => "left-plenty",
         TierAvailability::Few => "left-few",
         TierAvailability::NoneHere => "left-none-here",
+        TierAvailability::SoldOut if tier.on_hold_until.is_some() => "left-none-here",
         TierAvailability::SoldOut => "left-sold-out",
     })
 }

@@ -134,7 +134,10 @@ impl ReservationFacts<'_> {
 
     /// Set while the requested tickets are all on hold.
     pub(super) fn on_hold_until(&self) -> Option<Timestamp> {
-        ConcertTier::all_on_hold_until(self.wished.iter().map(|wished| wished.tier))
+        // Tiers that the waiting list keeps are `sold_out` only for new joins.
+        let tiers = || self.wished.iter().map(|wished| wished.tier);
+        let ends = tiers().filter_map(|tier| tier.on_hold_until);
+        ends.max().filter(|_| !tiers().any(has_free_tickets))
     }
 
     pub(super) fn describe_holds(&self, request: &PageRequest<'_>) -> Option<HtmlText> {

@@ -2,7 +2,7 @@
 
 list-title = Warteliste
 list-sold-out = Vorerst ausverkauft
-list-why = Zurückgegebene Tickets gehen zuerst an die Warteliste.
+list-why = Zurückgegebene Tickets gehen an alle, die schon warten, und erst dann an neue Käufer.
 list-row = Ausverkauft · Warteliste
 list-missing = Ihre Wunschtickets sind ausverkauft?
 list-any-tier = Beliebige Tickets

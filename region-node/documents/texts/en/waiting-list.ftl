@@ -2,7 +2,7 @@
 
 list-title = Waiting list
 list-sold-out = Sold out, for now
-list-why = Tickets that come back go to the waiting list first.
+list-why = Tickets that come back go to those who already wait, before any new buyer.
 list-row = Sold out · Waiting list
 list-missing = Are your tickets sold out?
 list-any-tier = Any tickets

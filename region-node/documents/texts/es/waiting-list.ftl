@@ -2,7 +2,7 @@
 
 list-title = Lista de espera
 list-sold-out = Agotado, por ahora
-list-why = Las entradas devueltas se ofrecen primero a la lista de espera.
+list-why = Las entradas devueltas se ofrecen a quienes ya esperan, antes que a nuevos compradores.
 list-row = Agotado · Lista de espera
 list-missing = ¿Se agotaron las entradas que busca?
 list-any-tier = Cualquier entrada

@@ -2,7 +2,7 @@
 
 list-title = Liste d’attente
 list-sold-out = Complet pour le moment
-list-why = Les billets rendus sont d’abord proposés à la liste d’attente.
+list-why = Les billets rendus sont proposés à ceux qui attendent déjà, avant tout nouvel acheteur.
 list-row = Complet · Liste d’attente
 list-missing = Vos billets sont épuisés ?
 list-any-tier = N’importe lesquels

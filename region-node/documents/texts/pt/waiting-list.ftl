@@ -2,7 +2,7 @@
 
 list-title = Lista de espera
 list-sold-out = Esgotado, por enquanto
-list-why = Os ingressos devolvidos vão primeiro para a lista de espera.
+list-why = Os ingressos devolvidos vão para quem já está esperando, antes de novos compradores.
 list-row = Esgotado · Lista de espera
 list-missing = Os ingressos que você quer esgotaram?
 list-any-tier = Qualquer ingresso

@@ -2,7 +2,7 @@
 
 list-title = 候补名单
 list-sold-out = 暂时售罄
-list-why = 退回的票会优先提供给候补名单上的人。
+list-why = 退回的票会先提供给已在等待的人，再提供给新的购票者。
 list-row = 已售罄 · 可候补
 list-missing = 想要的票已售罄？
 list-any-tier = 任意票档

@@ -43,14 +43,15 @@ pub(super) async fn load(db: &Db, view: &ConcertView) -> Result<Vec<LastHoldEnd>
 }
 
 impl ConcertView {
-    /// While a tier is all on hold: the minute by which its present holds end. Those of other
-    /// regions are taken to have just begun.
+    /// While a tier is all on hold: the minute by which this region's holds end. If it has none,
+    /// those of the others are taken to have just begun.
     pub(super) fn on_hold_until(&self, tier: TierNo) -> Option<Timestamp> {
-        let stock = Some(self.stock(tier)).filter(|it| it.is_all_on_hold() && !self.is_gate())?;
+        if !self.stock(tier).is_all_on_hold() || self.is_gate() {
+            return None;
+        }
         let own = self.hold_ends.iter().find(|it| it.tier == u16::from(tier));
-        let has_others = own.is_none() || stock.unsold_anywhere() > Some(stock.unsold());
-        let others_ms = self.as_of().ms() + if has_others { self.hold_ms() } else { 1 };
-        let last_ms = own.map_or(others_ms, |it| it.ends_ms.max(others_ms));
+        let now_ms = self.as_of().ms();
+        let last_ms = own.map_or(now_ms + self.hold_ms(), |it| it.ends_ms.max(now_ms + 1));
         Some(Timestamp::from_ms(last_ms.next_multiple_of(MINUTE_MS)))
     }
 

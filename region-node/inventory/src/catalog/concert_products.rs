@@ -63,6 +63,9 @@ impl ConcertView {
         let until = product.pools.iter().filter_map(|&pool| self.on_hold_until(pool)).max();
         if until.is_some() && scarcest != TierAvailability::SoldOut {
             (shown.availability, shown.on_hold_until) = (TierAvailability::NoneHere, until);
+        } else if self.waiting() > 0 && self.product_stock(product.number).is_all_on_hold() {
+            // The waiting list keeps the tickets from new joins, but not from those who queue.
+            shown.on_hold_until = until;
         }
         shown
     }

@@ -150,6 +150,14 @@ fn a_tier_is_all_on_hold_only_if_no_region_has_a_free_ticket() {
         assert_eq!([tiers[0].on_hold_until, tiers[1].on_hold_until], [expected, None]);
         assert_eq!(view.concert(5_000).on_hold_until(), expected, "{global:?} {reported_free:?}");
     }
+
+    let kept_for_list = view(|it| {
+        it.concert.definition.waiting_list_hold_ms = Some(3_600_000);
+        it.snapshot.stock[0].open_tickets = Some(0);
+    });
+    let tier = &kept_for_list.concert(5_000).tiers[0];
+    let sold_out = region_api::wire::TierAvailability::SoldOut;
+    assert_eq!((tier.availability, tier.on_hold_until), (sold_out, until));
 }
 
 #[test]
