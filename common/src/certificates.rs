@@ -104,7 +104,6 @@ static REPORTED_ENDS: Mutex<BTreeMap<String, SystemTime>> = Mutex::new(BTreeMap:
 
 /// The watched certificates that expire soon, with their remaining seconds. Reads their files
 /// again, so that a renewal counts at once.
-#[doc(hidden)]
 pub fn expiring() -> Vec<(String, i64)> {
     let (ends, now) = (REPORTED_ENDS.lock().clone(), SystemTime::now());
     let near = ends.into_iter().filter(|(_, end)| remaining_s(*end, now) < CERTIFICATE_WARNING_S);

@@ -110,7 +110,6 @@ impl ConnectionTable {
     }
 
     /// Like [`Self::admit`], for a port that has its own limit per client network.
-    #[doc(hidden)]
     pub fn admit_unlimited(
         self: &Arc<Self>,
         address: IpAddr,

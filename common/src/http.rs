@@ -20,11 +20,9 @@ use crate::limits;
 pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
 /// `User-Agent` of our clients. Web application firewalls refuse requests without one.
-#[doc(hidden)]
 pub const USER_AGENT: &str = concat!("boxoffice/", env!("CARGO_PKG_VERSION"));
 
 /// `Cache-Control` of a personal answer. Some CDNs ignore `no-store`, and obey only `private`.
-#[doc(hidden)]
 pub const NO_STORE: &str = "private, no-store";
 
 /// Security headers for an API: responses are data, never a page, a frame or a script of another

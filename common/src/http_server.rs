@@ -95,7 +95,6 @@ pub async fn serve_with_idle_timeout<S>(
 }
 
 /// Like [`serve_with_idle_timeout`], with a table that other ports may share.
-#[doc(hidden)]
 pub async fn serve_in_table<S>(
     listener: TcpListener,
     tls: impl Fn() -> Option<TlsAcceptor>,
@@ -175,7 +174,6 @@ pub fn shown_certificate(stream: &TlsStream<TcpStream>) -> Option<&CertificateDe
 }
 
 /// Settings of HTTP/1.1.
-#[doc(hidden)]
 pub fn protocol() -> http1::Builder {
     let mut builder = http1::Builder::new();
     // hyper's own timeout would cost each request a timer.
@@ -184,7 +182,6 @@ pub fn protocol() -> http1::Builder {
 }
 
 /// Runs a connection until it ends, is evicted, or has waited too long for its client.
-#[doc(hidden)]
 pub async fn run_connection<E: std::fmt::Display>(
     permit: Arc<ConnectionPermit>,
     idle_timeout: Duration,
@@ -239,7 +236,6 @@ fn refuse(stream: &TcpStream, reason: ConnectionRefused) {
 }
 
 /// Handles a request, and marks its connection as busy meanwhile.
-#[doc(hidden)]
 pub fn answer<S>(
     service: &S,
     request: Request<Incoming>,

@@ -7,13 +7,11 @@ pub mod certificates;
 pub mod config;
 pub mod connections;
 pub mod database_tls;
-#[doc(hidden)]
 pub mod disks;
 pub mod errors;
 pub mod fail_points;
 pub mod files;
 pub mod http;
-#[doc(hidden)]
 pub mod http_client;
 pub mod http_server;
 pub mod legacy;
@@ -21,18 +19,14 @@ pub mod limits;
 pub mod logging;
 mod metric_names;
 pub mod metrics;
-#[doc(hidden)]
 pub mod named_client;
 pub mod open_files;
 pub mod program_name;
-#[doc(hidden)]
 pub mod program_version;
 pub mod reloaded;
-#[doc(hidden)]
 pub mod routing;
 pub mod secret_versions;
 pub mod secrets;
 pub mod server;
-#[doc(hidden)]
 pub mod smtp_url;
 pub mod tls;

@@ -60,7 +60,6 @@ impl<T: Send + Sync + 'static> Reloaded<T> {
     }
 
     /// Replaces a value without files, for all its handles.
-    #[doc(hidden)]
     pub fn replace(&self, value: T) {
         self.0.store(Arc::new(value));
     }

@@ -92,7 +92,6 @@ pub fn cancelled_by_signal() -> std::io::Result<CancellationToken> {
 
 /// The cryptography of all TLS connections. A client offers X25519 first: rustls would begin with
 /// P-384, which costs both ends several times as much.
-#[doc(hidden)]
 #[expect(deprecated, reason = "no post-quantum key exchange; docs/design/tls.md weighs that")]
 pub fn crypto_provider() -> rustls::crypto::CryptoProvider {
     use rustls::crypto::ring::{default_provider, kx_group};

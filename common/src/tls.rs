@@ -22,7 +22,6 @@ use crate::secrets::read_secret;
 use crate::server::{crypto_provider, install_crypto_provider};
 
 /// Begins the settings of a client.
-#[doc(hidden)]
 pub fn client_builder() -> ConfigBuilder<ClientConfig, WantsVerifier> {
     let builder = ClientConfig::builder_with_provider(Arc::new(crypto_provider()));
     builder.with_safe_default_protocol_versions().expect("ring has suites for TLS 1.2 and 1.3")
@@ -30,7 +29,6 @@ pub fn client_builder() -> ConfigBuilder<ClientConfig, WantsVerifier> {
 
 /// The cryptography of a server. It has no key exchange with P-384: rustls would demand that of
 /// every client that knows it, at the price of a round trip and most of a handshake's time.
-#[doc(hidden)]
 pub fn server_provider() -> CryptoProvider {
     let mut provider = crypto_provider();
     provider.kx_groups.retain(|group| group.name() != NamedGroup::secp384r1);
@@ -38,7 +36,6 @@ pub fn server_provider() -> CryptoProvider {
 }
 
 /// Begins the settings of a server.
-#[doc(hidden)]
 pub fn server_builder() -> ConfigBuilder<ServerConfig, WantsVerifier> {
     let builder = ServerConfig::builder_with_provider(Arc::new(server_provider()));
     builder.with_safe_default_protocol_versions().expect("ring has suites for TLS 1.2 and 1.3")
@@ -142,7 +139,6 @@ impl AdminTls {
 }
 
 /// Reads a certificate and its key, which must match.
-#[doc(hidden)]
 pub fn read_certified_key(
     key: &str,
     certificate_file: &Path,

@@ -57,7 +57,6 @@ pub struct Config {
     /// Tokens of operators.
     pub operators: OperatorsConfig,
     /// The console's own address, for the team.
-    #[doc(hidden)]
     pub console: Option<ConsoleConfig>,
     /// Tokens of channels.
     #[serde(default)]
@@ -116,7 +115,6 @@ pub struct OperatorTokenConfig {
 }
 
 /// `[console]`: a public port with only the console. It takes passkeys, and no tokens.
-#[doc(hidden)]
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConsoleConfig {

@@ -26,7 +26,6 @@ pub use crate::legacy::key_files::LegacyConfig;
 pub use common::config::ConfigError;
 pub use common::secrets::Secret;
 pub use gate::GateConfig;
-#[doc(hidden)]
 pub use human_check::{HumanCheckConfig, HumanCheckProvider};
 pub use identity_provider::IdentityProviderConfig;
 pub use inventory::draws::BeaconConfig;
@@ -37,7 +36,6 @@ pub use orders::notifications::seller_webhook_config::SellerWebhookConfig;
 pub use payments::{PaymentProviderConfig, ProviderKind};
 pub use picture_host::PictureHost;
 pub use public::{PublicConfig, PublicLimits};
-#[doc(hidden)]
 pub use public_tls::PublicTlsConfig;
 pub use queue::storage_checks::accepted_risks::AcceptedRisks;
 pub use redis::RedisConfig;
@@ -45,10 +43,8 @@ pub use region_api::shop::SellerColour;
 pub use seller::SellerConfig;
 pub use seller_logo::SellerLogo;
 pub(crate) use seller_settings::SellerValues;
-#[doc(hidden)]
 pub use seller_texts::SellerTextsConfig;
 pub use telemetry::TelemetryConfig;
-#[doc(hidden)]
 pub use wallets::{AppleWalletConfig, GoogleWalletConfig, WalletKeys};
 
 use arbiter_api::OperatorRole;
@@ -110,7 +106,6 @@ pub struct Config {
     #[serde(default)]
     pub accepted_risks: AcceptedRisks,
     /// Disks whose free space the node reports.
-    #[doc(hidden)]
     #[serde(default)]
     pub disks: DisksConfig,
     /// Limits and batches of the queue.
@@ -140,7 +135,6 @@ pub struct Config {
     /// Needed for concerts that are gates.
     pub gate: Option<GateConfig>,
     /// Needed for concerts with `human_check`. The same in all regions.
-    #[doc(hidden)]
     pub human_check: Option<HumanCheckConfig>,
     /// Connection to the arbiters. Absent in a standalone region.
     pub arbiter: Option<ArbiterClientConfig>,
@@ -161,7 +155,6 @@ pub struct Config {
 }
 
 /// `[disks]`
-#[doc(hidden)]
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct DisksConfig {
@@ -464,12 +457,10 @@ pub struct NodeSecrets {
     /// Secret that signs the passes of gates.
     pub gate_key: Option<GateKey>,
     /// Secret at the provider of the check for humans.
-    #[doc(hidden)]
     pub human_check: Option<Reloaded<SecretVersions>>,
     /// The seller's logo. No secret, but a bad file must also be reported before the start.
     pub logo: Option<SellerLogo>,
     /// The same for mails and passes.
-    #[doc(hidden)]
     pub mail_logo: Option<SellerLogo>,
     /// Keys that sign passes for wallets.
     pub wallets: WalletKeys,

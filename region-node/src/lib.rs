@@ -15,7 +15,6 @@ mod contact;
 mod door;
 mod draws;
 mod fail_points;
-#[doc(hidden)]
 mod former_paths;
 mod gates;
 mod health;
@@ -52,7 +51,6 @@ mod sign_in;
 mod tickets;
 mod transfers;
 
-#[doc(hidden)]
 pub use former_paths::{
     allocator, catalog, clock, db, fencing, node_keys, notifications, payments, peers, queue,
     quota, tasks, traces,

@@ -71,7 +71,6 @@ impl Buyer {
     }
 
     /// Polls until the reservation fits, slowly enough for the limit on polls.
-    #[doc(hidden)]
     pub async fn poll_until(
         &self,
         reservation: &str,
@@ -147,7 +146,6 @@ pub async fn pay_with(http: &reqwest::Client, sandbox_url: &str, payment: &Value
 }
 
 /// Pays at the provider. Payments with the same card number have one payer.
-#[doc(hidden)]
 pub async fn pay_by_number(
     http: &reqwest::Client,
     sandbox_url: &str,
@@ -198,7 +196,6 @@ pub async fn pay_other_installation(cluster: &ClusterFile, region: &str, concert
 }
 
 /// Pays €50 to an installation, for a hold that no database has.
-#[doc(hidden)]
 pub async fn pay_without_hold(
     cluster: &ClusterFile,
     installation: &str,

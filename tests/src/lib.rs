@@ -7,7 +7,6 @@ pub mod buyer;
 pub mod certificates;
 pub mod crowd;
 pub mod gates;
-#[doc(hidden)]
 pub mod human_check;
 pub mod node_values;
 pub mod passkeys;
@@ -43,13 +42,11 @@ pub async fn wait_within(
 }
 
 /// Like [`wait_until`] with short pauses: to measure a time, or to catch a passing state.
-#[doc(hidden)]
 pub async fn watch_until(what: &str, condition: impl AsyncFnMut() -> bool) {
     watch_within(WAIT_MAX, what, condition).await;
 }
 
 /// Like [`watch_until`], with another time limit.
-#[doc(hidden)]
 pub async fn watch_within(most: Duration, what: &str, condition: impl AsyncFnMut() -> bool) {
     wait_with_pauses(StateWait::at_most(most).every_ms(10), what, condition).await;
 }

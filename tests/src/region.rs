@@ -41,7 +41,6 @@ pub async fn connect(address: &DatabaseAddress) -> Db {
 }
 
 /// A copy of a database that has had all migrations. `Db::migrate` still assigns it to a region.
-#[doc(hidden)]
 pub async fn migrated_database() -> TestDatabase {
     let fill = |address: DatabaseAddress| async move {
         connect(&address).await.migrate(&east()).await.unwrap();

@@ -130,13 +130,11 @@ pub async fn create_in_cluster(
 }
 
 /// The answer to `GET /v1/concerts/{concert}/seats`.
-#[doc(hidden)]
 pub async fn free_seats(node: SocketAddr, concert: &str) -> Value {
     ask(node, "GET", &format!("/v1/concerts/{concert}/seats"), &[], b"").await.json()
 }
 
 /// A reservation with seats on hold.
-#[doc(hidden)]
 pub struct SeatedHold {
     /// Its owner.
     pub buyer: Buyer,

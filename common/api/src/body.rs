@@ -42,7 +42,6 @@ pub trait Checked {
     fn check(&self) -> Result<(), InvalidField>;
 
     /// Cleans the texts that people type or paste. [`parse`] calls it before the check.
-    #[doc(hidden)]
     fn clean_texts(&mut self) {}
 }
 

@@ -3,7 +3,6 @@
 //! Pure: no I/O, no clock, no randomness.
 
 pub mod body;
-#[doc(hidden)]
 pub mod clock_times;
 pub mod limits;
 pub mod money;

@@ -17,9 +17,7 @@ pub const QUOTE_MAX_CHARS: usize = 300;
 pub const SEAT_NUMBERS: u32 = 300_000;
 
 /// Longest time between two requests of a queued buyer's page: a pause of 60 s, and 30 % of jitter.
-#[doc(hidden)]
 pub const POLL_GAP_MAX_S: u64 = 78;
 /// How long a buyer's idle connection stays open. It outlasts every pause, also on a slow line,
 /// because a TLS handshake costs as much as ten polls.
-#[doc(hidden)]
 pub const BUYER_IDLE_TIMEOUT_S: u64 = POLL_GAP_MAX_S + 12;

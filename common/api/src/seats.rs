@@ -33,7 +33,6 @@ impl SeatRun {
     ///
     /// Only an empty block is split. One side then fills up both with pairs and with orders of
     /// this size, so the block leaves no more single seats than one that is filled from an end.
-    #[doc(hidden)]
     #[must_use]
     pub fn place(self, quantity: u32, from_middle: &SeatSet) -> Self {
         let Some(block) = from_middle.0[from_middle.overlapping(self)].first() else {
@@ -209,7 +208,6 @@ impl SeatSet {
     }
 
     /// Like [`Self::best_run`], in a hall with blocks that are filled from their middle.
-    #[doc(hidden)]
     pub fn best_run_in(&self, quantity: u32, from_middle: &Self) -> Option<SeatRun> {
         let mut fitting = self.0.iter().filter(|run| run.length >= quantity).peekable();
         let first = *fitting.peek()?;

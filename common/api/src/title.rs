@@ -70,7 +70,6 @@ pub fn trim(text: &str) -> &str {
 
 /// A typed or pasted text on one line: composed (NFC) and trimmed, with one space for each run of
 /// spaces, line ends and control characters. No-break and ideographic spaces inside it stay.
-#[doc(hidden)]
 pub fn clean_line(typed: &str) -> String {
     let is_gap = |letter: char| letter == ' ' || letter.is_control() || LINE_ENDS.contains(&letter);
     let words: Vec<&str> = typed.split(is_gap).filter(|word| !word.is_empty()).collect();
@@ -78,7 +77,6 @@ pub fn clean_line(typed: &str) -> String {
 }
 
 /// Like [`clean_line`] for each line, without the empty ones. For postal addresses.
-#[doc(hidden)]
 pub fn clean_lines(typed: &str) -> String {
     let lines = typed.split(LINE_ENDS).map(clean_line).filter(|line| !line.is_empty());
     lines.collect::<Vec<_>>().join("\n")
@@ -86,7 +84,6 @@ pub fn clean_lines(typed: &str) -> String {
 
 /// A trimmed text that keeps its layout: `\n` for each line end, and a space for each other control
 /// character except the tab.
-#[doc(hidden)]
 pub fn clean_paragraphs(typed: &str) -> String {
     let lines = typed.replace("\r\n", "\n").replace(LINE_ENDS, "\n");
     let is_unprintable = |letter: char| letter.is_control() && !matches!(letter, '\n' | '\t');
@@ -95,7 +92,6 @@ pub fn clean_paragraphs(typed: &str) -> String {
 
 /// Whether a character belongs to a word without being a letter: an accent, a tone mark of Thai, a
 /// virama of Hindi, a joiner of Persian.
-#[doc(hidden)]
 pub fn is_mark(letter: char) -> bool {
     unicode_normalization::char::is_combining_mark(letter)
         || matches!(letter, '\u{200c}' | '\u{200d}')

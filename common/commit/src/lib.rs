@@ -11,7 +11,6 @@ use std::process::Command;
 const ARCHIVE_FILE: &str = "common/commit/archived-commit.txt";
 
 /// Expands to the first seven digits of the commit, as an `Option<&str>`. Only for a `main.rs`.
-#[doc(hidden)]
 #[proc_macro]
 pub fn source_commit(_: TokenStream) -> TokenStream {
     let package = PathBuf::from(std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());

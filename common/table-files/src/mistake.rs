@@ -12,17 +12,14 @@ pub struct FileMistake {
 }
 
 impl FileMistake {
-    #[doc(hidden)]
     pub fn new(place: impl Into<String>, message: impl ToString) -> Self {
         Self { place: place.into(), message: message.to_string() }
     }
 
-    #[doc(hidden)]
     pub fn in_line(line: usize, message: impl ToString) -> Self {
         Self::new(format!("line {line}"), message)
     }
 
-    #[doc(hidden)]
     pub fn of_file(message: impl ToString) -> Self {
         Self::new("the file", message)
     }

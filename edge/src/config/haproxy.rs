@@ -35,7 +35,6 @@ pub enum HaproxyError {
 }
 
 /// `[haproxy.console]`: the console shares `port`. Its connections pass without their TLS ending.
-#[doc(hidden)]
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConsoleRoute {
@@ -88,7 +87,6 @@ pub struct HaproxyConfig {
     /// Connections from `trusted_proxies` begin with the PROXY protocol, version 1 or 2.
     pub proxy_protocol: bool,
     /// A second name at `port`, for the console.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub console: Option<ConsoleRoute>,
     /// Port for other regions on each of the region's addresses. Without it, they call a node

@@ -169,7 +169,6 @@ impl AdminClient {
     }
 
     /// Sends `DELETE`.
-    #[doc(hidden)]
     pub async fn delete<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
         self.access.fetch_json(self.request(reqwest::Method::DELETE, path)).await
     }
@@ -198,7 +197,6 @@ pub struct ErrorAnswer {
     /// Its HTTP status.
     pub status: reqwest::StatusCode,
     /// The server's reason.
-    #[doc(hidden)]
     pub detail: String,
 }
 

@@ -53,7 +53,6 @@ pub struct ClusterFile {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub arbiter_ca_file: Option<PathBuf>,
     /// The console's own address, for the team.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub console_url: Option<String>,
     /// Sandbox payment provider.

@@ -63,7 +63,6 @@ impl ArbiterLayout {
     }
 
     /// Port of the console. Browsers allow passkeys without TLS only at `localhost`.
-    #[doc(hidden)]
     pub fn console_address(&self) -> SocketAddr {
         (Ipv4Addr::LOCALHOST, 9180 + self.id as u16).into()
     }

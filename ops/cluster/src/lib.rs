@@ -15,10 +15,8 @@ pub mod home;
 pub mod layout;
 pub mod legacy;
 pub mod node_config;
-#[doc(hidden)]
 pub mod persons;
 pub mod secrets;
-#[doc(hidden)]
 pub mod shop_key;
 
 pub use cluster_file::{

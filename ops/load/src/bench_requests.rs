@@ -47,7 +47,6 @@ impl BenchUsers {
     }
 
     /// The same buyers, who have passed a check for humans.
-    #[doc(hidden)]
     pub fn with_human_check(self) -> Self {
         Self { human_checked_at_ms: Some(self.now_ms), ..self }
     }
@@ -112,12 +111,10 @@ impl JoinRequests {
         Self { in_parties: true, ..self.for_tiers(&["A".to_owned()]) }
     }
     /// Lets each buyer ask for the next of these tiers or trips, of which there is at least one.
-    #[doc(hidden)]
     pub fn for_tiers(self, names: &[String]) -> Self {
         Self { preferences: names.iter().map(|name| format!("\"{name}\"")).collect(), ..self }
     }
     /// Gives each buyer another code of a series.
-    #[doc(hidden)]
     pub fn with_codes(self, series: SeriesKey) -> Self {
         Self { codes: Some(series), ..self }
     }

@@ -123,22 +123,18 @@ pub struct LoadOptions {
     pub until: Duration,
     /// Join with the codes in this file, as `codes export` prints it. Buyers use them up
     #[arg(long, value_name = "FILE")]
-    #[doc(hidden)]
     pub codes: Option<PathBuf>,
     /// Buyers without tickets enter the waiting list, and wait this long for an offer. Needs a
     /// local cluster
     #[arg(long, value_name = "DURATION", value_parser = humantime::parse_duration)]
-    #[doc(hidden)]
     pub waiting_list: Option<Duration>,
     /// Add this many sessions of touts, who come first. Each 60 share a card and a mailbox, and
     /// every sixth never pays. Some other buyers then share a card or an address within the limit
     #[arg(long, value_name = "N", default_value_t = 0,
         value_parser = clap::value_parser!(u64).range(..=1_000_000))]
-    #[doc(hidden)]
     pub touts: u64,
     /// Base URL of the viewer in which buyers read their mails
     #[arg(skip)]
-    #[doc(hidden)]
     pub mail_viewer: Option<String>,
     /// Whether a region drains during the run, perhaps too briefly for the buyers to notice
     #[arg(skip)]
@@ -162,7 +158,6 @@ pub struct LoadResult {
     /// Time from the first arrival to the last buyer's end.
     pub elapsed: Duration,
     /// `None` for a crowd without touts.
-    #[doc(hidden)]
     pub touts: Option<ToutTally>,
 }
 
@@ -176,7 +171,6 @@ impl LoadResult {
     }
 
     /// `None` unless the buyers used the waiting list.
-    #[doc(hidden)]
     pub fn list_tally(&self) -> Option<ListTally> {
         self.crowd.list.as_ref().map(|list| *list.tally.lock())
     }
@@ -198,7 +192,6 @@ pub async fn run_until(
 }
 
 /// Like [`run`], steered by `control`. With `uses`, buyers also return and show tickets.
-#[doc(hidden)]
 pub async fn run_controlled(
     target: &LoadTarget,
     options: &LoadOptions,

@@ -150,7 +150,6 @@ impl CrowdTally {
             .collect()
     }
     /// The two parts of the latency of joins.
-    #[doc(hidden)]
     pub fn join_times(&self) -> JoinTimes {
         JoinTimes {
             connection_wait_ms: LatencyQuantiles::of(&self.join_timer.connection_wait_us.lock()),
@@ -234,7 +233,6 @@ pub struct CrowdReport {
 }
 
 /// The two parts of the latency of joins.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, Serialize)]
 pub struct JoinTimes {
     /// Wait for a free connection, inside the generator.

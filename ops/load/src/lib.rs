@@ -22,13 +22,10 @@ mod concert_answer;
 mod connection_pool;
 mod crowd;
 mod crowd_codes;
-#[doc(hidden)]
 pub mod crowd_control;
 pub mod crowd_draw;
 pub mod crowd_journal;
-#[doc(hidden)]
 pub mod crowd_list;
-#[doc(hidden)]
 pub mod crowd_orders;
 mod crowd_patience;
 mod crowd_people;
@@ -48,13 +45,10 @@ pub mod sell_out;
 pub mod shared_connections;
 pub mod sql_batches;
 pub mod ticket_uses;
-#[doc(hidden)]
 pub mod tour;
 mod tour_progress;
-#[doc(hidden)]
 pub mod visit;
 
-#[doc(hidden)]
 pub use crowd::run_controlled;
 pub use crowd::{
     LoadOptions, LoadResult, LoadTarget, RegionLookup, fetch_plan, parse_share, run, run_until,

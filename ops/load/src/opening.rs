@@ -125,7 +125,6 @@ pub fn run_opening(opening: Opening) -> BoxFuture<'static, Result<OpeningResult>
 }
 
 /// Measurements of an opening and of the generator's own queue.
-#[doc(hidden)]
 pub struct TimedOpening {
     /// The result of [`run_opening`].
     pub crowd: OpeningResult,
@@ -134,7 +133,6 @@ pub struct TimedOpening {
 }
 
 /// Like [`run_opening`].
-#[doc(hidden)]
 pub fn run_timed_opening(opening: Opening) -> BoxFuture<'static, Result<TimedOpening>> {
     Box::pin(async move {
         ensure!(!opening.targets.is_empty(), "an opening needs a server");

@@ -69,7 +69,6 @@ impl SharedConnections {
     }
 
     /// Sends any request with JSON.
-    #[doc(hidden)]
     pub async fn call(
         &self,
         method: Method,

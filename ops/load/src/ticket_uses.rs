@@ -78,7 +78,6 @@ impl TicketUses {
     }
 
     /// Time at which a region confirmed the return or the scan of a ticket.
-    #[doc(hidden)]
     pub fn changed_at(&self, ticket: &str) -> Option<Instant> {
         self.changes.lock().get(ticket).copied()
     }
@@ -88,7 +87,6 @@ impl TicketUses {
     }
 
     /// The code of a ticket, if its buyer could read it.
-    #[doc(hidden)]
     pub fn code_of(&self, ticket: &str) -> Option<String> {
         self.codes.lock().get(ticket).cloned()
     }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 /// The sale as its buyers have seen it so far.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default)]
 pub struct TourProgress {
     /// Persons who have come at least once.

@@ -15,7 +15,6 @@ pub struct ClusterArbiter {
     /// Its raft id and URLs, as in `cluster.json`.
     pub member: ArbiterAccess,
     /// Its console for members, `http://localhost:PORT`. Programs of another build have none.
-    #[doc(hidden)]
     pub console_url: Option<String>,
     process: ManagedProcess,
 }

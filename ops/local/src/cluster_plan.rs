@@ -63,7 +63,6 @@ pub struct SharedServerSettings {
     /// Leave out `[beacon]` and `[gate]`, for programs of a build that may not know them.
     pub omits_new_sections: bool,
     /// Nodes accept the members of the team.
-    #[doc(hidden)]
     pub accepts_members: bool,
     /// Further lines for the nodes' section `[payments]`, each with its line break.
     pub payment_keys: String,
@@ -135,13 +134,11 @@ pub struct ArbiterPlan {
     /// Start empty and wait until an operator adds this arbiter.
     pub join: bool,
     /// Port of the console with plain HTTP, on 127.0.0.1.
-    #[doc(hidden)]
     pub console_listen: Option<SocketAddr>,
 }
 
 impl ArbiterPlan {
     /// The console's address in a browser.
-    #[doc(hidden)]
     pub fn console_url(&self) -> Option<String> {
         self.console_listen.map(|listen| format!("http://localhost:{}", listen.port()))
     }

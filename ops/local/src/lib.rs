@@ -12,7 +12,6 @@
 pub mod cluster_plan;
 pub mod server_start;
 pub mod servers;
-#[doc(hidden)]
 pub mod shifted_clock;
 pub mod span_collector;
 
@@ -33,14 +32,11 @@ pub use cluster_arbiter::ClusterArbiter;
 pub use link_quality::LinkQuality;
 pub use managed_process::{ManagedProcess, operator_shell, program};
 pub use node_process::RegionNodeProcess;
-#[doc(hidden)]
 pub use node_tls::NodeTls;
 pub use partition_proxy::PartitionProxy;
-#[doc(hidden)]
 pub use region_servers::count_pending_work;
 pub use region_servers::{add_region_database, free_address, wait_until_settled};
 pub use replaced_servers::ReplacedServers;
-#[doc(hidden)]
 pub use state_wait::StateWait;
 pub use test_cluster::{ClusterRegion, TestCluster, TestClusterSpec};
 pub use test_region::{TestRegion, TestRegionSpec};

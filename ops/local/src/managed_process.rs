@@ -54,7 +54,6 @@ impl ManagedProcess {
     }
 
     /// See [`StartedProcess::wait_for_port`].
-    #[doc(hidden)]
     pub async fn wait_for_port(&self, address: std::net::SocketAddr) -> Result<()> {
         let Some(started) = &self.started else { bail!("{} is not started", self.program) };
         started.wait_for_port(address).await

@@ -59,7 +59,6 @@ impl RegionNodeProcess {
     }
 
     /// The port at which the node ends TLS.
-    #[doc(hidden)]
     pub fn tls(&self) -> Result<&NodeTls> {
         self.tls.as_ref().context("the node was started without TLS")
     }

@@ -9,7 +9,6 @@ use std::path::Path;
 use std::sync::Arc;
 
 /// Address and certificate of a node's `[public.tls]`.
-#[doc(hidden)]
 #[derive(Debug, Clone)]
 pub struct NodeTls {
     /// Address for buyers.

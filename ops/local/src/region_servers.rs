@@ -18,7 +18,6 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// Counts the holds, refunds, sales to roll up, webhooks and outbox rows that wait in a region.
-#[doc(hidden)]
 pub async fn count_pending_work(sql: &tokio_postgres::Client) -> Result<Vec<i64>> {
     const PENDING: &str = "SELECT \
          (SELECT count(*) FROM reservation WHERE state IN ('held', 'expiring')), \

@@ -7,7 +7,6 @@ const PAUSE_MIN: Duration = Duration::from_millis(10);
 const PAUSE_MAX: Duration = Duration::from_millis(200);
 
 /// The time limit of one wait, and the pauses between its checks.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub struct StateWait {
     begun: Instant,

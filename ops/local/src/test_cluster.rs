@@ -129,7 +129,6 @@ impl TestCluster {
     }
 
     /// Like [`Self::start`], with nodes that end TLS. `keys` are further lines of `[public.tls]`.
-    #[doc(hidden)]
     pub async fn start_with_tls(spec: TestClusterSpec, keys: &str) -> Result<Self> {
         let folder = testing::temporary_folder("cluster")?;
         let mut cluster = Self::start_servers(spec, folder, PostgresPurpose::Tests, None).await?;
@@ -141,7 +140,6 @@ impl TestCluster {
 
     /// Like [`Self::start_durable`], for nodes that end TLS and send mails. `sections` are added to
     /// their configuration. [`Self::restart_node`] starts them.
-    #[doc(hidden)]
     pub async fn prepare_shop(
         spec: TestClusterSpec,
         smtp: SocketAddr,
@@ -404,7 +402,6 @@ impl TestCluster {
 
     /// A person's token for the console. Each role has a person of its name; that of `admin` has
     /// the shared token.
-    #[doc(hidden)]
     pub fn person_token(&self, name: &str) -> Result<String> {
         if name == "admin" {
             return read_secret(&self.plan.secrets.arbiter_token);

@@ -141,7 +141,6 @@ impl TestRegion {
     }
 
     /// Like [`Self::start`], with nodes that end TLS. `keys` are further lines of `[public.tls]`.
-    #[doc(hidden)]
     pub async fn start_with_tls(spec: TestRegionSpec, keys: &str) -> Result<TestRegion> {
         Self::start_servers(spec, Some(keys)).await
     }

@@ -21,7 +21,6 @@ const PATIENCE: Duration = Duration::from_secs(3);
 /// The heading of the alarm that replaces those of the leader.
 pub(crate) const NO_LEADER: &str = "No leader of the arbiters answers";
 /// The heading of a region's alarm begins with this.
-#[doc(hidden)]
 pub const NO_NODE: &str = "No node answers";
 
 /// The leader's alarms, or the one that there is no leader. Empty without access to arbiters.

@@ -91,7 +91,6 @@ pub struct ArbiterStatus {
     /// Time of the answer, by the arbiter's clock.
     pub as_of: Option<region_api::Timestamp>,
     /// Faults of its disk and certificates.
-    #[doc(hidden)]
     #[serde(skip)]
     pub findings: Vec<region_api::wire::ServerFinding>,
 }

@@ -22,17 +22,14 @@ pub enum OperatorCommand {
     /// Watch the sale on one screen, as in the console
     Dashboard(crate::dashboard::DashboardArgs),
     /// Send urgent findings by mail or webhook, and call a heartbeat address
-    #[doc(hidden)]
     Alerts(crate::alerts::AlertsArgs),
     /// Manage concerts: create, import, list, change, pause, cancel, settle, archive
     Concert(crate::concert::ConcertArgs),
     /// Show and change the seller's name, logo, colour, legal links and languages
-    #[doc(hidden)]
     Shop(crate::shop::ShopArgs),
     /// Import seat maps, show the seats of a concert, and move them between tiers
     Seats(crate::seats::SeatsArgs),
     /// Export and revoke personal codes
-    #[doc(hidden)]
     Codes(crate::codes::CodesArgs),
     /// Show, watch, export and verify draws
     Draw(crate::draw::DrawArgs),
@@ -53,7 +50,6 @@ pub enum OperatorCommand {
     /// Issue, renew and revoke the certificates of regions, arbiters and operators
     Certificate(crate::certificate::CertificateArgs),
     /// Give people their own tokens, with roles
-    #[doc(hidden)]
     Token(crate::token::TokenArgs),
     /// Convert the data and keys of a stopped installation of release 0.1.0
     Upgrade(crate::legacy::UpgradeArgs),
@@ -72,18 +68,14 @@ pub enum OperatorCommand {
     /// Show one buyer's way from the click to the ticket, with times
     Trace(crate::trace::TraceArgs),
     /// Find orders, send their tickets again, and change their address
-    #[doc(hidden)]
     Order(crate::order::OrderArgs),
     /// Issue, check, refund and void tickets
     Ticket(crate::ticket::TicketArgs),
     /// Print, export and correct invoices and credit notes
-    #[doc(hidden)]
     Invoice(crate::invoice::InvoiceArgs),
     /// Find, admit and count guests at the entrance, and sign phones in
-    #[doc(hidden)]
     Door(crate::door::DoorArgs),
     /// Invite people to the console, change their roles, and remove them
-    #[doc(hidden)]
     Team(crate::team::TeamArgs),
     /// Show refunds that have not arrived, and resolve those that failed
     Refund(crate::refund::OpenRefundArgs),

@@ -5,9 +5,7 @@
 //! commands that it offers, and turns a [`CommandFailure`] into its exit code.
 
 mod accept_books;
-#[doc(hidden)]
 pub mod alarms;
-#[doc(hidden)]
 pub mod alerts;
 mod all_regions;
 pub mod arbiter;
@@ -16,27 +14,23 @@ mod box_office;
 pub mod certificate;
 pub mod channel;
 pub mod cli;
-#[doc(hidden)]
 pub mod codes;
 pub mod concert;
 pub mod confirmation;
 mod continuation;
 mod counted_sales;
 pub mod dashboard;
-#[doc(hidden)]
 pub mod door;
 pub mod draw;
 pub mod edge;
 pub mod excess_orders;
 pub mod failover;
-#[doc(hidden)]
 pub mod invoice;
 pub mod keys;
 pub mod legacy;
 pub mod load_command;
 mod lost_database;
 mod lost_orders;
-#[doc(hidden)]
 pub mod order;
 pub mod people;
 pub mod plan;
@@ -47,10 +41,8 @@ pub mod refund;
 pub mod region;
 pub mod seats;
 pub mod settlement;
-#[doc(hidden)]
 pub mod shop;
 pub mod status;
-#[doc(hidden)]
 pub mod team;
 pub mod ticket;
 mod ticket_copies;
@@ -58,13 +50,11 @@ mod ticket_import;
 mod ticket_issue;
 pub mod ticket_refund;
 mod ticket_seats;
-#[doc(hidden)]
 pub mod token;
 pub mod trace;
 pub mod verify_command;
 pub mod webhook;
 
-#[doc(hidden)]
 pub use starter::living_regions;
 pub use starter::{
     CommandContext, CommandFailure, build_profile, cargo, clock, down, mail_viewer, output,

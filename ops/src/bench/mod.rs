@@ -31,7 +31,6 @@ pub mod scale;
 pub mod scripted_region;
 mod seat_exchange;
 pub mod telemetry;
-#[doc(hidden)]
 pub mod tour;
 mod visit;
 
@@ -53,7 +52,6 @@ pub enum BenchName {
     /// Processor time per join with metrics and traces, compared with a node without them
     Telemetry,
     /// Processor time of a join with a personal code, compared with a plain one
-    #[doc(hidden)]
     Codes,
     /// Status polls, compared with a bare axum GET
     Poll,
@@ -95,13 +93,10 @@ pub enum BenchName {
     /// Time of lists, searches and revenue with a million orders
     Orders,
     /// Time until a buyer has a chosen seat of the pool or of another region
-    #[doc(hidden)]
     Exchange,
     /// A stadium tour with personal codes in three regions, with two faults, and the day after
-    #[doc(hidden)]
     Tour,
     /// Processor time of a join after a check for humans, compared with a plain one
-    #[doc(hidden)]
     HumanCheck,
     /// All benches but `tour`; `scale` only if this user may create cgroups
     All,
@@ -149,7 +144,6 @@ pub struct BenchOptions {
     pub seats: bool,
     /// Compare `allocate` for all trips of a train with 45 stops to a plain concert
     #[arg(long, conflicts_with = "seats")]
-    #[doc(hidden)]
     pub train: bool,
     /// Buyers of each round of `crowd`; 500 by default with `--visit`
     #[arg(long, default_value_t = 100_000, default_value_if("visit", "true", "500"),
@@ -179,7 +173,6 @@ pub struct BenchOptions {
     #[arg(long, default_value_t = 2)]
     pub processors: usize,
     #[command(flatten)]
-    #[doc(hidden)]
     pub tour: Box<tour::TourOptions>,
 }
 

@@ -129,14 +129,12 @@ impl Drill {
     }
 
     /// The same fault, outage and repair, without the time around them that measuring speeds needs.
-    #[doc(hidden)]
     pub fn shortened(self) -> Self {
         Self { is_short: true, ..self }
     }
 
     /// Lets the faults of other drills strike first, in the same sale. They must need no
     /// preparation, and leave the scarce concert paused.
-    #[doc(hidden)]
     pub fn after(self, earlier: Vec<Self>) -> Self {
         Self { earlier, ..self }
     }

@@ -79,7 +79,6 @@ pub struct DrillReport {
     /// True if all checks have passed.
     pub ok: bool,
     /// Tells a slow machine from a failed product.
-    #[doc(hidden)]
     pub verdict: DrillVerdict,
     /// All checks.
     pub checks: Vec<DrillCheck>,

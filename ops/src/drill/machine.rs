@@ -121,7 +121,6 @@ impl fmt::Display for MeasuredPhase {
 }
 
 /// The machine on which a drill ran.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct MachineRecord {
     pub(super) processor: String,

@@ -29,7 +29,6 @@ const UNPAID_RATIO_MAX: f64 = 1.5;
 const UNMEASURED_MS: i64 = HOLD.as_millis() as i64 + 5_000;
 
 /// The measurements that only this drill makes.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct OverloadRecord {
     /// Sales per second at full load, before the overload.

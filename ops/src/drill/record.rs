@@ -142,7 +142,6 @@ pub struct DrillRecord {
     #[serde(default)]
     pub sold_while_stopped: Option<u64>,
     /// Time from the loss of east until a lone buyer had joined elsewhere; only in `region-lost`.
-    #[doc(hidden)]
     #[serde(default)]
     pub lone_buyer_ms: Option<i64>,
     /// Failed checks of single steps.
@@ -170,11 +169,9 @@ pub struct DrillRecord {
     #[serde(default)]
     pub wrong_figures: Vec<String>,
     /// The processor, and its load in each phase.
-    #[doc(hidden)]
     #[serde(default)]
     pub machine: MachineRecord,
     /// Only in the drill `overload`.
-    #[doc(hidden)]
     #[serde(default)]
     pub overload: Option<OverloadRecord>,
 }

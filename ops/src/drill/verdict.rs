@@ -14,7 +14,6 @@ use super::record::DrillRecord;
 use serde::Serialize;
 
 /// The result of a drill in one word.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DrillVerdict {

@@ -36,7 +36,6 @@ impl BuildProfile {
 
     /// The build of the servers that `up` has started, if any of them is running. After an
     /// interrupted `up --release`, that is the release build.
-    #[doc(hidden)]
     pub fn of_cluster(home: &ClusterHome) -> Option<Self> {
         crate::down::process_records(home).iter().filter_map(Self::of_process).max()
     }

@@ -9,7 +9,6 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 /// The options of every command.
-#[doc(hidden)]
 #[derive(Debug, clap::Args)]
 #[command(about = None, long_about = None)]
 pub struct GlobalOptions {
@@ -45,7 +44,6 @@ enum StarterCommand {
 }
 
 /// Runs the command line. `ops` also prints help and usage errors, because it knows all commands.
-#[doc(hidden)]
 pub fn main() -> ExitCode {
     finish(match StarterCommandLine::try_parse() {
         Ok(line) => block_on(run(line)),

@@ -97,7 +97,6 @@ fn report(context: &CommandContext, result: StopResult) -> Result<()> {
 }
 
 /// The recorded processes of the cluster. Some may have ended.
-#[doc(hidden)]
 pub fn process_records(home: &ClusterHome) -> Vec<ProcessRecord> {
     let parts = cluster_processes(home);
     parts.iter().filter_map(|part| ProcessRecord::read(&part.record_file)).collect()
@@ -155,7 +154,6 @@ fn wipe(home: &ClusterHome) -> Result<()> {
     Ok(())
 }
 
-#[doc(hidden)]
 pub fn remove_file(path: &Path) -> Result<()> {
     match std::fs::remove_file(path) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => {

@@ -15,7 +15,6 @@ pub enum CommandFailure {
     #[error("{0}")]
     Unreachable(String),
     /// A drill missed only limits of time, on a machine without processor time left. Exit code 4.
-    #[doc(hidden)]
     #[error("{0}")]
     MachineTooSlow(String),
 }

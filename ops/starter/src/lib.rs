@@ -11,17 +11,13 @@ pub mod concert;
 mod context;
 pub mod down;
 mod failure;
-#[doc(hidden)]
 pub mod living_regions;
-#[doc(hidden)]
 pub mod local_schema;
 pub mod mail_viewer;
 pub mod output;
 pub mod packages;
 pub mod sandbox;
-#[doc(hidden)]
 pub mod seat_maps;
-#[doc(hidden)]
 pub mod server_programs;
 pub mod up;
 

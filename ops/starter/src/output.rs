@@ -34,7 +34,6 @@ pub fn note(text: impl std::fmt::Display) {
 }
 
 /// Returns the name of a state in the HTTP interface.
-#[doc(hidden)]
 pub fn state_text(state: impl Serialize) -> String {
     serde_json::to_value(state)
         .ok()

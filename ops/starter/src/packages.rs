@@ -31,7 +31,6 @@ pub const AGE: RequiredPackage = RequiredPackage { package: "age", present: || o
 pub const HAPROXY: RequiredPackage =
     RequiredPackage { package: "haproxy", present: || on_root_path("haproxy") };
 /// A cache before the nodes, and the proxy of a shop behind a gate.
-#[doc(hidden)]
 pub const NGINX: RequiredPackage =
     RequiredPackage { package: "nginx-light", present: || on_root_path("nginx") };
 /// Changes the clock of single programs.
@@ -94,14 +93,12 @@ pub const FOR_TESTS: [RequiredPackage; 15] = [
 ];
 
 /// Clients with which tests call a node that ends TLS.
-#[doc(hidden)]
 pub const TLS_CLIENTS: [RequiredPackage; 2] = [
     RequiredPackage { package: "curl", present: || on_path("curl") },
     RequiredPackage { package: "nghttp2-client", present: || on_path("h2load") },
 ];
 
 /// Archive PostgreSQL's log, and move the other files of a continuous backup.
-#[doc(hidden)]
 pub const FOR_CONTINUOUS_BACKUP: [RequiredPackage; 2] = [
     RequiredPackage { package: "pgbackrest", present: || on_path("pgbackrest") },
     RequiredPackage { package: "rclone", present: || on_path("rclone") },

@@ -28,7 +28,6 @@ impl SeatMapStore<'_> {
     }
 
     /// Names a stored map. An empty name removes it.
-    #[doc(hidden)]
     pub async fn rename(self, id: SeatMapId, name: String) -> Result<HallName> {
         let (path, body) = (format!("/v1/seat-maps/{id}/name"), HallName { name });
         if !self.cluster.arbiters.is_empty() {

@@ -229,7 +229,6 @@ pub enum LoggedOrder {
         concert: ConcertId,
     },
     /// Cancels one tier for good.
-    #[doc(hidden)]
     CancelTier {
         /// Concert name.
         concert: ConcertId,
@@ -244,7 +243,6 @@ pub enum LoggedOrder {
         notice: Option<String>,
     },
     /// Has the regions mail all buyers.
-    #[doc(hidden)]
     SendMessage {
         /// Concert name.
         concert: ConcertId,
@@ -303,7 +301,6 @@ pub enum LoggedOrder {
         map: SeatMap,
     },
     /// Names a seat map.
-    #[doc(hidden)]
     NameSeatMap {
         /// The map.
         map: region_api::SeatMapId,
@@ -318,10 +315,8 @@ pub enum LoggedOrder {
         moved: SeatMove,
     },
     /// Changes the team; changes no quota.
-    #[doc(hidden)]
     Team(Value),
     /// Changes the shop's settings; changes no quota.
-    #[doc(hidden)]
     ChangeShop(Value),
     /// Records a released standby; changes no quota.
     SetStandby(Value),

@@ -58,7 +58,6 @@ pub struct ConcertBooks {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub invoices_due: Vec<InvoiceDueRow>,
     /// Entries of the waiting list, without names and addresses.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub list_entries: Vec<ListEntryRow>,
     /// Demand of the undecided queue entries; `None` if the queue could not be read.

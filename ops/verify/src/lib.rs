@@ -23,9 +23,7 @@ mod evidence;
 mod former_holds;
 pub mod invoices;
 pub mod ledger;
-#[doc(hidden)]
 pub mod lost_tickets;
-#[doc(hidden)]
 pub mod lost_time;
 pub mod order_lines;
 pub mod order_money;
@@ -44,7 +42,6 @@ mod stage_source;
 mod suspects;
 mod verdict;
 mod waiting_list;
-#[doc(hidden)]
 pub mod winner_served;
 
 pub use checks::{audit, audit_books};

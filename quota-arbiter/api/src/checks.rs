@@ -18,7 +18,6 @@ pub struct CheckReport {
     /// The result in a few words.
     pub summary: String,
     /// With [`OperatorCheck::Watch`]: the findings that the leader cannot make itself.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<crate::overview::ConsoleAlarm>,
 }
@@ -36,7 +35,6 @@ pub enum OperatorCheck {
     /// `ops verify`
     Books,
     /// `ops alerts watch`
-    #[doc(hidden)]
     Watch,
 }
 

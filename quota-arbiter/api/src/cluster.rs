@@ -37,7 +37,6 @@ pub struct ClusterView {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub behind: BTreeMap<RegionId, String>,
     /// Faults of the answering arbiter's disk and certificates.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<region_api::wire::ServerFinding>,
     /// All members.

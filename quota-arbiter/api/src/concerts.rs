@@ -66,7 +66,6 @@ pub struct ConcertOrder {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<String>,
     /// The recent messages to its buyers, oldest first.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub messages: Vec<BuyerMessage>,
     /// The regions for which its draw does not wait, with the time of each decision.
@@ -121,7 +120,6 @@ impl ConcertOrder {
     }
 
     /// The size of its messages.
-    #[doc(hidden)]
     pub fn messages_size_bytes(&self) -> usize {
         self.messages.iter().map(BuyerMessage::size_bytes).sum()
     }
@@ -139,7 +137,6 @@ impl ConcertOrder {
     }
 
     /// Whether it was deleted, that is, archived without a file. Lists leave it out.
-    #[doc(hidden)]
     pub fn is_deleted(&self) -> bool {
         self.archived_at.is_some() && self.archive_sha256.is_none()
     }

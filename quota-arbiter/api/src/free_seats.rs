@@ -34,14 +34,12 @@ pub struct FreeTierSeats {
     /// The seats are kept for the winners of a draw.
     pub awaits_winners: bool,
     /// The adjacent seats that the long wait needs, if it counts only with seats that are on hold.
-    #[doc(hidden)]
     #[serde(skip)]
     pub awaited_run: Option<u32>,
 }
 
 impl FreeTierSeats {
     /// Enters a long wait for at least so many adjacent seats, while `held_seats` are on hold.
-    #[doc(hidden)]
     pub fn note_long_wait(&mut self, quantity: u32, held_seats: u64) {
         let fits = self.free.union(&self.unknown).longest_run() >= quantity;
         self.has_long_wait = fits || held_seats > 0;
@@ -50,7 +48,6 @@ impl FreeTierSeats {
     }
 
     /// Drops a long wait that no end of a hold can serve. `held` must have all held seats.
-    #[doc(hidden)]
     pub fn judge_wait(&mut self, held: &SeatSet) {
         if let Some(quantity) = self.awaited_run.take() {
             let unsold = self.free.union(&self.unknown).union(held);

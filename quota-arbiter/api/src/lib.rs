@@ -4,10 +4,8 @@
 //! another. It is pure: no I/O, no clock. Concert definitions are types of [`region_api`], rows and
 //! grants are types of [`quota_protocol`].
 
-#[doc(hidden)]
 pub mod advice;
 pub mod audit;
-#[doc(hidden)]
 pub mod calls;
 pub mod changes;
 pub mod channels;
@@ -15,18 +13,13 @@ pub mod checks;
 pub mod cluster;
 pub mod concert_import;
 pub mod concerts;
-#[doc(hidden)]
 pub mod continuation;
 pub mod copied_sales;
-#[doc(hidden)]
 pub mod deletion;
-#[doc(hidden)]
 pub mod drafts;
 pub mod draws;
 pub mod export;
-#[doc(hidden)]
 pub mod findings;
-#[doc(hidden)]
 pub mod free_seats;
 pub mod limits;
 pub mod meta;
@@ -40,11 +33,9 @@ pub mod regions;
 pub mod revoked_keys;
 pub mod role;
 pub mod seat_maps;
-#[doc(hidden)]
 pub mod server_findings;
 pub mod sync;
 pub mod taken_seats;
-#[doc(hidden)]
 pub mod team;
 pub mod totals;
 pub mod vitals;
@@ -57,7 +48,6 @@ pub use concerts::{
     ChangeConcertRequest, ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts,
 };
 pub use meta::{CommandReply, ReplyMeta};
-#[doc(hidden)]
 pub use operator_role::RoleSet;
 pub use operator_role::{OperatorRole, RoleRefused, RouteRoles};
 pub use overview::SalesOverview;

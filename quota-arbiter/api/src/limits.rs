@@ -41,21 +41,17 @@ pub const VITALS_WAIT_MS: u64 = 2_000;
 
 /// How long a node waits for calls of the console before it asks again. A node that freezes
 /// meanwhile loses the calls that it is given.
-#[doc(hidden)]
 pub const CALLS_WAIT_MS: u64 = 2_000;
 
 /// How long a node waits for a change of the team or the shop. It asks again at once, so this
 /// bounds only the time that it spends at a leader that has been replaced.
-#[doc(hidden)]
 pub const OFFICE_WAIT_MS: u64 = 2_000;
 
 /// Lifetime of an invitation: a weekend. Logs are replayed with this number and the next one, so
 /// they must not change.
-#[doc(hidden)]
 pub const INVITATION_MS: u64 = 3 * 86_400_000;
 
 /// Lifetime of a member's session: the night of a sale.
-#[doc(hidden)]
 pub const MEMBER_SESSION_MS: u64 = 12 * 3_600_000;
 
 /// Queues in a node's vitals. The console shows only the busiest concerts.

@@ -53,7 +53,6 @@ impl fmt::Display for OperatorRole {
 }
 
 /// The roles of a member, or the one of a token. A list of names in JSON.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Vec<OperatorRole>", into = "Vec<OperatorRole>")]
 pub struct RoleSet(u8);
@@ -145,7 +144,6 @@ impl RouteRoles {
     }
 
     /// Refuses a person none of whose roles may use a route.
-    #[doc(hidden)]
     pub fn check_set(&self, roles: RoleSet, method: &str, path: &str) -> Result<(), RoleRefused> {
         if roles.contains(OperatorRole::Admin) {
             return Ok(());

@@ -35,7 +35,6 @@ pub struct VitalsBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seats: Option<SeatAnswer>,
     /// The answer to `deletion` of the previous reply.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion: Option<crate::deletion::DeletionAnswer>,
     /// The answer to [`VitalsReply::copies`] of the previous reply.
@@ -58,21 +57,17 @@ pub struct NodeVitals {
     /// Whether it lacks the seller's VAT number.
     pub lacks_vat_id: bool,
     /// The keys of the shop's settings that have a value, from the document or from its file.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shop_keys: Option<Vec<String>>,
     /// Whether the seller's country demands the notice on withdrawal.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub owes_withdrawal_notice: bool,
     /// Whether it has a mail server. Earlier releases do not report this.
     pub sends_mails: bool,
     /// The pace of its mails, if its configuration limits that.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mails_per_s: Option<f64>,
     /// Whether it has `[human_check]`.
-    #[doc(hidden)]
     pub checks_humans: bool,
     /// Parts that do not work.
     pub faults: Vec<RegionFault>,
@@ -80,7 +75,6 @@ pub struct NodeVitals {
     pub settings: Vec<SettingFinding>,
     /// Further faults. They are no [`RegionFault`], because arbiters up to release 0.1.3 refuse
     /// vitals with a variant that they do not know.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<region_api::wire::ServerFinding>,
     /// The region's longest queues, at most [`REPORTED_QUEUES_MAX`].
@@ -273,7 +267,6 @@ pub struct VitalsReply {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seats: Option<SeatQuestion>,
     /// A concert that an operator wants to delete.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion: Option<crate::deletion::DeletionQuestion>,
     /// A region that an operator wants to write off.

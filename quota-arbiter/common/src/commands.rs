@@ -14,7 +14,6 @@ pub fn new_id() -> OperatorRequestId {
 }
 
 /// The secret of an invitation or a session, with 244 random bits, and its digest for the log.
-#[doc(hidden)]
 pub fn new_secret() -> (String, SecretDigest) {
     let secret = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
     let digest = SecretDigest::of(&secret);
@@ -22,7 +21,6 @@ pub fn new_secret() -> (String, SecretDigest) {
 }
 
 /// Browsers do not send a fragment, so the secret is in no log.
-#[doc(hidden)]
 pub fn invitation_link(console_origin: &str, secret: &str) -> String {
     format!("{console_origin}/console/invitation#{secret}")
 }

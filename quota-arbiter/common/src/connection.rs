@@ -10,13 +10,11 @@ use common::connections::ConnectionPermit;
 pub struct ClientConnection {
     /// The role in its certificate, or why there is none; `None` where no certificate is asked for.
     pub role: Option<Result<CertificateRole, String>>,
-    #[doc(hidden)]
     pub permit: Arc<ConnectionPermit>,
 }
 
 impl ClientConnection {
     /// Protects the connection from eviction until it ends, because its client is known.
-    #[doc(hidden)]
     pub fn protect(&self) {
         self.permit.set_busy();
     }

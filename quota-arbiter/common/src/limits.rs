@@ -25,7 +25,6 @@ pub const NODES_PER_REGION_MAX: usize = 128;
 pub(crate) const MAP_USES_PER_READ: usize = 2_000;
 
 /// Pause before regions are asked again whether they have received a change of a concert.
-#[doc(hidden)]
 pub const CONCERT_CHANGE_POLL: Duration = Duration::from_millis(200);
 
 /// Time for a request's body; for raft messages, the longest pause within it.

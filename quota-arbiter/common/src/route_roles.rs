@@ -138,7 +138,6 @@ pub fn check_role(role: OperatorRole, request: &Request) -> Result<(), RoleRefus
 }
 
 /// The same for a person in the console.
-#[doc(hidden)]
 pub fn check_roles(roles: RoleSet, request: &Request) -> Result<(), RoleRefused> {
     ROUTE_ROLES.check_set(roles, request.method().as_str(), &route_of(request))
 }

@@ -68,7 +68,6 @@ pub async fn list_maps(arbiter: &dyn ConsoleBackend) -> Result<SeatMapList, Refu
 }
 
 /// The command that names a stored map, unless another one has this name.
-#[doc(hidden)]
 pub async fn naming_command(
     arbiter: &dyn ConsoleBackend,
     map: SeatMapId,

@@ -40,13 +40,10 @@ pub struct ArbiterNodeStatus {
     pub revoked_keys: Vec<KeyFingerprint>,
     /// Whether it has applied an entry of its term. Until then, a new leader's team may have a
     /// member who was removed.
-    #[doc(hidden)]
     pub has_caught_up: bool,
     /// The team.
-    #[doc(hidden)]
     pub team: Arc<Team>,
     /// The shop's settings.
-    #[doc(hidden)]
     pub shop: Arc<ShopDocument>,
 }
 
@@ -61,7 +58,6 @@ pub struct NodeView<'a> {
 
 impl<'a> NodeView<'a> {
     /// `started` is the origin of the leader's own clock.
-    #[doc(hidden)]
     pub fn of(
         driver: &'a RaftDriver<ReplicatedState>,
         leader: &'a QuotaLeader,

@@ -17,7 +17,6 @@ use region_api::{Timestamp, VenueZone, shop::ShopKey};
 
 use crate::{contents::memory::ConsoleMemory, session_store::ConsoleSessions};
 
-#[doc(hidden)]
 pub struct ConsoleContext {
     pub arbiter: Arc<dyn ConsoleBackend>,
     pub sessions: ConsoleSessions,

@@ -30,14 +30,11 @@ mod team;
 
 pub use contents::memory::ConsoleMemory;
 pub use context::ConsoleContext;
-#[doc(hidden)]
 pub use navigation::refusal_page;
-#[doc(hidden)]
 pub use operations::{
     checks::receive_check,
     overview::get_overview,
     plans::{compare_plan, receive_plan},
 };
-#[doc(hidden)]
 pub use routes::routes;
 pub use session_store::ConsoleSessions;

@@ -110,11 +110,9 @@ pub(crate) const CONSOLE_FILE_MAX_BYTES: usize = 16 * 1024 * 1024;
 
 /// A form with files: two of these, or a poster for print that a browser without scripts sends
 /// whole. It must be read to find the texts behind it.
-#[doc(hidden)]
 pub const CONSOLE_UPLOAD_MAX_BYTES: usize = 64 * 1024 * 1024;
 
 /// Time for such a form: the largest file at 1 Mbit/s.
-#[doc(hidden)]
 pub const CONSOLE_UPLOAD_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// Plans that an arbiter keeps, each of a few kilobytes at most. A further one replaces the oldest.

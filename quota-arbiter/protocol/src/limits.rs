@@ -52,5 +52,4 @@ pub const QUIET_WAIT_MAX_MS: u64 = 3_000;
 
 /// With more on hold, every long wait ends the quiet. Reading the held seats every second, to see
 /// whether they could serve the buyer, would slow down a rush.
-#[doc(hidden)]
 pub const QUIET_HELD_SEATS_MAX: u64 = 500;

@@ -31,16 +31,12 @@ mod skewed_sale;
 mod stepped_quota;
 mod throughput;
 
-#[doc(hidden)]
 pub use leaving_crowd::{LeavingCrowd, QueueRules, SellOutResults};
 pub use log_sizes::{LogSizes, log_sizes};
-#[doc(hidden)]
 pub use pass_sale::{PassBuyer, PassRush, PassRushResults, PassSale, PassSaleResult};
-#[doc(hidden)]
 pub use seat_choice::SeatChoiceResults;
 pub use seat_ranks::SeatRanks;
 pub use seated_sale::{SeatDemand, SeatedSale, SeatedSaleResults};
-#[doc(hidden)]
 pub use simulation::seat_wishes::WishOutcomes;
 use simulation::{Simulation, SimulationStart, seats::random_hall};
 pub use single_seats::{SingleSeatsResult, run_single_seats};

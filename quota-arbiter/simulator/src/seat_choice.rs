@@ -25,7 +25,6 @@ const ADDED_HOLD_MS: u64 = 15_000;
 const SEAT_BATCH: u32 = 10;
 
 /// Results of several sales with seat choice.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeatChoiceResults {
     /// The wishes during faults.

@@ -8,7 +8,6 @@ struct VersionOnly {
 }
 
 /// The `version` field of a JSON object.
-#[doc(hidden)]
 pub fn read_version(json: &[u8]) -> Result<u32, serde_json::Error> {
     serde_json::from_slice::<VersionOnly>(json).map(|object| object.version)
 }

@@ -12,8 +12,6 @@ pub mod limits;
 pub mod log_entry;
 mod log_feature;
 pub mod state;
-#[doc(hidden)]
 pub mod team;
 
-#[doc(hidden)]
 pub use format_version::read_version;

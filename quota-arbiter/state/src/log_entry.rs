@@ -222,7 +222,6 @@ pub enum OperatorCommand {
         concert: ConcertId,
     },
     /// Cancels one tier for good: every region refunds it. Since version 12.
-    #[doc(hidden)]
     CancelTier {
         /// The concert.
         concert: ConcertId,
@@ -237,7 +236,6 @@ pub enum OperatorCommand {
         notice: Option<String>,
     },
     /// Has the regions mail all buyers. Since version 8.
-    #[doc(hidden)]
     SendMessage {
         /// The concert.
         concert: ConcertId,
@@ -297,7 +295,6 @@ pub enum OperatorCommand {
         map: SeatMap,
     },
     /// Names a stored seat map. Since version 13.
-    #[doc(hidden)]
     NameSeatMap {
         /// The map.
         map: region_api::SeatMapId,
@@ -312,10 +309,8 @@ pub enum OperatorCommand {
         moved: SeatMove,
     },
     /// Changes the team. Since version 13.
-    #[doc(hidden)]
     Team(TeamCommand),
     /// Changes the shop's settings, which the leader has checked. Since version 13.
-    #[doc(hidden)]
     ChangeShop(region_api::shop::ShopChange),
     /// Records whether a region's standby is released. Since version 15.
     SetStandby {

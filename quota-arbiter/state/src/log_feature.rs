@@ -35,29 +35,22 @@ pub enum LogFeature {
     /// A seat map, or a quota command with seats. No node has to read these.
     SeatMap,
     /// A continuation or an accepted loss. No node has to read these.
-    #[doc(hidden)]
     Continuation,
     /// A message to the buyers of a concert.
-    #[doc(hidden)]
     Message,
     /// A message to one tier or to the waiting list.
-    #[doc(hidden)]
     NarrowMessage,
     /// A draw that goes on without a region.
     SkippedRegion,
     /// The name of a seat map. No node has to read it.
-    #[doc(hidden)]
     HallName,
     /// The record of a released standby. No node has to read it.
     StandbyRelease,
     /// An invitation to the team, or a change of the shop's settings.
-    #[doc(hidden)]
     Office,
     /// Any other change of the team. An older node must not prevent a sign-in or a removal.
-    #[doc(hidden)]
     TeamAccess,
     /// A definition with a setting of this format, which is later than all others here.
-    #[doc(hidden)]
     NewerSetting(u32),
 }
 

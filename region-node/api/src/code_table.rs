@@ -22,7 +22,6 @@ pub struct CodeAccess {
 impl CodeAccess {
     /// Its price categories as a region keeps them for a hold: `CATEGORY`, or `CATEGORY@TIER` if
     /// only a hold that counts in the tier of a limit gets it.
-    #[doc(hidden)]
     pub fn discounts(&self) -> impl Iterator<Item = String> + use<'_> {
         self.prices.iter().map(|name| match &self.counted_in {
             Some(limit) => format!("{name}@{limit}"),
@@ -97,7 +96,6 @@ impl CodeTable {
     }
 
     /// The tickets that any shared code without a limit opens, for a buyer whose code is unknown.
-    #[doc(hidden)]
     pub fn any_unlimited(&self) -> &CodeAccess {
         &self.any_unlimited
     }

@@ -9,9 +9,7 @@ pub mod archive_file;
 pub mod challenge;
 mod code_table;
 mod codec;
-#[doc(hidden)]
 pub mod country;
-#[doc(hidden)]
 pub mod door_token;
 pub mod draw;
 mod email_address;
@@ -19,38 +17,31 @@ pub mod export;
 pub mod gate_pass;
 pub mod guest_links;
 mod hash_tree;
-#[doc(hidden)]
 pub mod hold_key;
 pub mod key_pairs;
 pub mod keys;
 pub mod legacy;
 pub mod limits;
-#[doc(hidden)]
 pub mod list_search;
 mod master_keys;
 pub mod names;
-#[doc(hidden)]
 pub mod operator_token;
 pub mod order_link;
 mod order_number;
 pub mod payment_provider;
 pub mod picture;
 pub mod postgres_replication;
-#[doc(hidden)]
 pub mod preview;
 mod provider_amounts;
 pub mod redis_replication;
 pub mod reservation_id;
-#[doc(hidden)]
 pub mod revenue;
-#[doc(hidden)]
 pub mod review;
 pub mod revocation;
 mod scanned_code;
 mod seal;
 pub mod seat_map;
 pub mod session;
-#[doc(hidden)]
 pub mod shop;
 pub mod sign_in_attempt;
 pub mod signed_json;
@@ -67,7 +58,6 @@ pub use common_api::{search_text, title, typed_time, venue_zone};
 
 // Shared by all interfaces; to be named as `common_api` in new code.
 pub use code_table::{CodeAccess, CodeTable, PersonalCode};
-#[doc(hidden)]
 pub use common_api::clock_times;
 pub use common_api::{
     BodyError, Code, Currency, InvalidField, Money, Problem, SideEffects, Timestamp,

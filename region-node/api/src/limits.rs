@@ -80,7 +80,6 @@ pub const HOLD_MS_MAX: u64 = 86_400_000;
 /// Shortest time between a reminder and the start of its concert.
 pub(crate) const REMINDER_MS_MIN: u64 = 1000;
 /// Longest time between them. Regions keep a message for 30 days.
-#[doc(hidden)]
 pub const REMINDER_MS_MAX: u64 = 30 * 24 * 3_600_000;
 /// Shortest time between late codes and the opening of the doors.
 pub(crate) const CODES_MS_MIN: u64 = 1000;
@@ -108,10 +107,8 @@ pub const DIFFICULTY_BITS_MAX: u8 = 32;
 /// Address to which a payment page returns the buyer, in bytes: browsers and proxies accept it.
 pub const RETURN_URL_MAX_BYTES: usize = 2_000;
 /// Entries on a page of a waiting list: quick to send and to look through.
-#[doc(hidden)]
 pub const LIST_ENTRIES_PER_PAGE: usize = 100;
 /// Guests in one question about a guest list, so that it fits into [`BODY_MAX_BYTES`].
-#[doc(hidden)]
 pub const GUESTS_PER_QUESTION_MAX: usize = 150;
 /// A request body, in bytes.
 pub const BODY_MAX_BYTES: usize = 16 * 1024;
@@ -123,14 +120,12 @@ pub(crate) const ORDER_PAGE_MAX: u16 = 1_000;
 pub(crate) const ORDER_SEARCH_MAX_BYTES: usize = 1_000;
 
 /// Longest text of a message to all buyers: about a page. The arbiters' snapshots hold it.
-#[doc(hidden)]
 pub const MESSAGE_TEXT_MAX_BYTES: usize = 4_000;
 
 /// The same message within this time is taken for a repeated request.
 pub(crate) const MESSAGE_REPEAT_MS: u64 = 10 * 60_000;
 
 /// Mails of messages that wait at once in a region, so that other mails never wait long.
-#[doc(hidden)]
 pub const MESSAGE_MAILS_PER_BATCH: usize = 64;
 /// A message to waiting buyers, in characters: a few lines on a phone, and sent with every poll.
 pub const NOTICE_MAX_CHARS: usize = 300;
@@ -146,7 +141,6 @@ pub(crate) const DOOR_SEARCH_MIN_BYTES: usize = 3;
 /// Longest search at a door: a whole name in any script.
 pub(crate) const DOOR_SEARCH_MAX_BYTES: usize = 800;
 /// Tickets that it finds: enough for a family name, and no list of all guests.
-#[doc(hidden)]
 pub const DOOR_TICKETS_MAX: usize = 20;
 /// Longest reason that an operator may give, in bytes.
 pub const REASON_MAX_BYTES: usize = 1_000;
@@ -190,7 +184,6 @@ pub const BUYERS_PER_MESSAGE_MAX: usize = 350;
 /// Admitted tickets in one message from region to region: 90 bytes each, so most of a body.
 pub const TICKET_USES_PER_MESSAGE_MAX: usize = 150;
 /// Their codes in one such message: 140 bytes each.
-#[doc(hidden)]
 pub const ADMITTED_CODES_PER_MESSAGE_MAX: usize = 100;
 /// Check-ins that were taken back, in one such message: 150 bytes and one commit each.
 pub const UNDONE_CHECK_INS_PER_MESSAGE_MAX: usize = 50;
@@ -199,7 +192,6 @@ pub const FORMER_SEATS_MAX: usize = 10;
 /// Tickets in one request of an import: up to 1.5 kB each, and the body may have 128 kB.
 pub const TICKETS_PER_IMPORT_MAX: usize = 80;
 /// Copies of invoices in one message: about 200 KB, and a second of work for a continuation.
-#[doc(hidden)]
 pub const INVOICE_COPIES_PER_MESSAGE: usize = 200;
 /// How far the time in another region's revocation may be ahead: clocks differ.
 pub const CLOCK_AHEAD_MAX_MS: u64 = 5 * 60 * 1_000;

@@ -61,12 +61,10 @@ impl Entry {
         fits.then(|| Self(u64::from(shard) << 52 | u64::from(generation) << 40 | sequence))
     }
     /// The entry of an order that staff have issued without the queue. No queue has its shard.
-    #[doc(hidden)]
     pub fn of_staff(sequence: u64) -> Option<Self> {
         Self::new(Self::SHARD_MAX, 0, sequence)
     }
     /// Whether it comes from [`Self::of_staff`].
-    #[doc(hidden)]
     pub fn is_of_staff(self) -> bool {
         self.shard() == Self::SHARD_MAX
     }

@@ -2,7 +2,6 @@
 
 pub mod reversals;
 
-#[doc(hidden)]
 pub use crate::provider_amounts::amount_step;
 pub use crate::provider_amounts::{AmountUnit, Unchargeable, check_chargeable};
 use crate::wire::reversal::PaymentReversal;

@@ -110,7 +110,6 @@ pub fn check_chargeable(price: Money) -> Result<(), Unchargeable> {
 }
 
 /// The provider charges and refunds only multiples of this many minor units.
-#[doc(hidden)]
 pub fn amount_step(currency: Currency) -> i64 {
     match (AmountUnit::of_currency(currency.as_str()), currency.decimals()) {
         (AmountUnit::Hundred, _) => 100,

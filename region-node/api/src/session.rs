@@ -26,7 +26,6 @@ pub struct Session {
     /// Has solved a challenge, which counts for an hour from `issued_at_ms`.
     pub challenge_solved: bool,
     /// When this user last passed a check for humans. Renewed sessions keep it.
-    #[doc(hidden)]
     pub human_checked_at_ms: Option<u64>,
     /// Home region: it takes the joins of this session.
     pub home: RegionName,
@@ -137,13 +136,11 @@ impl Session {
     }
 
     /// Whether a solved challenge still counts.
-    #[doc(hidden)]
     pub fn has_solved_challenge(&self, now_ms: u64) -> bool {
         self.challenge_solved && now_ms.saturating_sub(self.issued_at_ms) < limits::CHECK_VALID_MS
     }
 
     /// Whether a passed check for humans still counts.
-    #[doc(hidden)]
     pub fn has_human_check(&self, now_ms: u64) -> bool {
         let is_recent = |at_ms| now_ms.saturating_sub(at_ms) < limits::CHECK_VALID_MS;
         self.human_checked_at_ms.is_some_and(is_recent)

@@ -35,7 +35,6 @@ impl VenueClock<'_> {
     }
 
     /// ISO 8601 with the venue's offset, such as `2027-06-12T20:00:00+02:00`.
-    #[doc(hidden)]
     pub fn iso_time(self, at: Timestamp) -> String {
         self.local(at).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string()
     }
@@ -60,7 +59,6 @@ impl VenueClock<'_> {
     }
 
     /// A line for each window of a ticket, or one for its trip. None if it has the concert's times.
-    #[doc(hidden)]
     pub fn own_lines(self, schedule: &TicketSchedule) -> Vec<HtmlText> {
         let Some(own) = &schedule.own else { return Vec::new() };
         let (id, spans) = match own {
@@ -76,7 +74,6 @@ impl VenueClock<'_> {
     }
 
     /// These lines, or else the times of the concert.
-    #[doc(hidden)]
     pub fn lines(self, schedule: &TicketSchedule) -> Vec<HtmlText> {
         let TicketSchedule { starts_at, ends_at, doors_open_at, .. } = *schedule;
         match schedule.own {
@@ -86,7 +83,6 @@ impl VenueClock<'_> {
     }
 
     /// The same in one line.
-    #[doc(hidden)]
     pub fn line(self, schedule: &TicketSchedule) -> Option<HtmlText> {
         self.lines(schedule).into_iter().reduce(|all, next| HtmlText::joined(&all, " · ", &next))
     }

@@ -23,12 +23,10 @@ pub struct OrderState {
     /// Money that went back without a ticket. Later refunds are smaller by it.
     pub credit: Option<Money>,
     /// Refunds that voided no ticket, the oldest first.
-    #[doc(hidden)]
     pub parts: Vec<PartOfPrice>,
 }
 
 /// A refund of a part of the price.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartOfPrice {
     /// Id of the refund, as a number.
@@ -38,7 +36,6 @@ pub struct PartOfPrice {
 }
 
 /// A tier or pass that was cancelled.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CancelledDay {
     /// Its title in the seller's language.
@@ -48,7 +45,6 @@ pub struct CancelledDay {
 }
 
 /// Says which days of the tier or pass with this name are cancelled.
-#[doc(hidden)]
 pub fn name_cancelled_days(language: &PageLanguage, concert: &Concert, name: &str) -> HtmlText {
     let product = concert.product(name);
     let days = product.iter().flat_map(|it| &it.cancelled).map(|day| product_title(concert, day));
@@ -68,7 +64,6 @@ pub struct OrderRefund {
     /// The way of the money.
     pub payout: RefundPayout,
     /// The tier or pass whose cancellation is the cause.
-    #[doc(hidden)]
     pub day: Option<CancelledDay>,
 }
 
@@ -80,7 +75,6 @@ pub enum RefundOrigin {
     /// Staff voided them.
     Seller,
     /// Staff voided them, because their buyer had more tickets than this limit.
-    #[doc(hidden)]
     AboveLimit(u16),
     /// The concert was cancelled.
     Cancellation,

@@ -11,13 +11,11 @@ pub fn ticket_price(ticket: &Ticket, total: Money, quantity: u16) -> Money {
 }
 
 /// The title of a tier, a pass or a trip, or its name if the concert lacks it.
-#[doc(hidden)]
 pub fn product_title(concert: &Concert, name: &TierName) -> String {
     concert.product(name.as_str()).map_or_else(|| name.to_string(), |it| it.title.clone())
 }
 
 /// The titles of a buyer's preferences, such as "Friday / Weekend".
-#[doc(hidden)]
 pub fn list_titles(concert: &Concert, names: &[TierName]) -> String {
     Vec::from_iter(names.iter().map(|name| product_title(concert, name))).join(" / ")
 }

@@ -58,7 +58,6 @@ fn name_row(language: &PageLanguage, seats: &[&Seat]) -> Option<HtmlText> {
 }
 
 /// Such as "Stalls, Row A". Leaves out an empty name.
-#[doc(hidden)]
 pub fn name_row_and_section(language: &PageLanguage, section: &str, row: &str) -> HtmlText {
     let parts = name_parts(language, section, row).into_iter().flatten();
     join(language, "seat-parts-gap", parts).unwrap_or_else(|| language.say("hall"))
@@ -77,7 +76,6 @@ fn name_parts(language: &PageLanguage, section: &str, row: &str) -> [Option<Html
 }
 
 /// Such as "Seats 7, 8". `None` without seats.
-#[doc(hidden)]
 pub fn name_numbers<'a>(
     language: &PageLanguage,
     seats: impl Iterator<Item = &'a str>,

@@ -14,10 +14,8 @@ pub struct Seller {
     /// How buyers reach the seller, such as an e-mail address or a phone number.
     pub contact: Option<String>,
     /// Code of the country in ISO 3166-1, such as `DE`.
-    #[doc(hidden)]
     pub country: Option<String>,
     /// Whether invoices also exist as XML.
-    #[doc(hidden)]
     pub e_invoices: bool,
     /// Whether buyers pay with test cards.
     pub is_test: bool,

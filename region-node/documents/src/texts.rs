@@ -8,9 +8,7 @@ mod outline;
 mod shop_languages;
 mod text_file;
 
-#[doc(hidden)]
 pub use shop_languages::{LanguageError, LanguageFiles, ShopLanguages};
-#[doc(hidden)]
 pub use text_file::{TextFile, TextFileMistake};
 
 use fluent_bundle::concurrent::FluentBundle;
@@ -231,13 +229,11 @@ impl PageLanguage {
     }
 
     /// The languages that buyers can choose. The first is the default.
-    #[doc(hidden)]
     pub fn offered() -> Vec<&'static PageLanguage> {
         ShopLanguages::current().offered()
     }
 
     /// The language of buyers who name none that the shop offers.
-    #[doc(hidden)]
     pub fn shop_default() -> &'static PageLanguage {
         Self::offered()[0]
     }
@@ -248,7 +244,6 @@ impl PageLanguage {
     }
 
     /// The language of a stored tag, or the default if there are no texts in it.
-    #[doc(hidden)]
     pub fn or_default(tag: &str) -> &'static PageLanguage {
         Self::by_tag(tag).unwrap_or_else(Self::shop_default)
     }
@@ -259,13 +254,11 @@ impl PageLanguage {
     }
 
     /// The same language, with texts that speak of a train if `is_train`.
-    #[doc(hidden)]
     pub fn for_train(&self, is_train: bool) -> &Self {
         self.train.as_deref().filter(|_| is_train).unwrap_or(self)
     }
 
     /// The same language, with the texts for tickets of this concert or train.
-    #[doc(hidden)]
     pub fn about(&self, concert: &Concert) -> &Self {
         self.for_train(concert.is_train())
     }
@@ -276,7 +269,6 @@ impl PageLanguage {
     }
 
     /// The value of HTML's `dir`, by the script of the language's name.
-    #[doc(hidden)]
     pub fn direction(&self) -> &'static str {
         if is_right_to_left(&self.name) { "rtl" } else { "ltr" }
     }
@@ -310,7 +302,6 @@ impl PageLanguage {
     }
 
     /// A number with a fraction, such as a rate of VAT.
-    #[doc(hidden)]
     pub fn decimal(&self, number: impl fmt::Display) -> String {
         number.to_string().replace('.', &self.say("digit-decimal").0)
     }

@@ -63,14 +63,12 @@ impl TicketPdf {
     }
 
     /// Like [`Self::render`], and says who voided a ticket.
-    #[doc(hidden)]
     pub async fn render_with(self, state: OrderState) -> Result<Vec<u8>, TicketPdfError> {
         let written = tokio::task::spawn_blocking(move || self.translated().write(&state)).await;
         written.map_err(|error| TicketPdfError::File(error.to_string()))?
     }
 
     /// With the concert's texts in the language of the file. Has no effect a second time.
-    #[doc(hidden)]
     pub fn translated(mut self) -> Self {
         let tag = &PageLanguage::or_default(&self.language).tag;
         self.tickets = self.concert.translations.of(tag).tickets(self.tickets);

@@ -3,7 +3,6 @@
 
 pub mod allocator;
 pub mod catalog;
-#[doc(hidden)]
 pub mod demand;
 pub mod draws;
 pub mod fencing;
@@ -11,14 +10,10 @@ pub mod holds;
 pub mod limits;
 pub mod more_time;
 pub mod peers;
-#[doc(hidden)]
 pub mod permits;
-#[doc(hidden)]
 pub mod pictures;
 pub mod presence;
 pub mod quota;
-#[doc(hidden)]
 pub mod seat_choice;
 pub mod statement_list;
-#[doc(hidden)]
 pub mod waiting_list;

@@ -178,7 +178,6 @@ pub(crate) const LINK_MAILS_PER_REQUEST_MAX: i64 = 20;
 pub(crate) const MOVE_MAILS_PER_BATCH: usize = 64;
 
 /// Digits of a one-time code. All tries of a day find it with a chance of 1 in 130,000.
-#[doc(hidden)]
 pub const ACCESS_CODE_DIGITS: usize = 8;
 /// Tries for one code: enough for typing mistakes.
 pub(crate) const ACCESS_CODE_TRIES: i16 = 5;
@@ -188,11 +187,9 @@ pub(crate) const ACCESS_CODE_LIFE: Duration = Duration::from_secs(15 * 60);
 /// If the mail with a code is older, the life of the code begins when the mail leaves.
 pub(crate) const ACCESS_MAIL_LATE_AFTER: Duration = Duration::from_secs(60);
 /// Mails with a code for one order. Only people who have the order's link can ask for them.
-#[doc(hidden)]
 pub const ACCESS_MAILS_PER_ORDER: BurstAndRate =
     BurstAndRate { burst: 5, every: Duration::from_secs(10 * 60) };
 /// How long a browser may act on an order after its code. It may be a borrowed one.
-#[doc(hidden)]
 pub const ACCESS_GRANT_LIFE: Duration = Duration::from_secs(24 * 3_600);
 
 /// Confirmed entries of one waiting list in one region. Far fewer tickets ever come back.

@@ -12,7 +12,6 @@ mod door_reports;
 mod guests;
 pub mod inherited_tickets;
 mod legacy;
-#[doc(hidden)]
 pub mod order_links;
 pub mod sql;
 pub mod ticket_copier;
@@ -62,7 +61,6 @@ pub enum TicketError {
     #[error("not the owner of this ticket")]
     NotOwner,
     /// The ticket gets its code only at this time (409).
-    #[doc(hidden)]
     #[error("the ticket has no code until {0}")]
     CodeWithheld(Timestamp),
     /// The database query failed (503 or 500).
@@ -285,7 +283,6 @@ impl TicketService {
     }
 
     /// Whether a copy has its own current code, signed by its region.
-    #[doc(hidden)]
     pub fn is_signed(&self, copy: &SoldTicket) -> bool {
         self.verify_code(&copy.code).is_some_and(|code| {
             code.ticket == copy.ticket_id
@@ -464,7 +461,6 @@ impl TicketService {
 }
 
 /// Draws the code of a ticket in SVG, if the ticket has one for this viewer.
-#[doc(hidden)]
 pub fn draw_ticket(ticket: &Ticket) -> Result<String, TicketError> {
     match ticket.code_from {
         Some(at) => Err(TicketError::CodeWithheld(at)),

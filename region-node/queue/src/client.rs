@@ -171,7 +171,6 @@ impl Queue {
     }
 
     /// The time of each primary, milliseconds since 1970. `None` if one does not answer.
-    #[doc(hidden)]
     pub async fn read_clocks(&self) -> Option<Vec<u64>> {
         let (servers, mut time) = (self.router().map().servers.clone(), redis::pipe());
         time.cmd("TIME");

@@ -44,7 +44,6 @@ impl Queue {
     }
 
     /// Whether any concert is active. Cheaper than [`Self::marks`], because it runs no function.
-    #[doc(hidden)]
     pub async fn has_marks(&self) -> Result<bool, QueueError> {
         let mut exists = redis::cmd("EXISTS");
         exists.arg(ACTIVE_CONCERTS_KEY);

@@ -60,7 +60,6 @@ impl Queue {
     }
 
     /// Whether the user would get a cool-down if the present hold ended unpaid.
-    #[doc(hidden)]
     pub async fn is_lapse_penalised(
         &self,
         concert: ConcertQueue,

@@ -170,7 +170,6 @@ impl QueuePositions {
     }
 
     /// Number of undecided entries that arrived before a time.
-    #[doc(hidden)]
     pub fn before(&self, time_ms: u64) -> u64 {
         let generations = self.undecided.iter().map(|(_, progress)| progress);
         generations.map(|it| it.undecided(it.arrivals.entries_before(time_ms))).sum()

@@ -38,7 +38,6 @@ impl OverloadLevel {
 
     /// The pause of a buyer with a hold. Overload doubles it for one who is paying, in favour of
     /// buyers who do not know of their holds yet.
-    #[doc(hidden)]
     pub fn hold_poll_after_ms(self, is_paying: bool, hold_ms: u64) -> u64 {
         let level = if is_paying && self != Self::Normal { Self::High } else { Self::Normal };
         level.poll_after_ms(Some(0), hold_ms)

@@ -10,7 +10,6 @@ use std::path::PathBuf;
 use super::payments::{PaymentProviderConfig, ProviderKind};
 
 /// `[human_check]`
-#[doc(hidden)]
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HumanCheckConfig {
@@ -29,7 +28,6 @@ pub struct HumanCheckConfig {
 }
 
 /// The services that can check buyers.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum HumanCheckProvider {

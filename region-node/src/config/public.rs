@@ -48,7 +48,6 @@ pub struct PublicConfig {
     pub limits: PublicLimits,
     /// A second port, at which the node itself ends TLS and speaks HTTP/2. `public.listen` stays
     /// plain, for health checks and proxies.
-    #[doc(hidden)]
     pub tls: Option<PublicTlsConfig>,
 }
 

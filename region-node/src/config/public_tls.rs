@@ -19,7 +19,6 @@ use super::public_clients::ClientsConfig;
 pub(crate) type ShopCertificate = Reloaded<Option<Arc<ServerConfig>>>;
 
 /// `[public.tls]`
-#[doc(hidden)]
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PublicTlsConfig {

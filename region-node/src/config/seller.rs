@@ -26,7 +26,6 @@ pub struct SellerConfig {
     pub address: Option<String>,
     /// Code of the seller's country, such as `DE`. In the EEA and in `GB`, the checkout says that
     /// there is no right of withdrawal.
-    #[doc(hidden)]
     pub country: Option<String>,
     /// VAT identification number.
     pub vat_id: Option<String>,
@@ -34,7 +33,6 @@ pub struct SellerConfig {
     pub time_zone: Option<VenueZone>,
     /// Whether each invoice with a billing address also exists as XML by EN 16931. Needs
     /// `seller.country`, and a `seller.vat_id` that begins with its country.
-    #[doc(hidden)]
     pub e_invoices: bool,
     /// How buyers reach the seller, such as an e-mail address or a phone number.
     pub contact: Option<String>,
@@ -42,7 +40,6 @@ pub struct SellerConfig {
     /// starts.
     pub logo_file: Option<PathBuf>,
     /// The logo for mails and Apple Wallet, which show no SVG. Default: `seller.logo_file`.
-    #[doc(hidden)]
     pub mail_logo_file: Option<PathBuf>,
     /// Colour of the buttons, such as `#d6336c`. Needs a contrast of 3 to 1 on light and on dark
     /// pages.
@@ -54,16 +51,13 @@ pub struct SellerConfig {
     /// Address of the imprint.
     pub imprint_url: Option<Url>,
     /// Address of the information on accessibility.
-    #[doc(hidden)]
     pub accessibility_url: Option<Url>,
     /// Hosts from which pages may load the pictures of concerts, such as `pictures.example`.
     pub picture_hosts: Vec<PictureHost>,
     /// Tags of the languages that buyers can choose; the first is the default. If empty: `en`,
     /// `zh-Hans`, `de`, `fr`, `es`, `pt`, `ja` and those of `seller.texts`.
-    #[doc(hidden)]
     pub languages: Vec<String>,
     /// Changed texts and further languages.
-    #[doc(hidden)]
     pub texts: Vec<SellerTextsConfig>,
     /// Offers tickets for Apple Wallet.
     pub apple_wallet: Option<AppleWalletConfig>,

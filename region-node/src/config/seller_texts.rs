@@ -13,7 +13,6 @@ use super::seller::SellerConfig;
 use crate::limits::{SELLER_LANGUAGES_MAX, TEXT_FILE_MAX_BYTES};
 
 /// `[[seller.texts]]`
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SellerTextsConfig {

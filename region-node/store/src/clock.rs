@@ -11,7 +11,6 @@ pub fn now_ms() -> u64 {
 
 /// Time until the next multiple of `interval`. Periodic tasks that sleep so long wake together,
 /// which costs much less than waking an idle processor for each.
-#[doc(hidden)]
 pub fn until_next(interval: Duration) -> Duration {
     interval - Duration::from_millis(now_ms() % (interval.as_millis() as u64).max(1))
 }

@@ -11,11 +11,9 @@ pub mod concert_activity;
 pub(crate) mod concert_columns;
 pub mod concert_list;
 pub mod concert_lock;
-#[doc(hidden)]
 pub mod draft_tiers;
 pub mod draws;
 pub(crate) mod later_tiers;
-#[doc(hidden)]
 pub mod messages;
 mod pass_stock;
 mod revoked_codes;
@@ -25,10 +23,8 @@ mod seating;
 pub mod settlement;
 pub mod snapshot;
 mod tier_rows;
-#[doc(hidden)]
 pub mod usage;
 
-#[doc(hidden)]
 pub use sale_changes::cancel_tier;
 pub use sale_changes::{cancel, close, reopen, set_details, set_notice, set_sale_paused};
 pub use seating::{move_seats, set_seats};
@@ -71,7 +67,6 @@ pub struct ConcertRow {
     /// When title, venue, start or end last changed, or the concert was cancelled.
     pub revised_at: Timestamp,
     /// The start that the public knew before the present one.
-    #[doc(hidden)]
     pub previous_starts_at: Option<Timestamp>,
     /// When the sale closed and every request had its answer, milliseconds since 1970.
     pub closed_at_ms: Option<u64>,
@@ -89,7 +84,6 @@ pub struct ConcertRow {
     /// The concert's draw, if it has one.
     pub draw: Option<Box<ConcertDraw>>,
     /// The windows that its tiers had earlier in this region.
-    #[doc(hidden)]
     pub former_windows: Vec<FormerWindow>,
 }
 
@@ -100,7 +94,6 @@ impl ConcertRow {
     }
 
     /// The days of the tier, pass or trip with this name.
-    #[doc(hidden)]
     pub fn admission_days(&self, name: &str) -> AdmissionDays {
         self.definition.admission_days(name, &self.former_windows)
     }
@@ -221,7 +214,6 @@ pub async fn load(db: &Db, concert: &ConcertName) -> Result<Option<ConcertRow>, 
 }
 
 /// Loads a concert's definition as a transaction sees it.
-#[doc(hidden)]
 pub async fn load_definition(
     tx: &Transaction<'_>,
     concert_id: i32,

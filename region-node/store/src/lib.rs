@@ -16,9 +16,7 @@ pub mod node_keys;
 pub mod notifications;
 pub mod payment_pace;
 pub mod seat_maps;
-#[doc(hidden)]
 pub mod shop_settings;
 pub mod statement_list;
 pub mod storage_checks;
-#[doc(hidden)]
 pub mod team_copy;

@@ -43,14 +43,12 @@ pub(crate) const SHARED_QUERY_KEYS_MAX: usize = 512;
 /// Pause after a shared query for one key; longer after a batch. From 100 a second, they share one.
 pub(crate) const SHARED_QUERY_PAUSE: Duration = Duration::from_millis(10);
 /// Concerts in a `PerConcert` before the unused ones are dropped. Each may have idle tasks.
-#[doc(hidden)]
 pub const PER_CONCERT_KEPT: usize = 256;
 /// Pause between two searches for a promoted standby while the pool is full. Each connects to all
 /// standbys. Shorter than a search that waits for a dead server.
 pub(crate) const BUSY_SEARCH_PAUSE: Duration = Duration::from_millis(100);
 /// Connections of `postgres.pool_size` that only `Db::urgent` takes: one may wait for a commit
 /// while the other reads.
-#[doc(hidden)]
 pub const URGENT_CONNECTIONS: usize = 2;
 /// Wait of a grant or return for the concert lock, while those of other concerts wait behind it.
 pub(crate) const BRIEF_LOCK_WAIT: Duration = Duration::from_millis(100);

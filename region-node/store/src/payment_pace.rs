@@ -13,7 +13,6 @@
 //! moment keep theirs, so a few payments may open closer together than the limit allows. While
 //! the limits stay, it passes on the `unused_openings`.
 
-#[doc(hidden)]
 pub mod opening_watch;
 pub mod sql;
 pub(crate) mod unused_openings;
@@ -140,7 +139,6 @@ impl PaymentPace {
     }
 
     /// The openings that have failed on this node.
-    #[doc(hidden)]
     pub fn opening_watch(&self) -> &OpeningWatch {
         &self.opening_watch
     }

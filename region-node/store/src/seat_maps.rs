@@ -29,7 +29,6 @@ pub async fn put(db: &Db, map: &SeatMap, operator: &str) -> Result<(), DbError> 
 }
 
 /// Names a map in a standalone region, and records that in the audit log.
-#[doc(hidden)]
 pub async fn rename(db: &Db, id: SeatMapId, name: &str, operator: &str) -> Result<(), DbError> {
     let rename = "
         WITH named AS (UPDATE seat_map SET name = $2 WHERE seat_map = $1 RETURNING seat_map, name)
@@ -59,7 +58,6 @@ pub async fn delete_unused(db: &Db) -> Result<u64, DbError> {
 }
 
 /// All maps of this database.
-#[doc(hidden)]
 pub async fn list(db: &Db) -> Result<SeatMapList, DbError> {
     let select = "
         SELECT seat_map, m.name, count(concert_id) AS concerts, coalesce(max(venue), '') AS venue
@@ -82,7 +80,6 @@ pub async fn is_stored(db: &Db, id: SeatMapId) -> Result<bool, DbError> {
 }
 
 /// Whether the buyers of a concert choose their seats on this map.
-#[doc(hidden)]
 pub async fn is_public(db: &Db, id: SeatMapId) -> Result<bool, DbError> {
     let select = "SELECT FROM concert WHERE seat_map = $1
                   AND settings ->> 'seat_choice' IN ('quiet', 'always') LIMIT 1";
@@ -111,7 +108,6 @@ pub async fn load(db: &Db, id: SeatMapId) -> Result<SeatMap, DbError> {
 
 /// The blocks of a concert's map that are filled from their middle. It may read the map, so call it
 /// before taking a lock.
-#[doc(hidden)]
 pub async fn filled_from_middle(db: &Db, id: Option<SeatMapId>) -> Result<SeatSet, DbError> {
     let Some(id) = id else { return Ok(SeatSet::EMPTY) };
     Ok(find(db, id).await?.map_or(SeatSet::EMPTY, |map| map.plan().from_middle.clone()))
@@ -136,7 +132,6 @@ pub async fn load_order_seats(db: &Db, row: &Row) -> Result<Vec<TicketSeat>, DbE
 }
 
 /// The seat of each ticket of a reservation. Reads `first_seat`, `changed_seats` and `quantity`.
-#[doc(hidden)]
 pub fn read_order_seats(row: &Row) -> Vec<u32> {
     let Some(first) = row.seat("first_seat") else { return Vec::new() };
     match row.get::<_, Option<Vec<i32>>>("changed_seats") {

@@ -25,10 +25,8 @@ pub struct ReceivedMail {
     /// the encoding had wrapped are whole.
     pub content: String,
     /// The plain text, decoded.
-    #[doc(hidden)]
     pub text: String,
     /// The HTML, with its pictures as `data:` addresses.
-    #[doc(hidden)]
     pub html: String,
     /// Whether the server accepted it.
     pub is_accepted: bool,
@@ -43,7 +41,6 @@ impl ReceivedMail {
     }
 
     /// With the variable `SCREENSHOTS`, saves the HTML in `target/screenshots`.
-    #[doc(hidden)]
     pub fn save_for_review(&self, name: &str) -> Result<()> {
         if std::env::var_os("SCREENSHOTS").is_some() {
             let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/screenshots");
@@ -95,14 +92,12 @@ impl MailServer {
     }
 
     /// The mails for one address so far.
-    #[doc(hidden)]
     pub fn mails_to(&self, address: &str) -> Vec<ReceivedMail> {
         let mails = self.state.mails.lock();
         mails.iter().filter(|mail| mail.recipients == [address]).cloned().collect()
     }
 
     /// The one-time codes in the mails for one address so far.
-    #[doc(hidden)]
     pub fn one_time_codes(&self, address: &str) -> Vec<String> {
         let is_code = |line: &&str| line.len() == 8 && line.bytes().all(|it| it.is_ascii_digit());
         let mails = self.mails_to(address);
@@ -110,7 +105,6 @@ impl MailServer {
     }
 
     /// Of each mail for one address so far, path and query of the first link that contains `part`.
-    #[doc(hidden)]
     pub fn linked_paths(&self, address: &str, part: &str) -> Vec<String> {
         let path_in = |mail: &ReceivedMail| {
             let link = mail.text.split_whitespace().find(|word| word.contains(part))?;

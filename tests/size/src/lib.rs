@@ -4,7 +4,6 @@
 
 /// Returns `full` under `cargo ops test --long`, and `small` otherwise. The calling test must be in
 /// the filter of the profile `long` in `.config/nextest.toml`.
-#[doc(hidden)]
 pub fn small_or_full<T>(small: T, full: T) -> T {
     if std::env::var("NEXTEST_PROFILE").is_ok_and(|name| name == "long") { full } else { small }
 }

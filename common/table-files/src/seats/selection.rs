@@ -45,7 +45,6 @@ pub fn check_one_section(map: &SeatMap, seats: &SeatSet) -> Result<(), String> {
 }
 
 /// The adjacent seats of one order in a tier. An empty list stands for all.
-#[doc(hidden)]
 pub fn find_order_run(
     map: &SeatMap,
     of_tier: &SeatSet,

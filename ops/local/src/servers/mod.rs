@@ -13,7 +13,6 @@ mod address;
 pub mod postgres;
 pub(crate) mod postgres_copies;
 mod postgres_password;
-#[doc(hidden)]
 pub mod postgres_programs;
 pub mod process;
 pub mod python_program;
@@ -52,7 +51,6 @@ pub enum LocalServerError {
         install: &'static str,
     },
     /// The server that wrote a folder's data is no longer installed.
-    #[doc(hidden)]
     #[error(
         "the data in {} need {package}, which is not installed: install that package, or add its \
          programs to PATH. To start without these data, `cargo ops down --wipe` REMOVES ALL DATA \

@@ -204,7 +204,6 @@ impl LocalPostgres {
     }
 
     /// Like [`Self::start_again`], with further environment variables.
-    #[doc(hidden)]
     pub async fn start_with(
         &mut self,
         env: Vec<(OsString, OsString)>,

@@ -244,7 +244,6 @@ impl StartedProcess {
     }
 
     /// Fails with the end of the log if the process has exited.
-    #[doc(hidden)]
     pub fn ensure_running(&self) -> anyhow::Result<()> {
         let log = &self.log;
         anyhow::ensure!(self.record.alive(), "exited; {}:\n{}", log.display(), super::tail(log));
@@ -252,7 +251,6 @@ impl StartedProcess {
     }
 
     /// Waits until a condition holds. Fails at once if the process exits before.
-    #[doc(hidden)]
     pub async fn wait_until<F: Future<Output = bool>>(
         &self,
         what: &str,
@@ -270,14 +268,12 @@ impl StartedProcess {
     }
 
     /// Like [`Self::wait_until`], until the address accepts connections.
-    #[doc(hidden)]
     pub async fn wait_for_port(&self, address: std::net::SocketAddr) -> anyhow::Result<()> {
         let listens = || async { tokio::net::TcpStream::connect(address).await.is_ok() };
         self.wait_until(&format!("{address} listens"), Duration::from_secs(20), listens).await
     }
 
     /// Like [`Self::ended`], and waits for at most this time.
-    #[doc(hidden)]
     pub async fn exits_within(&mut self, most: Duration) -> Option<std::process::ExitStatus> {
         let status = || std::future::ready(self.ended().ok_or(()));
         StateWait::at_most(most).every_ms(20).until_ok(status).await.ok()

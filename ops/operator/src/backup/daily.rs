@@ -30,7 +30,6 @@ const COPIED_FILE: &str = "copied";
 const FAILURE_FILE: &str = ".failure";
 
 /// The folder of one daily backup.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct StoredBackup {
     pub folder: PathBuf,
@@ -40,7 +39,6 @@ pub struct StoredBackup {
 }
 
 /// The facts that `doctor` judges.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct BackupSurvey {
     /// Whether the databases of each region in the plan can be copied now.
@@ -59,7 +57,6 @@ pub struct BackupSurvey {
 
 impl BackupSurvey {
     /// Changes nothing.
-    #[doc(hidden)]
     pub async fn take(
         home: &ClusterHome,
         cluster: &ClusterFile,

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 /// Greatest age of the newest daily backup: a day, with room for summer time and a slow copy.
-#[doc(hidden)]
 pub const BACKUP_AGE_MAX: Duration = Duration::from_secs(30 * 3600);
 /// PostgreSQL's `archive_timeout`: half of the minute that a lost machine may cost.
 pub(super) const LOG_SWITCH_S: u64 = 30;

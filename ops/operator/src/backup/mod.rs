@@ -18,16 +18,12 @@ mod wal_archive;
 mod writer;
 
 pub(crate) use archive_copies::{ArchiveStore, ArchiveToCopy};
-#[doc(hidden)]
 pub use continuous::{
     BackupCondition, BackupStore, BucketLogin, ContinuousStatus, archive_into_folder,
 };
-#[doc(hidden)]
 pub use daily::{BackupSurvey, StoredBackup};
 pub(crate) use findings::{of_continuous, of_daily};
-#[doc(hidden)]
 pub use limits::BACKUP_AGE_MAX;
-#[doc(hidden)]
 pub use plan::BackupPlan;
 pub use protection::ProtectionGap;
 

@@ -14,7 +14,6 @@ use std::path::PathBuf;
 pub(super) const PLAN_FILE: &str = "backup.json";
 
 /// The settings of the daily backup.
-#[doc(hidden)]
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct BackupPlan {
     /// Has one folder for each backup.
@@ -34,7 +33,6 @@ pub struct BackupPlan {
 
 impl BackupPlan {
     /// `None` unless `init` has set up a daily backup in this home.
-    #[doc(hidden)]
     pub fn read(home: &ClusterHome) -> Result<Option<Self>> {
         let file = home.path().join(PLAN_FILE);
         let read = || -> Result<Self> { Ok(serde_json::from_slice(&std::fs::read(&file)?)?) };
@@ -55,7 +53,6 @@ impl BackupPlan {
     }
 
     /// Stores the plan and the store of a continuous backup. Generates the key unless there is one.
-    #[doc(hidden)]
     pub fn set_up(&self, home: &ClusterHome, store: Option<&BackupStore>) -> Result<()> {
         super::key::ensure(home)?;
         write_recovery_file(home, store)?;

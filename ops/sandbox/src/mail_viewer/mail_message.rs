@@ -13,7 +13,6 @@ const ENCODED_WORD: &str = "=?utf-8?b?";
 const LEVELS_MAX: u8 = 5;
 
 /// A mail that was read.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MailMessage {
     /// Sender.

@@ -3,6 +3,5 @@
 mod mail_message;
 mod server;
 
-#[doc(hidden)]
 pub use mail_message::MailMessage;
 pub use server::run;

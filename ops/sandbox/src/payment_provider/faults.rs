@@ -64,7 +64,6 @@ pub struct SandboxFaults {
     /// The beacon publishes no round. `GET /control/beacon/{round}` still answers.
     pub beacon_withheld: bool,
     /// The check for humans verifies no token.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub human_check_silent: bool,
 }

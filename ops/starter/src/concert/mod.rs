@@ -1,10 +1,8 @@
 //! The demo concerts, and the requests that they share with `ops concert`.
 
 mod demo;
-#[doc(hidden)]
 pub mod demo_hall;
 mod requests;
-#[doc(hidden)]
 pub mod save;
 
 pub use demo::ensure_demo;

@@ -31,7 +31,6 @@ pub async fn fetch_orders(
 }
 
 /// Uploads a file to this region.
-#[doc(hidden)]
 pub async fn send_picture(
     cluster: &ClusterFile,
     region: &RegionAccess,

@@ -111,7 +111,6 @@ pub struct AuditEvidence {
     /// `None` if there is no provider to ask.
     pub provider: Option<Vec<ProviderPayment>>,
     /// This installation's unrefunded payments for concerts that no server knows.
-    #[doc(hidden)]
     pub of_unknown_concerts: Vec<ProviderPayment>,
     /// Joins, payments and final states, as simulated buyers saw them.
     pub records: Vec<CrowdRecord>,

@@ -17,7 +17,6 @@ type WatchedDemands = BTreeMap<(ConcertId, String), (Instant, Option<DemandTable
 
 /// The open questions, reported results and caches of the pages. A restart loses them.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct ConsoleMemory {
     pub searches: RegionQuestions<String, Vec<OrderHistory>>,
     pub taken_seats: RegionQuestions<ConcertId, TakenSeats>,

@@ -51,7 +51,6 @@ pub(crate) fn find_session(
 
 impl ConsoleContext {
     /// Whether a request at the console's own address comes from a member.
-    #[doc(hidden)]
     pub fn has_member_session(&self, headers: &HeaderMap, origin: &ConsoleOrigin) -> bool {
         self.member_session(headers, origin).is_some()
     }

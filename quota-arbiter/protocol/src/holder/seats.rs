@@ -68,13 +68,11 @@ impl Holder {
     }
 
     /// Sets the blocks that are filled from their middle.
-    #[doc(hidden)]
     pub fn fill_from_middle(&mut self, blocks: SeatSet) {
         self.from_middle = blocks;
     }
 
     /// The blocks that are filled from their middle.
-    #[doc(hidden)]
     pub fn filled_from_middle(&self) -> &SeatSet {
         &self.from_middle
     }

@@ -165,7 +165,6 @@ impl Holder {
     }
 
     /// Whether it has halted for a continuation.
-    #[doc(hidden)]
     pub fn is_continuing(&self) -> bool {
         self.stored.halted.as_ref().is_some_and(|halted| halted.reason == HaltReason::Continuing)
     }

@@ -22,7 +22,6 @@ use crate::{
 };
 
 /// The part of a pool that a continued database may keep.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SliceRoom {
     /// The slice of the fenced database.
@@ -49,7 +48,6 @@ impl SliceRoom {
 impl Issuer {
     /// A region's room in the pool with the name `id`. Regions that a recovery waits for do not
     /// count, so they must be halted too.
-    #[doc(hidden)]
     pub fn room(&self, region: &RegionId, id: &PoolId, pool: &Pool) -> SliceRoom {
         let former = self.slice(region, id);
         let counts = |other: &RegionId| {

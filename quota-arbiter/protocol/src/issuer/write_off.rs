@@ -146,7 +146,6 @@ impl Issuer {
     }
 
     /// Regions whose latest write-off may lose sold tickets, as an operator has accepted.
-    #[doc(hidden)]
     pub fn accepted_losses(&self) -> &BTreeSet<RegionId> {
         &self.accepted_losses
     }

@@ -27,7 +27,6 @@ pub use planner::{PlannerMemory, plan_moves};
 pub use seat_returns::seats_to_return;
 pub use seat_wishes::{SeatWishPlan, plan_seat_wishes, recalled_seats};
 pub use seats::{SeatMoves, SeatSupply, draw_margin, plan_seat_moves};
-#[doc(hidden)]
 pub use ticket_returns::returnable_tickets;
 pub use view::{PlannedMove, PoolView, RebalancingPolicy, RegionStock};
 pub use won_seats::plan_won_seats;

@@ -25,7 +25,6 @@ pub(crate) struct OpenWish {
 }
 
 /// How the wishes of a run have ended.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WishOutcomes {
     /// Time of each exchange whose seats had to move.

@@ -96,7 +96,6 @@ impl QuotaLeader {
     }
 
     /// The settings of the rebalancing.
-    #[doc(hidden)]
     pub fn policy(&self) -> &RebalancingPolicy {
         &self.policy
     }

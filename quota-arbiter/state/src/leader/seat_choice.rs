@@ -24,7 +24,6 @@ pub(super) type SeatRecalls = BTreeMap<RegionId, SeatSet>;
 
 impl QuotaLeader {
     /// The free seats of a concert; `None` unless it has seat choice.
-    #[doc(hidden)]
     pub fn free_seats(
         &self,
         state: &ReplicatedState,

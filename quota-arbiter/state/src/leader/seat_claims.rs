@@ -15,7 +15,6 @@ pub(super) struct SeatClaim {
 
 impl QuotaLeader {
     /// Begins or renews a claim.
-    #[doc(hidden)]
     pub fn claim_seats(
         &mut self,
         state: &ReplicatedState,

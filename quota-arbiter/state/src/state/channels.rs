@@ -33,7 +33,6 @@ impl ReplicatedState {
     }
 
     /// The effect that a call would have now.
-    #[doc(hidden)]
     pub fn check_channel_call(
         &self,
         call: &ChannelCall,

@@ -24,14 +24,12 @@ pub(super) struct DrawIndex {
 }
 
 /// The definitions that one command would store.
-#[doc(hidden)]
 pub type DefinitionChanges = BTreeMap<ConcertId, ConcertDefinition>;
 
 /// Whether a region has reported the end of a draw.
 pub(crate) type DrawEndReports<'a> = &'a dyn Fn(&RegionId, &DrawSettings) -> bool;
 
 /// The draw in a stored concert.
-#[doc(hidden)]
 pub fn draw_of(order: &ConcertOrder) -> Option<DrawSettings> {
     order.definition.draw_settings(order.definition.concert.as_ref()?)
 }
@@ -64,20 +62,17 @@ fn remove_from<K: Ord>(sets: &mut BTreeMap<K, BTreeSet<ConcertId>>, key: &K, con
 
 impl ReplicatedState {
     /// Whether any concert has a draw, including archived ones.
-    #[doc(hidden)]
     pub fn has_draws(&self) -> bool {
         !self.draws.by_name.is_empty()
     }
 
     /// The concerts of a draw, by name.
-    #[doc(hidden)]
     pub fn draw_concerts(&self, draw: &ConcertName) -> impl Iterator<Item = &ConcertOrder> {
         let names = self.draws.by_name.get(draw).into_iter().flatten();
         names.filter_map(|name| self.concert(name))
     }
 
     /// The concerts whose `draw_at` is not before a time, earliest first.
-    #[doc(hidden)]
     pub fn concerts_drawn_from(&self, at: Timestamp) -> impl Iterator<Item = &ConcertOrder> {
         self.draws
             .by_time
@@ -87,7 +82,6 @@ impl ReplicatedState {
     }
 
     /// The regions that can have entries: those that have started and are not written off.
-    #[doc(hidden)]
     pub fn drawing_regions(&self) -> impl Iterator<Item = RegionId> {
         let regions = self.issuer.regions().iter();
         regions
@@ -97,7 +91,6 @@ impl ReplicatedState {
 
     /// The definitions that a command would change, if they have a draw or personal codes before
     /// or afterwards. The rules of both depend on the time.
-    #[doc(hidden)]
     pub fn draw_changes(&self, command: &OperatorCommand) -> DefinitionChanges {
         match command {
             OperatorCommand::PutConcert { concert, definition }
@@ -121,7 +114,6 @@ impl ReplicatedState {
     }
 
     /// The same for another total of a tier.
-    #[doc(hidden)]
     pub fn draw_changes_by_total(&self, pool: &PoolId, total: Tickets) -> DefinitionChanges {
         let order = self.concert(&pool.concert).filter(|it| it.definition.draw.is_some());
         let changed = order.and_then(|order| {
@@ -133,7 +125,6 @@ impl ReplicatedState {
     }
 
     /// The same for the definitions of an import.
-    #[doc(hidden)]
     pub fn imported_draws(&self, definitions: &[ConcertDefinition]) -> DefinitionChanges {
         named(definitions).filter_map(|(concert, new)| self.changed_draw(concert, new)).collect()
     }
@@ -154,7 +145,6 @@ impl ReplicatedState {
 
     /// The changes that the rules of draws forbid. All `changes` count as made together, so one
     /// import can move the times of a shared draw.
-    #[doc(hidden)]
     pub fn refused_draw_changes(
         &self,
         changes: &DefinitionChanges,
@@ -172,7 +162,6 @@ impl ReplicatedState {
 
     /// The draw of a concert, if it still runs for another one. Archiving the concert would remove
     /// its tiers from the terms.
-    #[doc(hidden)]
     pub fn running_draw(
         &self,
         concert: &ConcertName,

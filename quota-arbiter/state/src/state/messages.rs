@@ -15,7 +15,6 @@ use crate::limits::{MESSAGES_KEPT_MS, MESSAGES_PER_CONCERT_MAX, MESSAGES_SIZE_MA
 
 impl ReplicatedState {
     /// Whether any concert has a message.
-    #[doc(hidden)]
     pub fn has_messages(&self) -> bool {
         self.concerts.values().any(|order| !order.messages.is_empty())
     }

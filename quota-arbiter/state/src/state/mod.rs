@@ -18,7 +18,6 @@ mod draft_tests;
 #[cfg(test)]
 mod draw_tests;
 mod draws;
-#[doc(hidden)]
 pub mod legacy;
 mod messages;
 mod operator_actions;
@@ -47,7 +46,6 @@ pub use change_set::ChangeSet;
 pub use compression::snapshot_json;
 pub use concert_versions::ConcertChangesPage;
 pub use continuation::ContinuedRegion;
-#[doc(hidden)]
 pub use draws::{DefinitionChanges, draw_of};
 pub use operator_actions::OperatorActions;
 pub use operator_commands::{CommandEffect, OperatorCommandRefused};

@@ -51,7 +51,6 @@ pub enum OperatorCommandRefused {
     #[error("there is no concert {0}")]
     NoSuchConcert(ConcertId),
     /// The team has nobody of this name.
-    #[doc(hidden)]
     #[error("the team has no member {0}")]
     NoSuchMember(String),
     /// The issuer refuses a change of a pool.
@@ -72,7 +71,6 @@ pub enum OperatorCommandRefused {
     #[error(transparent)]
     Seats(#[from] SeatCommandRefused),
     /// A tier cannot be cancelled.
-    #[doc(hidden)]
     #[error(transparent)]
     Tier(#[from] region_api::wire::CancelTierRefused),
     /// The present state does not allow it, as explained.
@@ -92,7 +90,6 @@ pub enum OperatorCommandRefused {
 pub(super) type EffectResult = Result<CommandEffect, OperatorCommandRefused>;
 
 impl OperatorCommandRefused {
-    #[doc(hidden)]
     pub fn code(&self) -> Code {
         match self {
             Self::Invalid(_) | Self::TotalTooLarge | Self::SalesTooLarge | Self::SamePlace => {

@@ -27,7 +27,6 @@ impl ReplicatedState {
     }
 
     /// The same for callers that only count: a pool that is not created yet lacks its seats.
-    #[doc(hidden)]
     pub fn pool_counters(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
         self.pool_or(id, |order| Some(Pool::new(order.totals().find(|(pool, _)| pool == id)?.1)))
     }

@@ -186,7 +186,6 @@ struct VersionedSnapshot<S> {
 
 impl ReplicatedState {
     /// A state with many concerts, quicker than by log entries.
-    #[doc(hidden)]
     pub fn with(issuer: Issuer, orders: impl Iterator<Item = ConcertOrder>) -> Self {
         let concerts: BTreeMap<_, _> = orders.map(|it| (it.concert, Box::new(it))).collect();
         let draws = DrawIndex::of(concerts.values().map(Box::as_ref));

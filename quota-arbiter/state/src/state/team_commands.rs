@@ -33,19 +33,16 @@ type Checked<T = ()> = Result<T, OperatorCommandRefused>;
 
 impl ReplicatedState {
     /// Shared, so that sessions are looked up outside raft's thread.
-    #[doc(hidden)]
     pub fn team(&self) -> &Arc<Team> {
         &self.team
     }
 
     /// The shop's settings.
-    #[doc(hidden)]
     pub fn shop(&self) -> &Arc<ShopDocument> {
         &self.shop
     }
 
     /// Whether a member was ever invited, or the shop's settings were changed.
-    #[doc(hidden)]
     pub fn has_office_data(&self) -> bool {
         self.team.last_member_id > 0 || self.shop.revision > 0
     }

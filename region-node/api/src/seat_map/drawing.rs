@@ -146,7 +146,6 @@ impl HallSketch {
 }
 
 /// Parts of a hall in the same detail, in paths of at most [`limits::SKETCH_MAX_BYTES`] together.
-#[doc(hidden)]
 pub struct SketchParts {
     /// One path for each part.
     pub paths: Vec<String>,

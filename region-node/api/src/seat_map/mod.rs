@@ -11,13 +11,11 @@ mod name_words;
 mod plan;
 mod ticket_seat;
 
-#[doc(hidden)]
 pub use drawing::SketchParts;
 pub use drawing::{HallSketch, MapProjection, PictureArea};
 pub use id::{SeatMapId, SeatMapIdError};
 pub use list::{HallName, ListedSeatMap, SeatMapList};
 pub use map::{Seat, SeatMap, SeatMapSummary};
-#[doc(hidden)]
 pub use name_words::SeatNamePart;
 pub use plan::{MapPoint, SeatBlock, SeatCategory, SeatNames, SeatPlan, WheelchairSpace};
 pub use ticket_seat::TicketSeat;

@@ -11,7 +11,6 @@ const OTHER_WORDS: &str = "table tisch mesa tavolo box loge palco 桌 号桌 包
 const EAST_ASIAN_START: char = '\u{3000}';
 
 /// A part of a seat's name.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub enum SeatNamePart {
     /// The row.

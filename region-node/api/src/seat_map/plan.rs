@@ -195,7 +195,6 @@ impl SeatPlan {
 
     /// Has the long ones of these blocks filled from their middle. The last long blocks of each
     /// category stay whole, so that a large party still finds seats late in a sale.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_middle_first(mut self, blocks: &SeatSet) -> Self {
         let long_runs = |seats: &SeatSet| -> SeatSet {
@@ -219,7 +218,6 @@ impl SeatPlan {
     }
 
     /// The earliest version of log entries, snapshots and archives that holds this plan.
-    #[doc(hidden)]
     pub fn storage_version(&self) -> u32 {
         if self.from_middle.is_empty() { 6 } else { 10 }
     }

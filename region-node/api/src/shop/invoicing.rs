@@ -5,7 +5,6 @@ use crate::body::InvalidField;
 use crate::country::{NEEDS_PREFIX, prefixed_vat_id};
 
 /// Checks the values of a seller who has turned e-invoices on. An error has the name of the key.
-#[doc(hidden)]
 pub fn check_e_invoices(country: &str, vat_id: &str) -> Result<(), InvalidField> {
     const NEEDED: &str = "is needed for electronic invoices";
     if country.is_empty() {
@@ -20,7 +19,6 @@ pub fn check_e_invoices(country: &str, vat_id: &str) -> Result<(), InvalidField>
 
 impl NodeShop {
     /// Checks the keys that depend on each other, if the change names one of them.
-    #[doc(hidden)]
     pub fn check_change(&self, change: &ShopChange) -> Result<(), InvalidField> {
         let keys = [ShopKey::E_INVOICES, ShopKey::COUNTRY, ShopKey::VAT_ID];
         let [e_invoices, country, vat_id] = keys.map(|key| match change.settings.get(key.name) {

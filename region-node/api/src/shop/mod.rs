@@ -10,7 +10,6 @@ mod report;
 
 pub use colour::SellerColour;
 pub use document::{ShopChange, ShopChangeRefused, ShopDocument, ShopSettings};
-#[doc(hidden)]
 pub use invoicing::check_e_invoices;
 pub use key::{ShopKey, ShopKeyKind, is_public_link, line_problem};
 pub use logo::LogoFormat;

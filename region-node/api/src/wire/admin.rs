@@ -34,7 +34,6 @@ pub struct NodeStatus {
     #[serde(default)]
     pub warnings: Vec<String>,
     /// Faults of this node and of the servers that it uses.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<ServerFinding>,
     /// Identity of the region's database.
@@ -60,7 +59,6 @@ pub struct NodeStatus {
 }
 
 /// A fault that a node or an arbiter has measured.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ServerFinding {
     /// The part that has the fault.
@@ -72,7 +70,6 @@ pub struct ServerFinding {
 }
 
 /// The subject of a [`ServerFinding`].
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ServerFindingKind {

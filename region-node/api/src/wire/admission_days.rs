@@ -179,14 +179,12 @@ impl AdmissionDays {
 
 impl ConcertDefinition {
     /// The days of the tier, pass or trip with this name.
-    #[doc(hidden)]
     pub fn admission_days(&self, name: &str, former: &[FormerWindow]) -> AdmissionDays {
         let product = self.last_window_end().and_then(|_| self.product_named(name));
         product.map(|it| AdmissionDays::new(self, &it, former)).unwrap_or_default()
     }
 
     /// `now` if a window is open. Otherwise the last time at which one was, or else the first.
-    #[doc(hidden)]
     pub fn nearest_open_time(&self, now: Timestamp) -> Timestamp {
         let windows = || self.tiers.iter().filter_map(|tier| tier.window());
         let begun = windows().filter(|it| it.from <= now);
@@ -195,14 +193,12 @@ impl ConcertDefinition {
     }
 
     /// `None` if no tier has a window.
-    #[doc(hidden)]
     pub fn last_window_end(&self) -> Option<Timestamp> {
         self.tiers.iter().filter_map(|tier| tier.admits_until).max()
     }
 
     /// `ends_at`, or the end of the last window if one starts after the concert's own dates. A
     /// train ends when it arrives, unless `ends_at` is later.
-    #[doc(hidden)]
     pub fn end_of_all_days(&self) -> Option<Timestamp> {
         let own = self.ends_at.or(self.starts_at)?;
         let has_later_day = self.tiers.iter().any(|tier| tier.admits_from > Some(own));
@@ -211,7 +207,6 @@ impl ConcertDefinition {
     }
 
     /// When a sale without `sale_closes_at` closes: at the start, or with its last tier.
-    #[doc(hidden)]
     pub fn default_sale_end(&self) -> Option<Timestamp> {
         let last_departure = self.stop_times.iter().nth_back(1).copied();
         Some(self.starts_at?).max(self.last_window_end()).max(last_departure)

@@ -118,7 +118,6 @@ impl IssueRequest {
     pub const INVOICE_PENDING: &'static str = "pending";
 
     /// The user who gets the tickets. Nobody has a session of this guest.
-    #[doc(hidden)]
     pub fn guest(&self) -> UserId {
         let hash = Sha256::new().chain_update(b"box office").chain_update(self.request_id);
         let hash: [u8; 32] = hash.finalize().into();
@@ -168,7 +167,6 @@ impl Checked for IssueRequest {
 }
 
 /// Answer to `POST /v1/concerts/{concert}/issue?format=json`.
-#[doc(hidden)]
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct IssueReceipt {
     /// Order number.

@@ -10,7 +10,6 @@ use crate::provider_amounts::amount_step;
 use crate::units::{Money, Timestamp};
 
 /// Why a tier cannot be cancelled.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CancelTierRefused {
     /// The concert has no tier or pass with this name.
@@ -33,7 +32,6 @@ impl CancelTierRefused {
 
 impl ConcertDefinition {
     /// Cancels a tier. Returns `false` if it was cancelled before.
-    #[doc(hidden)]
     pub fn cancel_tier(
         &mut self,
         name: &TierName,
@@ -66,7 +64,6 @@ impl ConcertDefinition {
     }
 
     /// The definition to store in place of `before`: with its cancellations, and no others.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_cancellations_of(mut self, before: Option<&Self>) -> Self {
         for tier in &mut self.tiers {
@@ -77,13 +74,11 @@ impl ConcertDefinition {
     }
 
     /// The cancelled ones of these pools. A product that has one is not sold.
-    #[doc(hidden)]
     pub fn cancelled_pools(&self, pools: &[TierNo]) -> impl Iterator<Item = &TierDefinition> {
         self.pool_tiers(pools).filter(|tier| tier.cancelled_at.is_some())
     }
 
     /// The cancelled days of a pass that has other days left.
-    #[doc(hidden)]
     pub fn days_to_refund(&self, pass: &Product) -> Vec<&TierDefinition> {
         let mut days = self.days_of(&pass.pools);
         days.retain(|day| day.cancelled_at.is_some() && pass.body.cancelled_at.is_none());
@@ -92,7 +87,6 @@ impl ConcertDefinition {
 
     /// A day's part of the price that was paid for a pass, in minor units. The days' present prices
     /// are the weights. The days count equally if they are free, or have different currencies.
-    #[doc(hidden)]
     pub fn share_of_day(&self, pass: &Product, day: &TierDefinition, paid: Money) -> i64 {
         let days = self.days_of(&pass.pools);
         let sum: i128 = days.iter().map(|it| i128::from(it.price.amount)).sum();
@@ -133,7 +127,6 @@ impl ConcertDefinition {
     }
 
     /// The tiers with these numbers.
-    #[doc(hidden)]
     pub fn pool_tiers(&self, pools: &[TierNo]) -> impl Iterator<Item = &TierDefinition> {
         pools.iter().filter_map(|&no| self.tiers.get(usize::from(no)))
     }

@@ -72,7 +72,6 @@ impl ConcertDefinition {
     }
 
     /// Refuses late codes and names once tickets may have been sold without them.
-    #[doc(hidden)]
     pub fn check_ticket_change(
         &self,
         before: Option<&Self>,

@@ -24,7 +24,6 @@ const NAME_PREFIX: &str = "code-limit.";
 
 impl TierDefinition {
     /// Whether this tier, or the pass with this body, only counts the tickets of a code.
-    #[doc(hidden)]
     pub fn is_code_limit(&self) -> bool {
         AccessCode::is_limit_name(self.tier.as_str())
     }
@@ -39,7 +38,6 @@ impl PassDefinition {
 
 impl AccessCode {
     /// Whether a tier or a pass with this name only counts the tickets of a code.
-    #[doc(hidden)]
     pub fn is_limit_name(name: &str) -> bool {
         name.starts_with(NAME_PREFIX)
     }
@@ -68,14 +66,12 @@ impl AccessCode {
 
 impl ConcertDefinition {
     /// The product that a buyer gets who has waited for `wished`.
-    #[doc(hidden)]
     pub fn sold_as(&self, wished: ProductNo) -> ProductNo {
         let pass = wished.checked_sub(FIRST_PASS).and_then(|at| self.passes.get(usize::from(at)));
         pass.and_then(|pass| split_name(&pass.tier)).map_or(wished, |(_, product)| product)
     }
 
     /// The pass that counts a product in the tier `limit`.
-    #[doc(hidden)]
     pub fn counted_as(&self, product: ProductNo, limit: &TierName) -> Option<ProductNo> {
         let mut passes = (FIRST_PASS..).zip(&self.passes);
         let found = passes.find(|(_, it)| split_name(&it.tier) == Some((limit.as_str(), product)));
@@ -83,7 +79,6 @@ impl ConcertDefinition {
     }
 
     /// The pass that counts a product in the tiers of two different limits.
-    #[doc(hidden)]
     pub fn counted_twice_as(
         &self,
         product: ProductNo,
@@ -97,7 +92,6 @@ impl ConcertDefinition {
     }
 
     /// The tiers of the limits against which a buyer counts who has waited for `wished`.
-    #[doc(hidden)]
     pub fn limits_of(&self, wished: ProductNo) -> impl Iterator<Item = &TierName> {
         let pass = wished.checked_sub(FIRST_PASS).and_then(|at| self.passes.get(usize::from(at)));
         pass.into_iter().flat_map(PassDefinition::limits)
@@ -109,14 +103,12 @@ impl ConcertDefinition {
     }
 
     /// Whether a code has a limit, or had one.
-    #[doc(hidden)]
     pub fn has_code_limits(&self) -> bool {
         self.tiers.iter().any(TierDefinition::is_code_limit)
             || self.codes.iter().any(|code| code.limit.is_some() || code.counted_in.is_some())
     }
 
     /// The definition as its seller has written it. Its tiers and passes may have other numbers.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_limit_stock(mut self) -> Self {
         self.tiers.retain(|tier| !tier.is_code_limit());
@@ -126,7 +118,6 @@ impl ConcertDefinition {
     }
 
     /// The definition to store in place of `before`, with the tiers and passes of all limits.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_limit_stock(self, before: Option<&Self>) -> Self {
         let before = before.filter(|it| it.has_code_limits()).unwrap_or(&self);

@@ -6,7 +6,6 @@ use crate::body::InvalidField;
 
 impl CodeSeries {
     /// The lines of a CSV file with all codes, revoked ones included.
-    #[doc(hidden)]
     pub fn csv_lines(&self) -> impl Iterator<Item = String> {
         let key = SeriesKey::new(self);
         let codes = (1..=self.count).map(move |number| format!("{number},{}\n", key.code(number)));
@@ -17,7 +16,6 @@ impl CodeSeries {
 impl ConcertDefinition {
     /// The definition in which these codes of any series are revoked. An error names a code by its
     /// position, because a mistyped code nearly reveals the right one.
-    #[doc(hidden)]
     pub fn with_revoked_codes(&self, typed: &[impl AsRef<str>]) -> Result<Self, InvalidField> {
         let keys = Vec::from_iter(self.personal_codes.iter().map(SeriesKey::new));
         let mut changed = self.clone();
@@ -41,7 +39,6 @@ impl ConcertDefinition {
     }
 
     /// The definition in which the codes of a series with these numbers are revoked.
-    #[doc(hidden)]
     pub fn with_revoked_numbers(
         &self,
         name: &str,
@@ -57,7 +54,6 @@ impl ConcertDefinition {
     }
 
     /// The number of revoked codes in all series.
-    #[doc(hidden)]
     pub fn revoked_code_count(&self) -> u64 {
         self.personal_codes.iter().map(|series| series.revoked.count()).sum()
     }

@@ -19,7 +19,6 @@ impl ConcertDefinition {
     }
 
     /// Most tickets for one identity, which is a document or a personal code.
-    #[doc(hidden)]
     pub fn identity_limit(&self) -> Option<u16> {
         self.max_per_identity.or(self.code_limit())
     }
@@ -99,7 +98,6 @@ impl ConcertDefinition {
 
     /// Refuses a change that would end or revive codes by accident, or give the stored identities
     /// another meaning. A region under arbiters does not check this: it may skip a definition.
-    #[doc(hidden)]
     pub fn check_series_change(
         &self,
         before: Option<&Self>,

@@ -146,7 +146,6 @@ pub struct Concert {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub human_check: bool,
     /// The widget of that check. Only the answer about one concert has it.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub human_check_widget: Option<HumanCheckWidget>,
     /// How long before the doors open, or else the start, tickets get their codes: 1 s to 365 days.
@@ -198,7 +197,6 @@ impl Concert {
     }
 
     /// An announced concert with the public settings of a definition, but no tiers, draw or queue.
-    #[doc(hidden)]
     pub fn with_settings(
         concert: ConcertName,
         definition: &ConcertDefinition,

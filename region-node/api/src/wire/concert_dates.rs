@@ -49,7 +49,6 @@ impl ConcertDefinition {
     }
 
     /// The dates whose order is likely a mistake, except those that `before` had already.
-    #[doc(hidden)]
     pub fn doubtful_dates(&self, before: Option<&Self>) -> Vec<InvalidField> {
         let known = before.map(Self::expected_orders).unwrap_or_default();
         let new = self.expected_orders().into_iter().filter(|it| !known.contains(it));
@@ -62,7 +61,6 @@ impl ConcertDefinition {
     /// most a day before the start, or after it, moves too. An earlier end is a deadline of its
     /// own, which stays and is returned. Once a window has begun, all windows stay: a delay on
     /// Friday must neither shut the doors nor move Saturday.
-    #[doc(hidden)]
     pub fn move_start(
         &mut self,
         new: Timestamp,
@@ -94,7 +92,6 @@ impl ConcertDefinition {
     }
 
     /// A new start that has passed, or that takes the end of returns into the past.
-    #[doc(hidden)]
     pub fn move_into_past(&self, before: &Self, now: Timestamp) -> Option<InvalidField> {
         let starts = self.starts_at.filter(|at| Some(*at) != before.starts_at)?;
         if starts < now {

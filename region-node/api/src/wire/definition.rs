@@ -210,7 +210,6 @@ pub struct ConcertDefinition {
 
 /// The plain settings, in the order in which commands list them. Checks, formats, import, form and
 /// database follow this table. Tiers, codes, draws, gates, seats and the queue have their own code.
-#[doc(hidden)]
 pub static CONCERT_SETTINGS: &[ConcertSetting] = &[
     setting!(title, Line, Always).form(Texts, 1, "Title"),
     setting!(venue, Line, Always).form(Texts, 2, "Venue"),
@@ -515,13 +514,11 @@ impl ConcertDefinition {
     }
 
     /// Whether buyers can see the concert: it is no draft, and its announcement is not ahead.
-    #[doc(hidden)]
     pub fn is_public(&self, now: Timestamp) -> bool {
         !self.draft && self.announce_at.is_none_or(|at| at <= now)
     }
 
     /// When the first buyers can join: at the opening of the draw's entry, or of the sale.
-    #[doc(hidden)]
     pub fn joins_open_at(&self) -> Timestamp {
         let entry = self.draw.as_ref().map(|draw| draw.entry_opens_at);
         entry.map_or(self.sale_opens_at, |entry| entry.min(self.sale_opens_at))

@@ -44,21 +44,16 @@ pub struct NodeDiagnosis {
     /// The identity provider; null if there is none. Older nodes leave it out.
     pub sign_in: Option<SignInDiagnosis>,
     /// The sender of mails; null without a mail server. Older nodes leave it out.
-    #[doc(hidden)]
     pub sender: Option<SenderDiagnosis>,
     /// Older nodes leave it out, and have no trials.
-    #[doc(hidden)]
     pub trials: Option<TrialSettings>,
     /// The shop's settings in file and document. Older nodes leave them out.
-    #[doc(hidden)]
     pub shop: Option<crate::shop::NodeShop>,
     /// The secret of the check for humans, tried at its provider; null without `[human_check]`.
-    #[doc(hidden)]
     pub human_check: Option<ProbeResult>,
 }
 
 /// The mail server's answer to the beginning of a mail.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SenderDiagnosis {
     /// The address in `mail.from`.
@@ -68,7 +63,6 @@ pub struct SenderDiagnosis {
 }
 
 /// A mail server's refusal of one command.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SmtpRefusal {
     /// `MAIL FROM` or `RCPT TO`.

@@ -124,7 +124,6 @@ impl Checked for AdmitRequest {
 
 impl TicketCheckAnswer {
     /// The answer to an [`AdmitRequest`] for operators: a sentence, or why nobody was admitted.
-    #[doc(hidden)]
     pub fn describe_admission(&self) -> Result<String, &'static str> {
         match self.reason {
             None if self.first_use => {

@@ -205,7 +205,6 @@ impl ConcertDefinition {
     }
 
     /// Whether buyers can win the tickets of a tier. A hidden one without a code is left to staff.
-    #[doc(hidden)]
     pub fn is_drawn(&self, tier: &TierDefinition) -> bool {
         let has_code = self.tiers_with_codes().any(|name| *name == tier.tier);
         self.draw.is_some() && (!tier.hidden || has_code)
@@ -213,7 +212,6 @@ impl ConcertDefinition {
 
     /// Refuses a change that brings a tier with issued tickets into a draw, which would give out
     /// its whole total. `has_sales` gets the number of a tier.
-    #[doc(hidden)]
     pub fn check_drawn_tiers(
         &self,
         concert: &ConcertName,

@@ -31,13 +31,11 @@ fn fits_xml(currency: Currency) -> bool {
 
 impl Invoice {
     /// Whether it names the buyer's country, which XML needs (BR-11).
-    #[doc(hidden)]
     pub fn has_buyer_country(&self) -> bool {
         self.buyer.as_ref().is_some_and(|buyer| !buyer.country.is_empty())
     }
 
     /// Checks that the standard's rules accept its XML.
-    #[doc(hidden)]
     pub fn check_xml(&self) -> Result<(), NoInvoiceXml> {
         if !self.has_buyer_country() {
             Err(NoInvoiceXml::BuyerCountry)
@@ -65,7 +63,6 @@ impl Invoice {
 
 impl ConcertDefinition {
     /// Why the invoices of this concert get no XML, although the shop has all for it.
-    #[doc(hidden)]
     pub fn e_invoice_gap(&self) -> Option<InvalidField> {
         if !self.vat_id.is_empty() && prefixed_vat_id(&self.vat_id).is_none() {
             return Some(InvalidField::new("vat_id", NEEDS_PREFIX));
@@ -76,14 +73,12 @@ impl ConcertDefinition {
     }
 
     /// Whether saving this sets a tax rate, or changes what its invoices need.
-    #[doc(hidden)]
     pub fn changes_invoices(&self, before: Option<&Self>) -> bool {
         self.vat_rate.is_some()
             && before.is_none_or(|it| it.vat_rate != self.vat_rate || it.vat_id != self.vat_id)
     }
 
     /// What the invoices will lack in a shop that has values for these keys.
-    #[doc(hidden)]
     pub fn invoice_warning(&self, has_key: impl Fn(ShopKey) -> bool) -> Option<InvalidField> {
         if self.vat_id.is_empty() && !has_key(ShopKey::VAT_ID) {
             let problem = "gives invoices without your VAT id, which they must name. Enter it in \

@@ -13,7 +13,6 @@ const TITLE_SUFFIX: &str = " (house)";
 
 /// The direction of a [`HouseMove`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum HouseAction {
     Block,
     Release,
@@ -21,7 +20,6 @@ pub enum HouseAction {
 
 /// The commands that block or release seats.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct HouseMove {
     /// The definition with a new tier for them, which has no seats yet.
     pub with_new_tier: Option<ConcertDefinition>,
@@ -40,7 +38,6 @@ fn house_name(tier: &TierName) -> String {
 
 impl ConcertDefinition {
     /// The tier whose house seats this one has.
-    #[doc(hidden)]
     pub fn house_origin(&self, house: &TierDefinition) -> Option<&TierDefinition> {
         let name = house.tier.as_str();
         let may_be = house.hidden && house.seats.is_some() && name.starts_with(NAME_PREFIX);
@@ -48,7 +45,6 @@ impl ConcertDefinition {
     }
 
     /// Whether the tier with this name has house seats.
-    #[doc(hidden)]
     pub fn is_house_tier(&self, name: &str) -> bool {
         self.tiers.iter().any(|it| it.tier.as_str() == name && self.house_origin(it).is_some())
     }
@@ -71,7 +67,6 @@ impl ConcertDefinition {
 
     /// Plans to block or release seats of one tier. Leaves out seats that are in no tier, such as
     /// those of companions.
-    #[doc(hidden)]
     pub fn plan_house_move(
         &self,
         action: HouseAction,

@@ -41,7 +41,6 @@ impl fmt::Debug for InvoiceCorrection {
 
 impl InvoiceCorrection {
     /// The billing address with these changes; `None` if all its fields are empty.
-    #[doc(hidden)]
     pub fn corrected_buyer(
         &self,
         former: Option<&BillingAddress>,

@@ -133,7 +133,6 @@ impl WaitingListReason {
     }
 
     /// Id of the text that explains it to buyers.
-    #[doc(hidden)]
     pub fn text_id(self) -> String {
         format!("list-reason-{}", self.as_str().replace('_', "-"))
     }

@@ -4,9 +4,7 @@
 
 mod access_code;
 pub mod admin;
-#[doc(hidden)]
 pub mod admission_days;
-#[doc(hidden)]
 pub mod admitted_codes;
 mod box_office;
 pub mod buyer_tickets;
@@ -23,26 +21,21 @@ pub mod contact;
 pub mod definition;
 mod definition_checks;
 pub mod diagnosis;
-#[doc(hidden)]
 pub mod door;
 pub mod draw;
 mod draw_definition;
-#[doc(hidden)]
 pub mod e_invoice;
 pub(crate) mod exported_state;
 mod free_seats;
 mod gate;
-#[doc(hidden)]
 pub mod guest_list;
 mod house_seats;
 pub mod invoice;
-#[doc(hidden)]
 pub mod invoice_copies;
 mod invoice_correction;
 pub mod ledger;
 pub mod list_counts;
 mod list_entry;
-#[doc(hidden)]
 pub mod messages;
 mod order_details;
 pub mod order_history;
@@ -63,14 +56,12 @@ pub mod reversal;
 pub mod sale_change;
 mod seating;
 pub mod session;
-#[doc(hidden)]
 pub mod setting;
 pub mod settlement;
 pub mod ticket;
 pub mod ticket_changes;
 pub mod ticket_copies;
 mod ticket_names;
-#[doc(hidden)]
 pub mod ticket_schedule;
 pub mod till;
 mod timetable;
@@ -78,11 +69,9 @@ mod train;
 mod train_checks;
 pub mod transfer;
 mod translations;
-#[doc(hidden)]
 pub mod trials;
 pub mod undo_check;
 mod vat_rate;
-#[doc(hidden)]
 pub mod warnings;
 pub mod webhook_message;
 
@@ -92,15 +81,12 @@ pub use admin::{
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TicketSums,
     TierDemand,
 };
-#[doc(hidden)]
 pub use admin::{ServerFinding, ServerFindingKind};
-#[doc(hidden)]
 pub use box_office::IssueReceipt;
 pub use box_office::{HandRefund, IssueRequest, PaidBy, UnknownPaidBy};
 pub use buyer_tickets::{
     BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsMessage, BuyerTicketsRequest,
 };
-#[doc(hidden)]
 pub use cancelled_days::CancelTierRefused;
 pub use code_series::{CodeNumbers, CodeNumbersError, CodeSeries};
 pub use concert::{
@@ -137,7 +123,6 @@ pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
 pub use price_category::{
     CategoryName, FULL_PRICE, OrderLine, PartRefund, PriceCategory, PricesRequest, price_of_ticket,
 };
-#[doc(hidden)]
 pub use products::{Product, Products};
 pub use queue_progress::{ProgressLink, QueueProgress, TierProgress, UndecidedEntries};
 pub use refund::{
@@ -161,7 +146,6 @@ pub use ticket_changes::{
 };
 pub use ticket_names::{NameChange, TicketNames};
 pub use train::TrainClass;
-#[doc(hidden)]
 pub use train::{Train, Trip};
 pub use translations::{Translation, Translations};
 pub use vat_rate::{VatRate, VatRateError};

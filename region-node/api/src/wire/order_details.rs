@@ -182,7 +182,6 @@ pub struct RefundPreview {
 
 impl RefundPreview {
     /// Sentences that say why the amount is not the price, or why it has to wait.
-    #[doc(hidden)]
     pub fn explain(&self) -> Vec<String> {
         let Self { price, refunded_parts: parts, returned_at_provider: outside, .. } = self;
         let sentences = [
@@ -226,7 +225,6 @@ pub struct AddressChange {
 
 impl AddressChange {
     /// The address as it is stored.
-    #[doc(hidden)]
     pub fn address(&self) -> Result<Option<EmailAddress>, InvalidField> {
         self.email.clone().map(|email| Contact { name: String::new(), email }.address()).transpose()
     }

@@ -63,7 +63,6 @@ pub struct ReseatAnswer {
 impl ConcertDefinition {
     /// Whether tickets of `own` may get seats of `other`. House seats count as those of the tier
     /// that they were blocked in.
-    #[doc(hidden)]
     pub fn may_reseat(&self, own: &TierDefinition, other: &TierDefinition) -> bool {
         let [own, other] = [own, other].map(|tier| self.house_origin(tier).unwrap_or(tier));
         let terms = |it: &TierDefinition| (it.price, it.wheelchair, it.window(), it.cancelled_at);
@@ -71,7 +70,6 @@ impl ConcertDefinition {
     }
 
     /// Refuses seats that tickets of `own` may not get. Returns the move of those in other tiers.
-    #[doc(hidden)]
     pub fn seat_move_for(
         &self,
         own: &TierDefinition,

@@ -39,14 +39,12 @@ impl PassDefinition {
     }
 
     /// A pass with the name, title, prices and visibility of `body`.
-    #[doc(hidden)]
     pub fn from_body(body: TierDefinition, takes: Vec<TierName>) -> Self {
         let TierDefinition { tier, title, price, fee, prices, hidden, .. } = body;
         Self { tier, title, price, takes, fee, prices, hidden }
     }
 
     /// The fields that it shares with a tier. The total is 0.
-    #[doc(hidden)]
     pub fn body(&self) -> TierDefinition {
         TierDefinition {
             title: self.title.clone(),

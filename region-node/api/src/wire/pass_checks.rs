@@ -16,7 +16,6 @@ impl ConcertDefinition {
     }
 
     /// The same concert without tiers, passes and trips.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_products(&self) -> Self {
         Self {

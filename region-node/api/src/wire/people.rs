@@ -83,7 +83,6 @@ impl PersonalData {
 
     /// The users who gave these contacts. Anybody can have typed the address of an unconfirmed
     /// entry of a waiting list, so those are left out.
-    #[doc(hidden)]
     pub fn users(&self) -> BTreeSet<Uuid> {
         let confirmed = self.waiting_list_entries.iter().filter(|it| it["state"] != "unconfirmed");
         let contacts = self.contacts.iter().chain(confirmed);

@@ -13,7 +13,6 @@ use common_api::product_numbers::{FIRST_PASS, FIRST_TRIP, ProductNo};
 use std::borrow::Cow;
 
 /// A tier, a pass or a trip.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Product {
     /// Its number in ids and databases.
@@ -56,7 +55,6 @@ impl Product {
 }
 
 /// All products of a concert. A train has up to 1,056, so keep the table with its definition.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Products {
     by_number: Vec<Product>,
@@ -114,7 +112,6 @@ impl Products {
 
 impl ConcertDefinition {
     /// The product with this number, without a table of all.
-    #[doc(hidden)]
     pub fn product(&self, number: ProductNo) -> Option<Product> {
         if let Some(index) = number.checked_sub(FIRST_TRIP) {
             return self.trip_product(number, self.train().long_trips().nth(index.into())?);
@@ -129,7 +126,6 @@ impl ConcertDefinition {
     }
 
     /// The number of the product with this name.
-    #[doc(hidden)]
     pub fn product_number(&self, name: &str) -> Option<ProductNo> {
         let tiers = (0..FIRST_PASS).zip(self.tiers.iter().map(|it| &it.tier));
         let passes = (FIRST_PASS..FIRST_TRIP).zip(self.passes.iter().map(|it| &it.tier));
@@ -140,13 +136,11 @@ impl ConcertDefinition {
     }
 
     /// The product with this name, without a table of all.
-    #[doc(hidden)]
     pub fn product_named(&self, name: &str) -> Option<Product> {
         self.product(self.product_number(name)?)
     }
 
     /// Tiers and passes, by number.
-    #[doc(hidden)]
     pub fn listed_products(&self) -> impl Iterator<Item = Product> {
         let tiers = (0..FIRST_PASS).take(self.tiers.len());
         let passes = (FIRST_PASS..FIRST_TRIP).take(self.passes.len());
@@ -155,7 +149,6 @@ impl ConcertDefinition {
 
     /// From when a tier, and whatever takes it, is not sold any more: the end of its window, its
     /// cancellation, or the departure of a leg.
-    #[doc(hidden)]
     pub fn tier_sale_end(&self, number: TierNo) -> Option<Timestamp> {
         let tier = self.tiers.get(usize::from(number))?;
         let departure = self.departure_of_leg(number.into());
@@ -201,13 +194,11 @@ impl Concert {
     }
 
     /// Its stops, classes and trips.
-    #[doc(hidden)]
     pub fn train(&self) -> Train<'_> {
         Train { stops: &self.stops, classes: &self.classes, trip_prices: &self.trip_prices }
     }
 
     /// Removes the classes and the prices of trips whose legs it does not show.
-    #[doc(hidden)]
     pub fn drop_hidden_trips(&mut self) {
         let train = self.train();
         let legs = Vec::from_iter(self.tiers.iter().filter_map(|it| train.trip(it.tier.as_str())));
@@ -250,7 +241,6 @@ impl Concert {
 
 impl ConcertTier {
     /// The public fields of a tier.
-    #[doc(hidden)]
     pub fn new(tier: &TierDefinition, availability: TierAvailability) -> Self {
         Self {
             tier: tier.tier.clone(),
@@ -273,7 +263,6 @@ impl ConcertTier {
     }
 
     /// The window of a tier, or those of a pass.
-    #[doc(hidden)]
     pub fn admission_windows(&self) -> Vec<AdmissionWindow> {
         match self.admits_from.zip(self.admits_until) {
             Some((from, until)) => vec![AdmissionWindow { from, until }],
@@ -282,7 +271,6 @@ impl ConcertTier {
     }
 
     /// Whether its own sale has ended, so that buyers cannot get it any more.
-    #[doc(hidden)]
     pub fn is_past(&self, now: Timestamp) -> bool {
         self.sale_closes_at.is_some_and(|at| at <= now)
     }

@@ -26,7 +26,6 @@ impl SeatChoice {
     }
 
     /// Reads a flag, a cell of a table or a field of a form. The word `none` gives `None`.
-    #[doc(hidden)]
     pub fn parse_typed(text: &str) -> Result<Option<Self>, &'static str> {
         match text.trim().to_ascii_lowercase().as_str() {
             "quiet" => Ok(Some(Self::Quiet)),

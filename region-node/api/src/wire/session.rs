@@ -25,7 +25,6 @@ pub struct SessionRequest {
 }
 
 /// The widget that gives tokens for `human_check` of a session.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct HumanCheckWidget {
     /// `turnstile`, `hcaptcha`, or `sandbox`, which imitates Turnstile.

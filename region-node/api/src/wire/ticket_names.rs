@@ -19,7 +19,6 @@ pub struct TicketNames {
 
 impl TicketNames {
     /// A typed name as it is stored.
-    #[doc(hidden)]
     pub fn read_name(typed: &str) -> Result<String, InvalidField> {
         let name = clean_line(typed);
         if name.is_empty() {

@@ -121,7 +121,6 @@ impl TicketSchedule {
 
 impl Concert {
     /// The times and the place of the whole concert.
-    #[doc(hidden)]
     pub fn schedule(&self) -> TicketSchedule {
         let Self { starts_at, ends_at, doors_open_at, .. } = *self;
         let (venue, address) = (self.venue.clone(), self.address.clone());
@@ -129,7 +128,6 @@ impl Concert {
     }
 
     /// Those of the tier, pass or trip with this name.
-    #[doc(hidden)]
     pub fn ticket_schedule(&self, name: &str) -> TicketSchedule {
         let product = self.product(name);
         let windows = product.as_ref().map(|it| it.admission_windows()).unwrap_or_default();
@@ -141,7 +139,6 @@ impl Concert {
 
     /// When a ticket of this concert gets its code, if that is after `now_ms`. Those of the box
     /// office have theirs at once.
-    #[doc(hidden)]
     pub fn code_from(&self, ticket: &SoldTicket, now_ms: u64) -> Option<Timestamp> {
         let before_ms = self.codes_before_ms.filter(|_| ticket.paid_by.is_none())?;
         self.ticket_schedule(ticket.tier.as_str()).code_from(Some(before_ms), now_ms)
@@ -153,7 +150,6 @@ impl Concert {
     }
 
     /// Whether some tickets have other times than the concert.
-    #[doc(hidden)]
     pub fn has_own_times(&self) -> bool {
         let has_windows = self.tiers.iter().any(|it| !it.admission_windows().is_empty());
         has_windows || !self.stop_times.is_empty()
@@ -162,7 +158,6 @@ impl Concert {
 
 impl ConcertDefinition {
     /// `None` if the product has the concert's times.
-    #[doc(hidden)]
     pub fn own_times(&self, product: &Product) -> Option<OwnTimes> {
         OwnTimes::new(
             self.trip_of(product),
@@ -179,7 +174,6 @@ impl ConcertDefinition {
     /// The products whose owners get a mail if this definition replaces `before` at the same place.
     /// Follows the regions' function `product_moved_at`. Adding a timetable, prolonging a window
     /// and removing either leave every ticket true.
-    #[doc(hidden)]
     pub fn moved_products(&self, before: &Self) -> Vec<ProductNo> {
         let differ = |old: Option<Timestamp>, new| old.is_some() && old != Option::or(new, old);
         let has_new_times = before.starts_at != self.starts_at

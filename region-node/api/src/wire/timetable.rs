@@ -30,7 +30,6 @@ impl ConcertDefinition {
     }
 
     /// The instants of a typed timetable such as `23:40, 00:15`, which begins near the start.
-    #[doc(hidden)]
     pub fn read_stop_times(&self, text: &str) -> Result<Vec<Timestamp>, InvalidField> {
         let refuse = |message: String| InvalidField::new("stop_times", message);
         let Some((start, zone)) = self.starts_at.zip(self.time_zone.as_ref()) else {
@@ -40,7 +39,6 @@ impl ConcertDefinition {
     }
 
     /// The timetable in the form that [`Self::read_stop_times`] reads.
-    #[doc(hidden)]
     pub fn stop_times_text(&self) -> String {
         clock_times::write(&self.stop_times, self.time_zone.as_ref())
     }

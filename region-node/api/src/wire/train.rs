@@ -42,7 +42,6 @@ impl TrainClass {
 }
 
 /// A way over one leg or several. The indexes count from 0, the numbers in its name from 1.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Trip {
     /// Index in `classes`.
@@ -54,7 +53,6 @@ pub struct Trip {
 }
 
 /// The fields of a train in a definition or a public concert. A concert has no stops and no trips.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub struct Train<'a> {
     /// The stops in the order of travel.
@@ -197,7 +195,6 @@ impl ConcertDefinition {
     }
 
     /// Its stops, classes and trips.
-    #[doc(hidden)]
     pub fn train(&self) -> Train<'_> {
         Train { stops: &self.stops, classes: &self.classes, trip_prices: &self.trip_prices }
     }

@@ -26,7 +26,6 @@ impl ConcertDefinition {
     }
 
     /// Sets `stops_corrected` if a stop has another name than in `before`, or had one earlier.
-    #[doc(hidden)]
     pub fn note_corrected_stops(&mut self, before: &Self) {
         let is_corrected = self.stops.len() == before.stops.len()
             && (before.stops_corrected || self.renamed_stops(before).next().is_some());

@@ -60,7 +60,6 @@ impl Translations {
     }
 
     /// Refuses a text that does not have the form of a language tag.
-    #[doc(hidden)]
     pub fn check_tag(tag: &str) -> Result<(), &'static str> {
         let is_subtag = |(index, part): (usize, &str)| match index {
             0 => (2..=3).contains(&part.len()) && part.bytes().all(|it| it.is_ascii_alphabetic()),
@@ -125,7 +124,6 @@ impl Translation {
     }
 
     /// The stored title of a tier, a pass or a trip. A trip is translated by its stops and class.
-    #[doc(hidden)]
     pub fn product_title(&self, original: &str) -> String {
         let known =
             |parts: &[&str; 3]| parts.iter().filter(|it| self.texts.contains_key(**it)).count();
@@ -138,20 +136,17 @@ impl Translation {
     }
 
     /// Translates title and proof, for display. Stored lines keep the originals.
-    #[doc(hidden)]
     pub fn translate_line(&self, line: &mut OrderLine) {
         line.title.iter_mut().chain(&mut line.proof).for_each(|text| self.translate(text));
     }
 
     /// The tickets with translated prices.
-    #[doc(hidden)]
     pub fn tickets(&self, mut tickets: Vec<Ticket>) -> Vec<Ticket> {
         tickets.iter_mut().filter_map(|it| it.line.as_mut()).for_each(|it| self.translate_line(it));
         tickets
     }
 
     /// The reservation with translated prices, both chosen and offered.
-    #[doc(hidden)]
     pub fn reservation(&self, mut reservation: Reservation) -> Reservation {
         reservation.lines.iter_mut().for_each(|it| self.translate_line(it));
         reservation.prices.iter_mut().for_each(|it| self.translate_category(it));
@@ -172,7 +167,6 @@ impl Translation {
     }
 
     /// Refuses texts that their originals could not be either.
-    #[doc(hidden)]
     pub fn check(&self) -> Result<(), InvalidField> {
         check_line("title", &self.title)?;
         check_paragraphs("description", &self.description)?;
@@ -198,7 +192,6 @@ fn texts_of_train(train: Train<'_>) -> impl Iterator<Item = &str> {
 
 impl ConcertDefinition {
     /// The texts that [`Translation::texts`] can translate. One may occur several times.
-    #[doc(hidden)]
     pub fn short_texts(&self) -> impl Iterator<Item = &str> {
         let legs = self.train().legs().count();
         let of_tiers = self.tiers.iter().enumerate().flat_map(move |(index, tier)| {
@@ -211,7 +204,6 @@ impl ConcertDefinition {
     }
 
     /// The translations that a change leaves behind, and new ones that match no text.
-    #[doc(hidden)]
     pub fn doubtful_translations(&self, before: Option<&Self>) -> Vec<InvalidField> {
         let mut doubts = Vec::new();
         for (tag, new) in &self.translations.0 {
@@ -248,7 +240,6 @@ impl ConcertDefinition {
     }
 
     /// The title for the readers of a language.
-    #[doc(hidden)]
     pub fn title_in(&self, language: &str) -> &str {
         self.translations.of(language).title(&self.title)
     }
@@ -279,7 +270,6 @@ impl Concert {
     }
 
     /// Removes the translations of texts that it does not show. They would reveal hidden tiers.
-    #[doc(hidden)]
     pub fn drop_unused_translations(&mut self) {
         let train =
             Train { stops: &self.stops, classes: &self.classes, trip_prices: &self.trip_prices };

@@ -26,13 +26,11 @@ impl VatRate {
     }
 
     /// Whether it is between 0 and 1. A spreadsheet stores 19 % as 0.19.
-    #[doc(hidden)]
     pub fn may_be_fraction(self) -> bool {
         (1..1_000).contains(&self.0)
     }
 
     /// Parses what a person typed. Without a percent sign, a rate below 1 has two meanings.
-    #[doc(hidden)]
     pub fn parse_typed(typed: &str) -> Result<Self, String> {
         // Folding turns the wide digits of East Asian keyboards into plain ones.
         let text = crate::search_text::fold(typed);

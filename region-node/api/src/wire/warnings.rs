@@ -22,7 +22,6 @@ impl<T> WarnedAnswer<T> {
 
 impl ConcertDefinition {
     /// The doubtful dates, translations and tax rate, except those that `before` had already.
-    #[doc(hidden)]
     pub fn likely_mistakes(&self, before: Option<&Self>) -> Vec<InvalidField> {
         let mut mistakes = self.doubtful_dates(before);
         mistakes.extend(before.and_then(|before| self.unmoved_returns(before)));
@@ -78,7 +77,6 @@ impl ConcertDefinition {
     }
 
     /// The same for an import, each with the name of the concert.
-    #[doc(hidden)]
     pub fn import_warnings(&self, before: Option<&Self>) -> Vec<String> {
         let name = self.concert.as_ref().map_or("", |name| name.as_str());
         self.likely_mistakes(before).iter().map(|it| format!("{name}: {it}")).collect()

@@ -16,7 +16,6 @@ static UNCHANGED: LazyLock<ShopLanguages> = LazyLock::new(ShopLanguages::built_i
 static INSTALLED: OnceLock<ShopLanguages> = OnceLock::new();
 
 /// The seller's files for one language.
-#[doc(hidden)]
 pub struct LanguageFiles {
     pub tag: String,
     pub shop: TextFile,
@@ -25,7 +24,6 @@ pub struct LanguageFiles {
 }
 
 /// A mistake in the seller's languages.
-#[doc(hidden)]
 #[derive(Debug, thiserror::Error)]
 pub enum LanguageError {
     #[error("{0:?} is no language tag such as nl, pt-PT or zh-Hant")]
@@ -39,7 +37,6 @@ pub enum LanguageError {
 }
 
 /// All languages of a shop.
-#[doc(hidden)]
 pub struct ShopLanguages {
     pub(super) all: Vec<PageLanguage>,
     /// Indexes into `all`, in the seller's order. Never empty.

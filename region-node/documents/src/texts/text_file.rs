@@ -15,7 +15,6 @@ const NESTING_MAX: usize = 30;
 const OPTIONAL_TEXTS: [&str; 2] = ["month", "language-tag"];
 
 /// A mistake in a Fluent file.
-#[doc(hidden)]
 #[derive(Debug, thiserror::Error)]
 #[error("line {line}: {problem}")]
 pub struct TextFileMistake {
@@ -31,7 +30,6 @@ impl TextFileMistake {
 }
 
 /// A Fluent file without mistakes.
-#[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct TextFile {
     /// Names the file in warnings.

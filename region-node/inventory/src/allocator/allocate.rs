@@ -19,7 +19,6 @@ mod prefetch;
 mod statements;
 mod write;
 
-#[doc(hidden)]
 pub use batch::HeldPass;
 pub(super) use batch::StockPreview;
 pub use batch::{

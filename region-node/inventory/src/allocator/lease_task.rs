@@ -37,7 +37,6 @@ const STUCK_AFTER: StuckAfter =
 pub struct AllocatorState {
     pub(super) share: ArcSwap<ConcertShare>,
     /// Limits the holds while the node is overloaded.
-    #[doc(hidden)]
     pub hold_pace: HoldPace,
 }
 

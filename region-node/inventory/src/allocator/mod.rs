@@ -45,7 +45,6 @@ mod concert_share;
 mod connections;
 mod decide;
 pub(crate) mod gate_pace;
-#[doc(hidden)]
 pub mod hold_pace;
 mod housekeeping;
 mod inspection;

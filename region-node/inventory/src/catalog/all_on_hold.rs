@@ -56,7 +56,6 @@ impl ConcertView {
     }
 
     /// The end of this region's last hold. Known only while a tier is all on hold.
-    #[doc(hidden)]
     pub fn last_hold_end(&self) -> Option<Timestamp> {
         let last_ms = self.hold_ends.iter().map(|it| it.ends_ms).max()?;
         Some(Timestamp::from_ms(last_ms.next_multiple_of(MINUTE_MS)))

@@ -190,7 +190,6 @@ impl ConcertCatalog {
     }
     /// The age beyond which the node is not ready, milliseconds. Higher while refreshes are only
     /// slow: the buyers of a busy node would overload the next one.
-    #[doc(hidden)]
     pub fn ready_age_max_ms(&self, is_database_lost: bool) -> u64 {
         let is_broken = is_database_lost || self.has_failed.load(Ordering::Relaxed);
         let age_max = if is_broken { limits::CATALOG_STALE } else { limits::BUSY_CATALOG_STALE };

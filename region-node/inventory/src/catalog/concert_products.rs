@@ -7,19 +7,16 @@ use store::concerts::snapshot::TierStock;
 
 impl ConcertView {
     /// All that the concert sells.
-    #[doc(hidden)]
     pub fn products(&self) -> &Products {
         self.products.get_or_init(|| Products::new(&self.parts().concert.definition))
     }
 
     /// Number of a tier, pass or trip.
-    #[doc(hidden)]
     pub fn product_no(&self, name: &TierName) -> Option<ProductNo> {
         self.products().named(name.as_str()).map(|product| product.number)
     }
 
     /// Stock of a tier, pass or trip in this region. See [`TierStock::of_pools`].
-    #[doc(hidden)]
     pub fn product_stock(&self, number: ProductNo) -> TierStock {
         if number < FIRST_PASS {
             return self.stock(number as TierNo);
@@ -29,7 +26,6 @@ impl ConcertView {
     }
 
     /// A tier, pass or trip as buyers see it, also a hidden one.
-    #[doc(hidden)]
     pub fn concert_tier(&self, number: ProductNo) -> Option<ConcertTier> {
         self.products().get(number).map(|product| self.show_product(product))
     }

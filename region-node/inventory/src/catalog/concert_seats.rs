@@ -8,7 +8,6 @@ use super::concert_view::ConcertView;
 
 impl ConcertView {
     /// Whether buyers may exchange their seats. A tier for which others wait may still be closed.
-    #[doc(hidden)]
     pub fn offers_seat_choice(&self, now_ms: u64) -> bool {
         let concert = &self.parts().concert;
         concert.definition.seat_choice.is_some_and(|mode| mode.is_for_buyers())
@@ -17,7 +16,6 @@ impl ConcertView {
     }
 
     /// Whether tickets have names.
-    #[doc(hidden)]
     pub fn is_named(&self) -> bool {
         self.parts().concert.definition.named
     }
@@ -36,14 +34,12 @@ impl ConcertView {
     }
 
     /// When a ticket gets its code, if that is still withheld.
-    #[doc(hidden)]
     pub fn code_from(&self, sold: &SoldTicket, now_ms: u64) -> Option<Timestamp> {
         self.parts().concert.definition.codes_before_ms?;
         self.whole_concert(now_ms).code_from(sold, now_ms)
     }
 
     /// Like [`Self::show_ticket`], for anybody but staff: without a code that is withheld.
-    #[doc(hidden)]
     pub fn show_to_holder(&self, sold: &SoldTicket, now_ms: u64) -> Ticket {
         self.show_ticket(sold).withheld_until(self.code_from(sold, now_ms))
     }

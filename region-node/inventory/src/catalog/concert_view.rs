@@ -244,7 +244,6 @@ impl ConcertView {
     }
 
     /// Whether buyers can see the concert.
-    #[doc(hidden)]
     pub fn is_public(&self, now_ms: u64) -> bool {
         self.parts.concert.definition.is_public(Timestamp::from_ms(now_ms))
     }
@@ -326,14 +325,12 @@ impl ConcertView {
     }
 
     /// Number of undecided entries that arrived before a time.
-    #[doc(hidden)]
     pub fn entries_before(&self, time_ms: u64) -> u64 {
         self.parts.positions.before(time_ms) + self.waitlisted_before(time_ms)
     }
 
     /// Pairs of a size of orders, and the arrival up to which such orders are next in a tier. Empty
     /// unless the tier has passed a crowd.
-    #[doc(hidden)]
     pub fn waitlist_fronts(&self, tier: ProductNo) -> Vec<[u64; 2]> {
         let fronts = self.fronts.iter().filter(|front| front.tier == tier);
         fronts.map(|front| [front.min_quantity, front.arrival_ms]).collect()
@@ -398,7 +395,6 @@ impl ConcertView {
     }
 
     /// The names of the tiers, passes and trips in the list of an id, as the buyer has sent them.
-    #[doc(hidden)]
     pub fn product_names(&self, list: &[u8]) -> Vec<TierName> {
         let sold = unpack_products(list).map(|no| self.parts.concert.definition.sold_as(no));
         sold.filter_map(|no| Some(self.products().get(no)?.body.tier.clone())).collect()

@@ -8,7 +8,6 @@ use store::concerts::snapshot::TierStock;
 
 impl ConcertView {
     /// The stock that new joins see. `None` unless the list keeps tickets of one of its pools.
-    #[doc(hidden)]
     pub fn open_tickets(&self, product: ProductNo) -> Option<u64> {
         let concert = &self.parts().concert;
         let has_list = concert.definition.waiting_list_hold_ms.is_some() && !concert.awaits_draw();
@@ -16,7 +15,6 @@ impl ConcertView {
     }
 
     /// Whether a new join for `need` tickets of these tiers could only get tickets of the list.
-    #[doc(hidden)]
     pub fn is_kept_for_list(&self, tiers: &[u8], need: u64) -> bool {
         let is_kept = |product| self.open_tickets(product).is_some_and(|open| open < need);
         unpack_products(tiers).any(is_kept)
@@ -24,7 +22,6 @@ impl ConcertView {
     }
 
     /// The most tickets that a new join could get without waiting, as far as this region knows.
-    #[doc(hidden)]
     pub fn free_tickets(&self, product: ProductNo) -> u64 {
         let open_tickets = self.open_tickets(product);
         TierStock { open_tickets, ..self.product_stock(product) }.free_for_a_join()

@@ -138,14 +138,12 @@ pub struct ReservationRow {
     /// Tier, if tickets were held. Too small for the trips of a train.
     pub tier: Option<TierNo>,
     /// Tier, pass or trip, if tickets were held.
-    #[doc(hidden)]
     pub product: Option<ProductNo>,
     /// Number of tickets held or requested.
     pub quantity: u16,
     /// The seat of the first ticket, if tickets with seats were held.
     pub first_seat: Option<u32>,
     /// The present seat of each ticket.
-    #[doc(hidden)]
     pub seats: Vec<u32>,
     /// Price in minor currency units.
     pub amount: Option<u64>,
@@ -168,7 +166,6 @@ pub struct ReservationRow {
     /// The buyer has given an address, and has tickets or a hold.
     pub has_contact: bool,
     /// The buyer has joined with a discount code, and this hold does not have its price yet.
-    #[doc(hidden)]
     pub awaits_discount: bool,
     /// The hold may still give way, so nothing may show it yet.
     pub is_unseen: bool,

@@ -29,23 +29,19 @@ pub trait BatchTask {
     /// Name in logs and metrics.
     const NAME: &'static str;
     /// The work that wakes the task. Without it, the task polls.
-    #[doc(hidden)]
     const WORK: Option<WorkKind> = None;
     /// Pause after a round without a full batch.
     const INTERVAL: Duration;
     /// The pause grows by [`Self::INTERVAL`] for each concert that had work, up to so many. Small
     /// batches cost nearly as much as large ones, and a tour sells many concerts at once.
-    #[doc(hidden)]
     const INTERVALS_MAX: u32 = 1;
     /// Size of a full batch.
     const BATCH_MAX: u64;
     /// Whether batches wait for the concert lock. Otherwise no two of them ever run at once.
-    #[doc(hidden)]
     const TAKES_CONCERT_LOCK: bool = false;
     /// Returns the concerts that have work.
     async fn concerts_with_work(services: &RegionServices) -> Result<Vec<i32>, DbError>;
     /// Like [`Self::concerts_with_work`]. A search with a limit has to skip the stalled concerts.
-    #[doc(hidden)]
     async fn concerts_besides(
         services: &RegionServices,
         _stalled: &[i32],

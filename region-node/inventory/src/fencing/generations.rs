@@ -305,7 +305,6 @@ pub(crate) async fn replace_after_rollback(
 }
 
 /// Begins new generations until none can assign these entries of a lost database again.
-#[doc(hidden)]
 pub async fn end_generations_of(
     services: &RegionServices,
     concert: &ConcertRow,

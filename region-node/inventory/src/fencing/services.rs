@@ -197,7 +197,6 @@ impl RegionServices {
     }
 
     /// The same without the settings of Redis. Takes no lock.
-    #[doc(hidden)]
     pub fn database_stops_sales(&self) -> bool {
         self.database_findings.stops_sales() || self.db.clock().is_wrong()
     }
@@ -294,7 +293,6 @@ impl RegionServices {
     /// Fails if the database lacks commits that this node has seen: of one concert, or with `None`
     /// of any. For answers about tickets, so it needs neither Redis nor the arbiters. Makes a query
     /// only after the pool has opened a new connection, or while commits are missing.
-    #[doc(hidden)]
     pub async fn check_has_all_commits(&self, of: Option<&ConcertName>) -> Result<(), DbError> {
         const BEHIND: &str = "
             SELECT noted.concert_id, noted.seq, l.commit_seq,

@@ -14,7 +14,6 @@ use store::db::{Db, DbError};
 /// SQL: whether a mail's last result blames the recipient's address or mailbox (RFC 3463), or the
 /// server refuses only this mail. Exchange's `554 5.2.2` is about the sender's mailbox:
 /// <https://learn.microsoft.com/exchange/troubleshoot/send-emails/smtp-submission-improvements>
-#[doc(hidden)]
 #[macro_export]
 macro_rules! is_recipient_blamed {
     () => {
@@ -23,7 +22,6 @@ macro_rules! is_recipient_blamed {
 }
 
 /// SQL: whether the buyer of the hold `r` has queued for so long that they may have left the page.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! has_queued_long {
     () => {

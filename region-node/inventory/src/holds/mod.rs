@@ -3,13 +3,11 @@
 
 pub mod cancel;
 pub mod canceller;
-#[doc(hidden)]
 pub mod mailed_holds;
 pub mod outbox;
 pub mod reclaim;
 pub mod recycler;
 pub mod release;
 pub mod sales_rollup;
-#[doc(hidden)]
 pub mod staff_hold;
 pub mod unseen;

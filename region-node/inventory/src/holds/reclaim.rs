@@ -56,7 +56,6 @@ pub enum ReclaimResult {
 }
 
 /// Restores entries in batches, because all buyers of a lost queue ask within seconds.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct Reclaimer(PerConcert<DbBatcher<QueuedRequest, ()>>);
 

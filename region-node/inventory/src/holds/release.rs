@@ -13,7 +13,6 @@ use store::hold_time;
 
 /// `last_payment_at` of a hold whose payment the provider did not open, as SQL. It is older than
 /// every answer of a bank. Nodes of 0.1.3 read and write this value too.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! unopened_payment_time {
     () => {

@@ -5,5 +5,4 @@ mod sql;
 
 pub(crate) use sql::STATEMENTS;
 pub use sql::extend;
-#[doc(hidden)]
 pub use sql::extend_until;

@@ -29,7 +29,6 @@ pub async fn extend(db: &Db, concert_id: i32, entry: Entry, by: Duration) -> Res
 }
 
 /// Like [`extend`], but not beyond `latest`. Returns `false` if the hold lasts that long already.
-#[doc(hidden)]
 pub async fn extend_until(
     db: &Db,
     concert_id: i32,

@@ -114,7 +114,6 @@ impl ArbiterClient {
     }
 
     /// A request for an arbiter's health, whose answer has that arbiter's time.
-    #[doc(hidden)]
     pub fn health_request(&self, arbiter: &Url) -> reqwest::RequestBuilder {
         let mut url = arbiter.clone();
         url.set_path("/healthz");
@@ -137,7 +136,6 @@ impl ArbiterClient {
     }
 
     /// Waits until the team or the shop's settings differ from those with these digests.
-    #[doc(hidden)]
     pub async fn wait_for_office_changes(
         &mut self,
         known: &OfficeDigests,
@@ -147,7 +145,6 @@ impl ArbiterClient {
     }
 
     /// Waits for calls of the console.
-    #[doc(hidden)]
     pub async fn wait_for_calls(&mut self) -> Result<Vec<RelayedCall>, ArbiterClientError> {
         let path = format!("/v1/regions/{}/calls", self.region);
         let timeout = Duration::from_millis(CALLS_WAIT_MS) + limits::RESPONSE_TIMEOUT;
@@ -156,7 +153,6 @@ impl ArbiterClient {
     }
 
     /// Fetches the file of a call.
-    #[doc(hidden)]
     pub async fn fetch_upload(&mut self, call: u64) -> Result<Bytes, ArbiterClientError> {
         let path = format!("/v1/regions/{}/calls/{call}", self.region);
         let (body, timeout) = (Bytes::new(), limits::CALL_BODY_TIMEOUT);
@@ -164,7 +160,6 @@ impl ArbiterClient {
     }
 
     /// Sends the answer to a call.
-    #[doc(hidden)]
     pub async fn answer_call(
         &mut self,
         call: u64,
@@ -195,7 +190,6 @@ impl ArbiterClient {
     }
 
     /// Fetches the free seats of a concert with seat choice, in all regions.
-    #[doc(hidden)]
     pub async fn free_seats(
         &mut self,
         concert: &ConcertName,

@@ -35,7 +35,6 @@ mod pool_tables;
 mod quota_mover;
 mod report_repeater;
 pub(crate) mod seat_wishes;
-#[doc(hidden)]
 pub mod staff_demand;
 mod sync;
 mod tier_queues;

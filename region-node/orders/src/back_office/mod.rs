@@ -7,5 +7,4 @@ pub mod guest_attempts;
 pub mod other_seats;
 pub(crate) mod renaming;
 pub mod search;
-#[doc(hidden)]
 pub mod till;

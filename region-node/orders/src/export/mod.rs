@@ -15,5 +15,4 @@ pub(crate) mod waiting_list;
 
 pub use pages::{ExportError, ExportRequest, load_page};
 pub use period::load_period_page;
-#[doc(hidden)]
 pub use waiting_list::{count_list_entries, find_list_entries};

@@ -52,7 +52,6 @@ fn copies_after(region: &str, series: &str, position: i32) -> ExportCursor {
 }
 
 /// Loads a page of about `lines` documents, and records that in the audit log.
-#[doc(hidden)]
 pub async fn load_period_page(
     db: &Db,
     region: &RegionName,

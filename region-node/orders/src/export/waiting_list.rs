@@ -64,7 +64,6 @@ WHERE (place_ms, user_hash) > ($2, $3)";
 }
 
 /// Counts this region's entries of a concert's waiting list.
-#[doc(hidden)]
 pub async fn count_list_entries(
     db: &Db,
     concert: &ConcertName,
@@ -103,7 +102,6 @@ pub(super) async fn load(
 }
 
 /// Finds a page of this region's entries.
-#[doc(hidden)]
 pub async fn find_list_entries(
     db: &Db,
     region: &RegionName,

@@ -71,7 +71,6 @@ LEFT JOIN LATERAL (SELECT * FROM refund f WHERE f.refund_id = t.refund_id LIMIT 
 
 /// The state of a row of `refund`.
 #[derive(Debug, Clone, Copy, Default, Deserialize)]
-#[doc(hidden)]
 pub struct PartPayout {
     net_amount: Option<i64>,
     has_failed: bool,
@@ -79,7 +78,6 @@ pub struct PartPayout {
 
 /// The titles of the order's own tier or pass, and of all tiers by their names.
 #[derive(Debug, Clone, Default, Deserialize)]
-#[doc(hidden)]
 pub struct CancelledTitles {
     own: String,
     days: BTreeMap<String, String>,

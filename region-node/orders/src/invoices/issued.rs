@@ -44,7 +44,6 @@ pub(crate) fn read(row: Option<Row>) -> Result<InvoiceList, DbError> {
 }
 
 /// Loads a document by its number, and records that in the audit log.
-#[doc(hidden)]
 pub async fn load_for_operator(
     db: &Db,
     number: &str,

@@ -4,11 +4,9 @@
 //! in batches. [`sale::invoices`] decides which documents an order lacks.
 
 pub mod billing_address;
-#[doc(hidden)]
 pub mod correction;
 pub(crate) mod due_order;
 pub mod issued;
-#[doc(hidden)]
 pub mod numbered_order;
 pub mod numbering;
 mod tax_terms;

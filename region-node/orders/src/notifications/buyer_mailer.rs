@@ -125,13 +125,11 @@ impl BuyerMailer {
     }
 
     /// Set while the mail server accepts no mails from this node.
-    #[doc(hidden)]
     pub fn server_fault(&self) -> Option<MailServerFault> {
         self.smtp.fault()
     }
 
     /// Asks the mail server whether it takes mails of the sender, and sends none.
-    #[doc(hidden)]
     pub async fn check_sender(&self) -> Result<Option<SmtpRefusal>, SmtpError> {
         self.sender_probe.run().await
     }
@@ -149,7 +147,6 @@ impl BuyerMailer {
     }
 
     /// Like [`Self::with_seller`], with logo and colour.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_brand(self, brand: MailBrand) -> Self {
         let from = self.frame.load().from.clone();
@@ -157,14 +154,12 @@ impl BuyerMailer {
     }
 
     /// Like [`Self::with_brand`], also for the clones of this mailer.
-    #[doc(hidden)]
     pub fn change_brand(&self, brand: MailBrand) {
         let from = self.frame.load().from.clone();
         self.frame.replace(MailFrame { from, brand });
     }
 
     /// Asks the provider for the addresses of buyers who gave none, or whose orders were lost.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_provider(self, provider: Arc<StripeClient>) -> Self {
         Self { provider: Some(provider), ..self }

@@ -39,7 +39,6 @@ pub struct MailConfig {
 
 impl MailConfig {
     /// The pace of this node, if `smtp_url` limits it.
-    #[doc(hidden)]
     pub fn mails_per_s(&self) -> Option<f64> {
         mails_per_s(&self.smtp_url)
     }

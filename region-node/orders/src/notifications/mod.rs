@@ -24,7 +24,6 @@ pub mod mail_config;
 mod mail_frame;
 mod mail_pace;
 mod mail_posters;
-#[doc(hidden)]
 pub mod messages;
 mod order_prices;
 mod owner_mail;
@@ -38,7 +37,6 @@ pub mod sql;
 
 pub use buyer_mailer::BuyerMailer;
 pub use seller_webhook::SellerWebhookSender;
-#[doc(hidden)]
 pub use server_health::MailServerFault;
 
 use futures::{StreamExt as _, TryFutureExt as _};
@@ -94,20 +92,17 @@ pub trait NotificationSender: Sync {
     }
 
     /// The time that the drawing of notifications has taken so far, for each processor.
-    #[doc(hidden)]
     fn drawing_time(&self) -> Duration {
         Duration::ZERO
     }
 
     /// Looks at the receiver from time to time while nothing is sent. Need not end.
-    #[doc(hidden)]
     fn watch_receiver(&self) -> impl Future<Output = ()> + Send {
         std::future::ready(())
     }
 }
 
 /// Removes old contacts until `shutdown`. A region without mails has those of the box office.
-#[doc(hidden)]
 pub async fn remove_old_contacts(db: Db, shutdown: CancellationToken) {
     let task = BackgroundTask::periodic("old_contacts", REMOVAL_INTERVAL);
     let task = task.needing_clock(&db, ClockNeed::Confirmed);

@@ -15,7 +15,6 @@ use std::time::{Duration, Instant};
 const ONLY_THIS_MAIL: &str = " (only this mail)";
 
 /// The mail server accepts no mails from this node.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MailServerFault {
     /// The time since the first failure.

@@ -50,7 +50,6 @@ pub trait PaymentContext: FencingSource + Send + Sync {
         None
     }
     /// The record of failed openings that this node's allocator follows.
-    #[doc(hidden)]
     fn opening_watch(&self) -> Option<&OpeningWatch> {
         None
     }

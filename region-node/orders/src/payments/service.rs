@@ -123,7 +123,6 @@ pub(super) struct ServiceState {
 
 impl PaymentService {
     /// The provider's name in the rows of payments.
-    #[doc(hidden)]
     pub fn provider_name(&self) -> &'static str {
         self.0.provider.stored_name()
     }
@@ -165,7 +164,6 @@ impl PaymentService {
     }
 
     /// The same client, for another service.
-    #[doc(hidden)]
     pub fn shared_provider(&self) -> Arc<StripeClient> {
         self.0.provider.clone()
     }

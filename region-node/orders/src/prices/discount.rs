@@ -89,14 +89,12 @@ impl DiscountWriter {
     }
 
     /// Like [`Self::keep`], for a code that may have a limit.
-    #[doc(hidden)]
     pub async fn keep_of_code(&self, concert_id: i32, user: UserHash, access: &CodeAccess) {
         let (source, categories) = (CategorySource::Code, access.discounts().collect());
         self.write(JoinCategories { source, concert_id, user, categories }).await;
     }
 
     /// Keeps a category for each ticket of that hold. An empty list withdraws an earlier choice.
-    #[doc(hidden)]
     pub async fn keep_choice(&self, concert_id: i32, user: UserHash, names: &[CategoryName]) {
         let (source, categories) =
             (CategorySource::Choice, names.iter().map(ToString::to_string).collect());

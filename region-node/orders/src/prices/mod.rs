@@ -7,6 +7,5 @@
 //! `prices_id`, which the payment has in its idempotency key and in its metadata.
 
 pub mod choice;
-#[doc(hidden)]
 pub mod discount;
 pub mod offer;

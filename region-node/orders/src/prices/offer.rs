@@ -115,7 +115,6 @@ impl HoldPrices<'_> {
 
 /// The category that a code gives without a choice: its cheapest below the full price. Those with
 /// conditions come last, so that adults do not get the tickets of children.
-#[doc(hidden)]
 pub fn best_discount<'a>(
     opened: impl Iterator<Item = &'a PriceCategory>,
     full_price: i64,
@@ -126,7 +125,6 @@ pub fn best_discount<'a>(
 
 /// Replaces every higher price by the discount. One that is not sold on its own leaves the cheapest
 /// ticket that is.
-#[doc(hidden)]
 pub fn give_discount(tickets: &mut [PriceCategory], discount: &PriceCategory) {
     let sold_alone = (0..tickets.len()).filter(|&index| !tickets[index].needs_full_price);
     let kept = sold_alone.min_by_key(|&index| tickets[index].amount);
@@ -139,7 +137,6 @@ pub fn give_discount(tickets: &mut [PriceCategory], discount: &PriceCategory) {
 }
 
 /// A tier's own price as a category.
-#[doc(hidden)]
 pub fn full_category(amount: i64) -> PriceCategory {
     chosen_category(&OrderLine { amount, ..OrderLine::default() })
 }

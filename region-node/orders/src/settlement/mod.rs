@@ -3,6 +3,5 @@
 pub mod archive;
 pub mod archive_cleanup;
 pub mod archived_draws;
-#[doc(hidden)]
 pub mod invoice_recipients;
 pub mod people;

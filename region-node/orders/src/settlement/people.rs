@@ -248,7 +248,6 @@ pub async fn export(
 }
 
 /// Counts what [`export`] would give.
-#[doc(hidden)]
 pub async fn find(db: &Db, person: &PersonRequest) -> Result<PersonFound, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;

@@ -129,7 +129,6 @@ impl TicketService {
     }
 
     /// Like [`Self::list_ended`], with the windows, and without admissions of earlier days.
-    #[doc(hidden)]
     pub async fn list_for_doors(&self, view: &ConcertView) -> Result<DoorTicketList, DbError> {
         let (concert, now) = (&view.parts().concert.concert, self.now());
         let mut list = self.list_ended(view.concert_id(), concert.clone(), now).await?;

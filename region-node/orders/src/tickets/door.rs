@@ -60,7 +60,6 @@ impl TicketService {
     }
 
     /// Like [`Self::record_admission`], with the door's time, which tells the day of a pass.
-    #[doc(hidden)]
     pub async fn record_admission_at(
         &self,
         code: TicketCode,
@@ -108,7 +107,6 @@ impl TicketService {
     }
 
     /// Records the replaced codes among those that the backup region has admitted.
-    #[doc(hidden)]
     pub async fn record_admitted_codes(&self, codes: &[AdmittedCode]) -> Result<(), DbError> {
         for ticket in admitted_codes::record_replaced(&self.db, codes).await? {
             report_wrong_admission(ticket, WrongAdmission::Void);

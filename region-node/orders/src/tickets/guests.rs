@@ -15,7 +15,6 @@ use region_api::wire::admission_days::AdmissionDays;
 
 impl TicketService {
     /// Finds the tickets that this region answers for, by order number or by a name.
-    #[doc(hidden)]
     pub async fn search_guests(
         &self,
         view: &ConcertView,
@@ -72,7 +71,6 @@ impl TicketService {
 
     /// Counts this region's tickets, and those that it has inherited. A region that is only lost is
     /// left out, because others may still reach it and would count its tickets twice.
-    #[doc(hidden)]
     pub async fn count_guests(&self, view: &ConcertView) -> Result<DoorCount, DbError> {
         let (backups, concert) = (self.backups.as_ref(), &view.parts().concert.concert);
         let written_off_at = backups.and_then(|backups| backups.written_off_at(&self.region));

@@ -73,7 +73,6 @@ UPDATE ticket SET link_digest = NULL WHERE ticket_id = ANY (ARRAY(
 
 impl TicketService {
     /// The digests of the links of these tickets' orders, in the same order. Nil without a link.
-    #[doc(hidden)]
     pub async fn link_digests(&self, tickets: &[Uuid]) -> Result<Vec<Uuid>, DbError> {
         let mut digests = vec![Uuid::nil(); tickets.len()];
         if tickets.is_empty() {

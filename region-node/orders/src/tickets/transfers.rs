@@ -178,7 +178,6 @@ impl TicketService {
 
 impl TransferableTicket<'_> {
     /// Lets an acceptance put this checked name on the ticket.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_new_name(self, new_name: Option<String>) -> Self {
         Self { new_name, ..self }
@@ -266,7 +265,6 @@ impl TransferableTicket<'_> {
     }
 
     /// Like [`Self::accept`], and mails the ticket to the new owner's address.
-    #[doc(hidden)]
     pub async fn accept_with(
         &self,
         contact: Option<&OwnerContact>,

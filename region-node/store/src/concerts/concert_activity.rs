@@ -23,7 +23,6 @@ pub struct ConcertStamp {
     /// Unsold tickets of all tiers and regions, if the arbiters have confirmed them lately.
     pub unsold_anywhere: Option<u64>,
     /// Changes with the tickets that are kept for the waiting list.
-    #[doc(hidden)]
     pub list_stamp: Option<u64>,
 }
 
@@ -135,7 +134,6 @@ pub struct NotableConcerts {
     /// The newest and the halted concerts, and those whose sale opens soon.
     pub ids: Vec<i32>,
     /// Whether any waiting list needs rounds.
-    #[doc(hidden)]
     pub has_due_lists: bool,
 }
 

@@ -17,7 +17,6 @@ pub enum ListOrder {
     /// Concerts that are not over, by date. Those without one are last. Omits test concerts.
     Coming,
     /// Like `Opening`, with drafts and with unannounced and unlisted concerts.
-    #[doc(hidden)]
     ForOperators,
 }
 

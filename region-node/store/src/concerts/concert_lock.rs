@@ -126,7 +126,6 @@ pub fn lock<'a>(
 /// Like [`lock`], for loops over several concerts: fails with [`DbError::is_busy`] if a transaction
 /// ahead of it takes longer than `wait_max`. Later statements have no such limit. Such a loop takes
 /// its connection from [`Db::client`], because the wait for a turn is longer.
-#[doc(hidden)]
 pub fn lock_within<'a>(
     tx: &'a Transaction<'_>,
     concert_id: i32,
@@ -150,7 +149,6 @@ pub(super) async fn limit_waits(tx: &Transaction<'_>, wait_max: Duration) -> Res
 
 /// Like [`Db::client_for_concert`], and also waits for the present holders of the concert lock. For
 /// a transaction that first locks other rows, so that it does not keep those during a long wait.
-#[doc(hidden)]
 pub fn client_after_holders(
     db: &Db,
     concert_id: i32,
@@ -177,7 +175,6 @@ pub async fn check_may_write(
 
 /// The checks of [`check_may_write`] that concern the whole region. An archived concert has no lock
 /// row, but its invoices can still be corrected.
-#[doc(hidden)]
 pub async fn check_region_may_write(
     tx: &Transaction<'_>,
     token: FencingToken,
@@ -249,7 +246,6 @@ fn check_registration(row: &Row, token: FencingToken) -> Result<(), DbError> {
 /// Halts a concert durably whose database was found below `noted_seq`. An earlier reason is kept.
 /// Does nothing if an operator has accepted the database since. A higher sequence alone does not
 /// show that: a node that noted less raises it.
-#[doc(hidden)]
 pub async fn halt_unless_accepted(
     db: &Db,
     concert_id: i32,
@@ -321,7 +317,6 @@ pub fn record_operator_action<'a>(
 }
 
 /// Like [`record_operator_action`], for an action that has no transaction.
-#[doc(hidden)]
 pub async fn record_action_alone(
     db: &crate::db::Db,
     operator: &str,

@@ -9,7 +9,6 @@ impl TierStock {
     ///
     /// For several pools, the counters are made up so that each method gives the minimum.
     /// `held_in` still rises with every hold.
-    #[doc(hidden)]
     pub fn of_pools(stock: &[TierStock], pools: &[TierNo]) -> TierStock {
         let row = |pool: &TierNo| stock.get(usize::from(*pool)).copied().unwrap_or_default();
         if let [pool] = pools {
@@ -45,7 +44,6 @@ impl TierStock {
 impl RejectedRange {
     /// Like [`Self::rejects`], for a packed list of tiers and passes. One short pool is enough to
     /// reject a pass.
-    #[doc(hidden)]
     pub fn rejects_products(
         &self,
         entry: Entry,

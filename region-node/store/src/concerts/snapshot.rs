@@ -123,7 +123,6 @@ pub struct TierStock {
     /// Tickets that no region has sold or on hold. Counts only while `global` is a recent report.
     pub reported_free: Option<u64>,
     /// The stock that new joins see while the rest is kept for the waiting list.
-    #[doc(hidden)]
     pub open_tickets: Option<u64>,
 }
 

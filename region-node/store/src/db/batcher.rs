@@ -107,7 +107,6 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     /// Like [`Self::spawn`], for a step that every buyer takes. Starting a statement costs as much
     /// as 20 of its rows, so overlapping requests are collected for longer, or until they fill half
     /// a batch. A caller that is alone never waits.
-    #[doc(hidden)]
     pub fn spawn_for_crowd<F>(
         size_max: usize,
         run_batch: impl Fn(Vec<T>) -> F + Send + 'static,
@@ -189,7 +188,6 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
 }
 
 /// One value for each concert, usually its batchers, so that its lock delays no other concert.
-#[doc(hidden)]
 pub struct PerConcert<T>(Mutex<HashMap<i32, Arc<T>>>);
 
 impl<T> Default for PerConcert<T> {

@@ -162,7 +162,6 @@ impl ClockWatch {
 
 impl Db {
     /// Whether work with this need may run now.
-    #[doc(hidden)]
     pub async fn clock_permits(&self, need: ClockNeed) -> Result<bool, DbError> {
         let watch = self.clock();
         if need == ClockNeed::Uncontradicted || watch.state.lock().outside.is_empty() {

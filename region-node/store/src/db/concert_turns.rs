@@ -50,7 +50,6 @@ impl ConcertTurns {
 }
 
 /// A pooled connection with its concert's turn; see [`super::Db::client_for_concert`].
-#[doc(hidden)]
 pub struct ConcertClient {
     // Dropped first, so that the next turn finds the connection in the pool.
     pub(super) client: Object,

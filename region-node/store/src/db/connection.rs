@@ -308,7 +308,6 @@ impl Db {
 
     /// Ends when this node changes to another server after this call. A dedicated connection to a
     /// dead machine notices that much later.
-    #[doc(hidden)]
     pub fn primary_changed(&self) -> impl Future<Output = ()> + Send {
         self.primary_changed.notified()
     }
@@ -360,25 +359,21 @@ impl Db {
 
     /// The same pool, and a few further connections while it is full. For short work that must not
     /// wait behind buyers, but of which there is too much for [`Self::reserved`].
-    #[doc(hidden)]
     pub fn urgent(&self) -> Self {
         Self { pool: PoolChoice::Urgent, ..self.clone() }
     }
 
     /// Whether a buyer's request would have to wait for a connection now.
-    #[doc(hidden)]
     pub fn is_pool_full(&self) -> bool {
         is_full(&self.primary.of(&self.servers).shared)
     }
 
     /// Tells background tasks whether the region is idle.
-    #[doc(hidden)]
     pub fn idle(&self) -> &IdleWatch {
         &self.idle
     }
 
     /// Tells whether other machines contradict the database's clock.
-    #[doc(hidden)]
     pub fn clock(&self) -> &ClockWatch {
         &self.clock
     }
@@ -405,7 +400,6 @@ impl Db {
     /// First waits in memory for the concert's turn, so that one lock occupies at most two
     /// connections. [`Self::reserved`] has turns of its own. Never call it while holding a
     /// connection.
-    #[doc(hidden)]
     pub fn client_for_concert(
         &self,
         concert_id: i32,

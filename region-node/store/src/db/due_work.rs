@@ -156,7 +156,6 @@ impl DueWork {
 
 impl Db {
     /// Wakes this node's tasks for work that was just committed.
-    #[doc(hidden)]
     pub fn wake(&self, kind: WorkKind) {
         if !common::fail_points::is_switched_off("tasks.wake_ups") {
             self.due_work().wake_ups[kind as usize].send_replace(());

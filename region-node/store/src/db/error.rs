@@ -139,7 +139,6 @@ impl DbError {
 
     /// Whether a turn, a free connection or a lock was not granted in time, or the server ended a
     /// statement at its time limit. That is no sign of a lost server.
-    #[doc(hidden)]
     pub fn is_busy(&self) -> bool {
         match self.unshared() {
             Self::Pool(PoolError::Timeout(TimeoutType::Wait)) => true,

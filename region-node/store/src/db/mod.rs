@@ -31,29 +31,22 @@
 //! [`statements`] declares them with the indexes that they use, each crate's `statement_list` lists
 //! them, and `plans.rs` among the tests checks the plans.
 
-#[doc(hidden)]
 pub mod background;
 pub mod batcher;
-#[doc(hidden)]
 pub mod clock_watch;
 mod columns;
 mod concert_turns;
 pub(crate) mod connection;
-#[doc(hidden)]
 pub mod due_work;
 mod error;
-#[doc(hidden)]
 pub mod full_disk;
-#[doc(hidden)]
 pub mod idle_watch;
 mod seat_column;
 pub(crate) mod server_settings;
-#[doc(hidden)]
 pub mod shared_query;
 pub mod statements;
 
 pub use columns::{ReadColumns, seconds, to_i16, to_i64, to_smallints, to_u64};
-#[doc(hidden)]
 pub use concert_turns::ConcertClient;
 pub use connection::{
     Db, DbConfig, DedicatedConnection, EnabledChannels, by_concert, execute, query,

@@ -17,12 +17,10 @@ pub struct SaleStatement {
     /// order, or only the table's name if it reads the whole table.
     pub finds: &'static [&'static str],
     /// The columns that its row type reads. Empty without a row type.
-    #[doc(hidden)]
     pub columns: &'static [RowColumn],
 }
 
 /// A field of a row type.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub struct RowColumn {
     /// Name of the field and of its column.
@@ -66,7 +64,6 @@ macro_rules! statements {
         $(
             /// A declared statement.
             $(#[$doc])*
-            #[doc(hidden)]
             #[allow(unreachable_pub, reason = "other crates prepare only some statements")]
             pub const $name: $crate::db::statements::SaleStatement =
                 $crate::db::statements::SaleStatement {

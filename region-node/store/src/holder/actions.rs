@@ -99,7 +99,6 @@ pub async fn deliver(
 }
 
 /// Like [`deliver`], with a choice of the wait.
-#[doc(hidden)]
 pub async fn deliver_with(
     db: &Db,
     state: &RegionHolderState,
@@ -269,7 +268,6 @@ pub async fn return_tickets(
 }
 
 /// Like [`return_tickets`], with a choice of the wait.
-#[doc(hidden)]
 pub async fn return_tickets_with(
     db: &Db,
     pool: &PoolId,

@@ -6,7 +6,6 @@ use crate::limits::BRIEF_LOCK_WAIT;
 use deadpool_postgres::Transaction;
 
 /// How long a grant or a return waits for the concert lock.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub enum ConcertLockWait {
     /// Takes a connection at once, and soon fails with [`DbError::is_busy`].

@@ -17,7 +17,6 @@
 
 mod actions;
 pub mod arbiter_lease;
-#[doc(hidden)]
 pub mod continuation;
 mod copied_data;
 mod lock_wait;
@@ -36,7 +35,6 @@ pub use copied_data::{
 pub use lock_wait::ConcertLockWait;
 pub use seats::{contradicted_concerts, free_seats, return_seats, return_seats_with};
 pub(crate) use stored_state::STATEMENTS;
-#[doc(hidden)]
 pub use stored_state::note_heartbeat;
 pub use stored_state::{
     RegionHolderState, check_region_mode, last_ledger_id, moved_concerts, note_contact, pool_id,

@@ -119,7 +119,6 @@ pub async fn return_seats(
 }
 
 /// Like [`return_seats`], with a choice of the wait.
-#[doc(hidden)]
 pub async fn return_seats_with(
     db: &Db,
     pool: &PoolId,

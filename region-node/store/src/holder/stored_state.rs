@@ -30,7 +30,6 @@ pub struct RegionHolderState {
     /// For each row with seats, those of its open return; empty if none is open.
     pub returning: BTreeMap<PoolId, SeatSet>,
     /// For each row with seat choice, the seats that are held or sold.
-    #[doc(hidden)]
     pub taken: BTreeMap<PoolId, SeatSet>,
     /// Why this database was halted, as an instruction for the operator.
     pub halted_text: Option<String>,
@@ -292,7 +291,6 @@ pub async fn note_contact(db: &Db) -> Result<RegionHolderState, DbError> {
 
 /// Like [`note_contact`], and confirms the stock of all regions. The idle watch ignores this one
 /// transaction, so it must change nothing else.
-#[doc(hidden)]
 pub async fn note_heartbeat(db: &Db) -> Result<RegionHolderState, DbError> {
     holder_state(&db.query(HEARTBEAT, &[]).await?)
 }

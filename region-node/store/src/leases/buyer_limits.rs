@@ -357,7 +357,6 @@ pub async fn end_unchecked(db: &Db, region: &RegionName) -> Result<(), DbError> 
 }
 
 /// Whether a period without the region's answers has not ended yet.
-#[doc(hidden)]
 pub async fn is_unchecked(db: &Db, region: &RegionName) -> Result<bool, DbError> {
     let open = "SELECT FROM unchecked_region WHERE region = $1 AND ended_at IS NULL LIMIT 1";
     Ok(db.query_opt(open, &[&region.as_str()]).await?.is_some())

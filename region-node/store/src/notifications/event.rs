@@ -49,76 +49,52 @@ pub enum NotificationEvent {
     /// The saved card of a winner was refused, so the buyer has to pay.
     CardRefused,
     /// An order has an invoice or a credit note that no other mail brings.
-    #[doc(hidden)]
     InvoiceIssued,
     /// Money goes back because its order was lost, in a restore or with a region.
-    #[doc(hidden)]
     OrderLost,
     /// A message to all buyers, or a reminder.
-    #[doc(hidden)]
     ConcertMessage,
     /// A one-time code for the order was requested.
-    #[doc(hidden)]
     AccessCodeRequested,
     /// Staff gave tickets of the order other seats.
-    #[doc(hidden)]
     TicketsReseated,
     /// The same for a new owner's ticket.
-    #[doc(hidden)]
     OwnerReseated,
     /// Staff voided tickets without a refund.
-    #[doc(hidden)]
     TicketsVoided,
     /// A ticket went from its buyer to another person.
-    #[doc(hidden)]
     TicketGiven,
     /// A new owner has accepted a ticket.
-    #[doc(hidden)]
     OwnerReceived,
     /// A ticket went from a new owner to the next one.
-    #[doc(hidden)]
     OwnerGave,
     /// The concert of a new owner's ticket has another date or venue.
-    #[doc(hidden)]
     OwnerMoved,
     /// A new owner's ticket was refunded or voided.
-    #[doc(hidden)]
     OwnerVoided,
     /// The late codes of an order can be shown now.
-    #[doc(hidden)]
     CodesReady,
     /// The same for a new owner's ticket.
-    #[doc(hidden)]
     OwnerCodesReady,
     /// A message or a reminder for a new owner.
-    #[doc(hidden)]
     OwnerMessage,
     /// An address was entered in a waiting list. The entry has no reservation.
-    #[doc(hidden)]
     ListEntered,
     /// The concert of an entry in a waiting list was cancelled.
-    #[doc(hidden)]
     ListCancelled,
     /// A part of the price of some tickets goes back, and they stay valid.
-    #[doc(hidden)]
     AmountRefunded,
     /// A day of a new owner's pass was cancelled.
-    #[doc(hidden)]
     OwnerDayCancelled,
     /// An entry in a waiting list was passed, because its buyer may not have the tickets.
-    #[doc(hidden)]
     ListPassed,
     /// The tickets for which an entry waits have another date or venue.
-    #[doc(hidden)]
     ListMoved,
     /// A message to the waiting list.
-    #[doc(hidden)]
     ListMessage,
     /// An order was paid without an address, and the provider may have one. It is no mail itself.
-    #[doc(hidden)]
     PayerAsked,
     /// A waiting buyer is away, and still has a fair chance. The entry has no reservation.
-    #[doc(hidden)]
     PlaceKept,
 }
 
@@ -210,7 +186,6 @@ impl NotificationEvent {
     }
 
     /// Whether the mail goes to a person who has accepted a ticket, instead of its buyer.
-    #[doc(hidden)]
     pub const fn is_for_new_owner(self) -> bool {
         matches!(
             self,

@@ -10,7 +10,6 @@ use std::path::Path;
 
 /// Lets a region's database archive its log as that of an installation does. Store and key are in
 /// `folder`, which PostgreSQL's account must reach.
-#[doc(hidden)]
 pub async fn archive_into_folder(region: &RegionAccess, folder: &Path) -> Result<()> {
     let home = ClusterHome::new(Some(folder.join("backup-home")))?;
     home.create()?;

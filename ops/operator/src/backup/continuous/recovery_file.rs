@@ -14,7 +14,6 @@ use std::path::{Path, PathBuf};
 const STORE_LINE: &str = "# store: ";
 
 /// The place of a continuous backup. Paths need no quoting in a shell.
-#[doc(hidden)]
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BackupStore {
@@ -24,7 +23,6 @@ pub enum BackupStore {
 }
 
 /// A folder in a bucket of an S3-compatible store, which is reached over TLS.
-#[doc(hidden)]
 #[derive(Clone, Serialize, Deserialize)]
 pub struct BucketLogin {
     pub host: String,

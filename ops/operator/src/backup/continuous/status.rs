@@ -11,7 +11,6 @@ pub(super) const WORK_FOLDER: &str = "/var/lib/boxoffice-continuous-backup";
 const STATUS_FILE: &str = "status.json";
 
 /// The state of the continuous backup.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BackupCondition {
@@ -59,7 +58,6 @@ impl ConditionHistory {
 }
 
 /// What the service has last seen.
-#[doc(hidden)]
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ContinuousStatus {
     pub condition: BackupCondition,

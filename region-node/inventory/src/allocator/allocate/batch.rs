@@ -94,7 +94,6 @@ pub struct Hold {
     /// Tier number. Of a pass, its first pool.
     pub tier: TierNo,
     /// `None` for tickets of a tier.
-    #[doc(hidden)]
     pub pass: Option<HeldPass>,
     /// Number of tickets.
     pub quantity: u16,
@@ -109,7 +108,6 @@ pub struct Hold {
 }
 
 /// The pass or trip of a hold.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HeldPass {
     sold_as: ProductNo,
@@ -165,10 +163,8 @@ pub enum NonHoldOutcome {
     /// Ended: the buyer got tickets in another region.
     HeldElsewhere,
     /// Rejected as sold out: none of its tiers has a place on the waitlist.
-    #[doc(hidden)]
     RejectedWaitlistFull,
     /// Rejected as closed: it asks for a day that is over, and nothing else can serve it.
-    #[doc(hidden)]
     RejectedPastDay,
 }
 

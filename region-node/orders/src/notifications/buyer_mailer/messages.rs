@@ -49,7 +49,6 @@ impl BuyerMailer {
     }
 
     /// Sends a message to one address. Its link leads to the concert's page.
-    #[doc(hidden)]
     pub async fn send_test_message(
         &self,
         to: &EmailAddress,
@@ -63,7 +62,6 @@ impl BuyerMailer {
     }
 
     /// Sends a test past the queue and only once, so that staff see the mail server's answer.
-    #[doc(hidden)]
     pub async fn send_at_once(
         &self,
         to: &EmailAddress,

@@ -151,7 +151,6 @@ pub async fn copy(
 }
 
 /// The name on a ticket: the one that the box office has entered for its guest.
-#[doc(hidden)]
 pub async fn load_guest_name(
     db: &Db,
     concert_id: i32,

@@ -11,11 +11,9 @@
 //!   `codes_mails`: those about late codes.
 //! - [`webhook_messages`]: messages to the seller's system, for operators.
 
-#[doc(hidden)]
 pub mod away_buyer;
 pub(crate) mod codes_mails;
 pub mod contact;
-#[doc(hidden)]
 pub mod contact_writer;
 pub mod delivery;
 pub(crate) mod draw_entry;
@@ -23,6 +21,5 @@ pub(crate) mod mail_reads;
 pub(crate) mod moved_concerts;
 pub mod order;
 pub mod order_links;
-#[doc(hidden)]
 pub mod ticket_mail;
 pub mod webhook_messages;

@@ -87,7 +87,6 @@ pub struct ReservedOrder {
     /// Name of the concert.
     pub concert: String,
     /// The version of the concert at the time of this read.
-    #[doc(hidden)]
     pub concert_version: i64,
     /// Title of the concert.
     pub concert_title: String,
@@ -104,7 +103,6 @@ pub struct ReservedOrder {
     /// When its doors open.
     pub doors_open_at: Option<Timestamp>,
     /// The tickets' windows or trip, which [`Self::schedule`] puts in place of the concert's times.
-    #[doc(hidden)]
     pub own_times: Option<OwnTimes>,
     /// Date and venue before their last change.
     pub former: FormerDateAndVenue,
@@ -117,10 +115,8 @@ pub struct ReservedOrder {
     /// Ids of the tickets, if they are sold.
     pub tickets: Vec<Uuid>,
     /// The names on the tickets that the buyer has.
-    #[doc(hidden)]
     pub names: Vec<String>,
     /// Whether the tickets need names that the buyer has not given.
-    #[doc(hidden)]
     pub lacks_names: bool,
     /// The seat of each ticket; empty in a tier without seats.
     pub seats: Vec<TicketSeat>,
@@ -139,7 +135,6 @@ pub struct ReservedOrder {
     /// Whether the concert is cancelled.
     pub is_cancelled: bool,
     /// Whether the concert is a train.
-    #[doc(hidden)]
     pub is_train: bool,
     /// Whether it was sold for money and with a tax rate.
     pub has_invoice: bool,

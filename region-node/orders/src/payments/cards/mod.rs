@@ -20,6 +20,5 @@ mod saving;
 pub(crate) mod sql;
 
 pub use saving::{CardError, CardPageRequest};
-#[doc(hidden)]
 pub use sql::saved_cards::is_card_rejected;
 pub use sql::saved_cards::{CardEntry, CardTerms, load_terms};

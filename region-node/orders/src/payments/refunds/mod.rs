@@ -16,6 +16,5 @@ mod stripe;
 mod webhook;
 pub(crate) mod written_off;
 
-#[doc(hidden)]
 pub use return_batcher::ReturnBatcher;
 pub use stripe::RefundRequest;

@@ -15,7 +15,6 @@ use store::db::{Db, DbError};
 use uuid::Uuid;
 
 /// Takes buyers' tickets back in batches.
-#[doc(hidden)]
 pub struct ReturnBatcher {
     db: Db,
     context: Arc<dyn PaymentContext>,

@@ -20,5 +20,4 @@ mod trials;
 pub use client::{StripeClient, StripeClientError};
 pub use methods::{check_methods, refund_days};
 pub use opening::CHECKOUT_ORIGIN;
-#[doc(hidden)]
 pub use trials::{ProviderTrial, TriedPage};

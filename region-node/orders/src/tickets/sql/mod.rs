@@ -3,13 +3,10 @@
 pub(crate) mod admitted_codes;
 pub(crate) mod days;
 pub mod door_events;
-#[doc(hidden)]
 pub mod google_passes;
 pub(crate) mod guest_search;
 pub mod inherited_tickets;
-#[doc(hidden)]
 pub mod invoice_copies;
-#[doc(hidden)]
 pub mod owner_contacts;
 pub mod ticket_copies;
 pub mod tickets;

@@ -78,7 +78,6 @@ pub struct TicketRow {
     /// Number of its seat in the concert's map, if its tier has seats.
     pub seat: Option<u32>,
     /// Its earlier seats, if staff have changed it.
-    #[doc(hidden)]
     pub former_seats: Option<Vec<FormerSeat>>,
     /// Whether the ticket is valid, used or void.
     pub status: TicketStatus,
@@ -89,7 +88,6 @@ pub struct TicketRow {
     /// Time of the first check at the entrance.
     pub used_at: Option<Timestamp>,
     /// When staff voided it.
-    #[doc(hidden)]
     pub voided_at: Option<Timestamp>,
     /// Queue entry of the reservation.
     pub entry: Entry,
@@ -125,7 +123,6 @@ pub struct TicketRow {
     /// True if it was paid with Stripe's test key. Read only for copies.
     pub(crate) is_test: Option<bool>,
     /// The name on the ticket.
-    #[doc(hidden)]
     pub name: Option<String>,
 }
 

@@ -187,7 +187,6 @@ pub async fn load_terms(db: &Db, entry: CardEntry<'_>) -> Result<CardTerms, DbEr
 }
 
 /// Whether the buyer's last page ended with a card that the draw cannot count.
-#[doc(hidden)]
 pub async fn is_card_rejected(db: &Db, entry: CardEntry<'_>) -> Result<bool, DbError> {
     let (draw, user) = (entry.draw.name.as_str(), entry.user.to_uuid());
     let row = db.query_opt(IS_REJECTED.sql, &[&draw, &user]).await?;

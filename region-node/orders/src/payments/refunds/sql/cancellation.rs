@@ -256,7 +256,6 @@ pub async fn load_account(
 }
 
 /// The same for one tier. The refunds include those that other cancelled days had left open.
-#[doc(hidden)]
 pub async fn load_day_account(
     db: &Db,
     region: RegionName,

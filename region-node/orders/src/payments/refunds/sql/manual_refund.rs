@@ -32,7 +32,6 @@ pub enum RefundRequester<'a> {
         numbers: Option<&'a [u16]>,
     },
     /// An operator who cancels an order that is above the limit per person.
-    #[doc(hidden)]
     Review { name: &'a str, why: &'a str, numbers: Option<&'a [u16]>, above: AboveLimit },
     /// May return only valid tickets that nobody else has.
     Buyer {
@@ -60,7 +59,6 @@ pub enum ManualRefundError {
     #[error("ticket {0} was transferred to somebody else and cannot be returned")]
     GivenAway(Uuid),
     /// The operator did not know that at the review.
-    #[doc(hidden)]
     #[error("a ticket of the order has been used or transferred; review the orders again")]
     UsedOrTransferred,
     /// The books are final.

@@ -12,7 +12,6 @@
 //! - [`waiting_buyers`]: whether somebody wants returned tickets.
 //! - [`written_off`]: payments to regions that were written off. [`copy_refund`]: their tickets.
 
-#[doc(hidden)]
 pub mod amount_refund;
 pub mod cancellation;
 pub mod copy_refund;
@@ -22,7 +21,6 @@ pub mod hand_refunds;
 pub mod manual_refund;
 pub mod open_refunds;
 pub(crate) mod part_refunds;
-#[doc(hidden)]
 pub mod preview;
 pub(crate) mod price;
 pub(crate) mod reconcile;

@@ -83,7 +83,6 @@ pub(crate) async fn count(db: &Db) -> Result<Vec<OpenRefundCount>, DbError> {
 }
 
 /// The number of refunds that wait for an operator.
-#[doc(hidden)]
 pub async fn count_failed(db: &Db) -> Result<u64, DbError> {
     Ok(count(db).await?.iter().find(|it| it.status == "failed").map_or(0, |it| it.refunds))
 }

@@ -46,7 +46,6 @@ pub async fn load_smallest_order(
 }
 
 /// Like [`load_smallest_order`], for any of these tiers and passes.
-#[doc(hidden)]
 pub async fn load_smallest_order_of_any(
     db: &Db,
     concert_id: i32,

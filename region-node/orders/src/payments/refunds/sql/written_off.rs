@@ -89,7 +89,6 @@ pub struct RefundedCopy {
 #[derive(Debug)]
 pub struct LostPayment {
     /// The region that received it.
-    #[doc(hidden)]
     pub region: String,
     /// `pi_…`
     pub intent: String,
