@@ -12,7 +12,7 @@ use crate::wire::{EdnsRequest, ResponseCode, rtype};
 /// scope is set after routing.
 #[derive(Debug, Default)]
 pub(super) struct AnswerOptRecord {
-    bytes: SmallVec<[u8; 128]>,
+    bytes: SmallVec<u8, 128>,
     scope_at: Option<usize>,
 }
 
@@ -51,10 +51,11 @@ impl AnswerOptRecord {
 
     fn begin(&mut self, udp_max_bytes: usize, dnssec_ok: bool) {
         self.bytes.push(0);
-        self.bytes.extend_from_slice(&rtype::OPT.to_be_bytes());
-        self.bytes
-            .extend_from_slice(&u16::try_from(udp_max_bytes).unwrap_or(u16::MAX).to_be_bytes());
-        self.bytes.extend_from_slice(&[0, 0, if dnssec_ok { 0x80 } else { 0 }, 0, 0, 0]);
+        self.bytes.extend_from_slice_copy(&rtype::OPT.to_be_bytes());
+        self.bytes.extend_from_slice_copy(
+            &u16::try_from(udp_max_bytes).unwrap_or(u16::MAX).to_be_bytes(),
+        );
+        self.bytes.extend_from_slice_copy(&[0, 0, if dnssec_ok { 0x80 } else { 0 }, 0, 0, 0]);
     }
 
     fn build(edns: &EdnsRequest<'_>, asked: &QueryContext, snapshot: &AnswerSnapshot) -> Self {
@@ -64,12 +65,12 @@ impl AnswerOptRecord {
         record.begin(rules.udp_max_bytes, edns.dnssec_ok);
         if let Some(subnet) = edns.subnet.filter(|_| rules.client_subnet) {
             let octets = usize::from(subnet.source_prefix).div_ceil(8);
-            let mut data: SmallVec<[u8; 20]> = SmallVec::new();
-            data.extend_from_slice(&subnet.family.to_be_bytes());
-            data.extend_from_slice(&[subnet.source_prefix, 0]);
+            let mut data: SmallVec<u8, 20> = SmallVec::new();
+            data.extend_from_slice_copy(&subnet.family.to_be_bytes());
+            data.extend_from_slice_copy(&[subnet.source_prefix, 0]);
             match subnet.address {
-                IpAddr::V4(a) => data.extend_from_slice(&a.octets()[..octets]),
-                IpAddr::V6(a) => data.extend_from_slice(&a.octets()[..octets]),
+                IpAddr::V4(a) => data.extend_from_slice_copy(&a.octets()[..octets]),
+                IpAddr::V6(a) => data.extend_from_slice_copy(&a.octets()[..octets]),
             }
             record.option(code::CLIENT_SUBNET, &data);
             record.scope_at = Some(record.bytes.len() - octets - 1);
@@ -94,9 +95,9 @@ impl AnswerOptRecord {
     }
 
     fn option(&mut self, code: u16, data: &[u8]) {
-        self.bytes.extend_from_slice(&code.to_be_bytes());
-        self.bytes.extend_from_slice(&(data.len() as u16).to_be_bytes());
-        self.bytes.extend_from_slice(data);
+        self.bytes.extend_from_slice_copy(&code.to_be_bytes());
+        self.bytes.extend_from_slice_copy(&(data.len() as u16).to_be_bytes());
+        self.bytes.extend_from_slice_copy(data);
         let options = (self.bytes.len() - 11) as u16;
         self.bytes[9..11].copy_from_slice(&options.to_be_bytes());
     }

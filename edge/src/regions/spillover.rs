@@ -111,7 +111,7 @@ impl Spillover {
     /// The shares in the form that routing uses.
     pub fn handover(&self, from: RegionIndex) -> SpilloverShares {
         let mut below = 0.0;
-        let mut list: SmallVec<[(RegionIndex, u32); 4]> = SmallVec::new();
+        let mut list: SmallVec<(RegionIndex, u32), 4> = SmallVec::new();
         for to in &self.neighbours[from.index()] {
             let share = self.share(from, *to);
             if share > 0.0 {

@@ -14,7 +14,7 @@ pub enum SpilloverShares {
     None,
     /// Cumulative parts of 65,536: a client network goes to the first region whose limit is above
     /// its hash. Above the last limit it stays.
-    Shares(SmallVec<[(RegionIndex, u32); 4]>),
+    Shares(SmallVec<(RegionIndex, u32), 4>),
 }
 
 /// State of a region, as far as it affects routing.

@@ -56,7 +56,7 @@ pub struct RankedRegion {
 #[derive(Clone, Debug)]
 pub struct RegionRanking {
     /// Regions in order.
-    pub entries: SmallVec<[RankedRegion; 8]>,
+    pub entries: SmallVec<RankedRegion, 8>,
     /// Location of the client network.
     pub located: NetworkLocation,
     /// Number of address bits that location and preferences depend on.
@@ -85,7 +85,7 @@ pub fn rank_regions(
     let continent = located.continent.and_then(|c| Some((c, policy.continents.get(&c)?)));
     let (network_hash, hashed_bits) = hash_network(policy.sticky_seed, client);
 
-    let mut sorted: SmallVec<[(u8, usize, RankedRegion); 8]> = SmallVec::new();
+    let mut sorted: SmallVec<(u8, usize, RankedRegion), 8> = SmallVec::new();
     for (at, spec) in policy.regions.iter().enumerate() {
         let region = RegionIndex(at as u8);
         let place = |list: &Vec<RegionIndex>| list.iter().position(|r| *r == region);

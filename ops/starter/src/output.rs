@@ -44,7 +44,7 @@ pub fn state_text(state: impl Serialize) -> String {
 /// Creates a table with these headings.
 pub fn table(headings: &[&str]) -> TextTable {
     let mut table = Table::new();
-    table.load_preset(presets::NOTHING).set_content_arrangement(ContentArrangement::Disabled);
+    table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Disabled);
     table.set_header(headings.iter().map(|heading| heading.to_uppercase()));
     TextTable(table)
 }

@@ -14,7 +14,7 @@ use common_api::{Code, Problem};
 use smallvec::SmallVec;
 
 /// What a buyer accepts, in order of preference, as [`crate::pack_products`] writes it.
-pub type TierPreferences = SmallVec<[TierNo; 8]>;
+pub type TierPreferences = SmallVec<TierNo, 8>;
 
 /// Contents of a reservation id.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -148,8 +148,7 @@ impl ReservationId {
         let entry = Entry::from_i64(i64::from_be_bytes(reader.array()?))?;
         let arrival_ms = reader.u48()?;
         let user = UserHash(reader.array()?);
-        let tiers =
-            TierPreferences::from_slice(reader.take(usize::from(flags >> TIER_COUNT_SHIFT))?);
+        let tiers = TierPreferences::from(reader.take(usize::from(flags >> TIER_COUNT_SHIFT))?);
         let identity = match flags & FLAG_IDENTITY {
             0 => None,
             _ => Some(IdentityHash(reader.array()?)),

@@ -145,7 +145,7 @@ fn read_tail(tail: &[u8], user: UserHash) -> Result<TailItem<'_>, QueueError> {
     if quantity == 0 || tiers.len() > TIERS_MAX_BYTES {
         return Err(QueueError::Corrupt("quantity or tiers of an item"));
     }
-    let tiers = TierPreferences::from_slice(tiers);
+    let tiers = TierPreferences::from(tiers);
     let any_quantity = flags & FLAG_ANY_QUANTITY != 0;
     let item = QueueItem { user, request_id, quantity, tiers, any_quantity, identity: None };
     Ok(TailItem { item, identity_prefix })

@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 /// Number of tickets by tier number. Tiers beyond the end have none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TicketsByTier {
-    tickets: SmallVec<[u64; 8]>,
+    tickets: SmallVec<u64, 8>,
     passes: PassPools,
 }
 

@@ -5,7 +5,7 @@ use std::{io, sync::Arc};
 
 use arbiter_raft::store::{DiskStore, LogStoreError};
 use parking_lot::Mutex;
-use redb::StorageBackend;
+use redb::{BackendError, StorageBackend};
 
 /// SplitMix64: the same faults for the same seed.
 #[derive(Debug)]
@@ -101,29 +101,29 @@ fn put(to: &mut Vec<u8>, at: u64, bytes: &[u8]) {
 pub(crate) struct Backend(pub(crate) Arc<Mutex<Disk>>);
 
 impl StorageBackend for Backend {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.0.lock().seen.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         let disk = self.0.lock();
         let bytes = disk.seen.get(offset as usize..offset as usize + out.len());
         out.copy_from_slice(bytes.ok_or_else(|| io::Error::from(io::ErrorKind::UnexpectedEof))?);
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         let mut disk = self.0.lock();
         disk.event()?;
         if disk.size_max_bytes.is_some_and(|most| len > most) {
-            return Err(io::Error::from(io::ErrorKind::StorageFull));
+            return Err(BackendError::Io(io::ErrorKind::StorageFull.into()));
         }
         resize(&mut disk.seen, len as usize);
         disk.writes.push(Write::Length(len));
         Ok(())
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         let mut disk = self.0.lock();
         disk.event()?;
         disk.synced = disk.seen.clone();
@@ -131,11 +131,11 @@ impl StorageBackend for Backend {
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let mut disk = self.0.lock();
         disk.event()?;
         match &mut disk.full_in {
-            Some(0) => return Err(io::Error::from(io::ErrorKind::StorageFull)),
+            Some(0) => return Err(BackendError::Io(io::ErrorKind::StorageFull.into())),
             Some(left) => *left -= 1,
             None => {}
         }

@@ -58,7 +58,7 @@ pub struct ListEntry {
     /// Fewest tickets that the buyer accepts: 1, or `quantity`.
     pub least: u16,
     /// Accepted tiers.
-    pub wishes: SmallVec<[RankedTier; 2]>,
+    pub wishes: SmallVec<RankedTier, 2>,
 }
 
 /// A wish of an entry.

@@ -21,7 +21,7 @@ pub struct WaitingListRequest {
     pub quantity: u16,
     /// 1 to 8 different tiers in order of preference.
     #[schema(value_type = Vec<TierName>, min_items = 1, max_items = 8)]
-    pub tiers: SmallVec<[TierName; 4]>,
+    pub tiers: SmallVec<TierName, 4>,
     /// Whether the buyer also accepts tiers and passes that go on sale later, at any price. They
     /// are appended to the entry's `tiers`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -24,7 +24,7 @@ pub struct JoinRequest {
     pub quantity: u16,
     /// 1 to 8 different tiers in order of preference.
     #[schema(value_type = Vec<TierName>, min_items = 1, max_items = 8)]
-    pub tiers: SmallVec<[TierName; 4]>,
+    pub tiers: SmallVec<TierName, 4>,
     /// Whether the buyer also accepts fewer tickets, down to one.
     #[serde(default)]
     pub any_quantity: bool,

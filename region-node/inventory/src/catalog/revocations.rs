@@ -46,7 +46,7 @@ const RECENT_MAX: usize = 4_096;
 #[derive(Clone, Default)]
 struct RevokedSignIns {
     /// Users who signed out, by the time of the sign-in that was revoked.
-    signed_out: HashMap<u64, SmallVec<[UserHash; 1]>, RandomState>,
+    signed_out: HashMap<u64, SmallVec<UserHash, 1>, RandomState>,
     /// Users whose sign-ins up to a certain time were all revoked.
     until_ms: HashMap<UserHash, u64, RandomState>,
     /// The latest of these times.

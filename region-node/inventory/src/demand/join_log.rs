@@ -55,7 +55,7 @@ impl JoinRecord {
             let (tiers, rest) = rest.split_at_checked(length.into())?;
             bytes = rest;
             let entry = Entry::from_i64(i64::from_be_bytes(entry));
-            let tiers = TierPreferences::from_slice(tiers);
+            let tiers = TierPreferences::from(tiers);
             Some(Self { person, entry, quantity, min_quantity, tiers })
         })
     }

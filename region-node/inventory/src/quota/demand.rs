@@ -77,7 +77,7 @@ impl QueueScan {
     }
 
     fn add(&mut self, sequence: u64, tiers: &[TierNo], quantity: u64) {
-        self.last_seqs.insert((TierPreferences::from_slice(tiers), quantity), sequence);
+        self.last_seqs.insert((TierPreferences::from(tiers), quantity), sequence);
         self.read_seq = sequence;
     }
 

@@ -54,7 +54,7 @@ async fn a_history_shows_a_hold_that_gave_way_and_no_exchange_of_seats() {
         arrival_ms: 1004,
         user: UserHash::from_uuid(user),
         quantity: 4,
-        tiers: TierPreferences::from_slice(&[0]),
+        tiers: TierPreferences::from([0]),
         any_quantity: false,
         identity: None,
     };

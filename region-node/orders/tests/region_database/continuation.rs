@@ -56,7 +56,7 @@ fn copy(sequence: u64, seat: u32) -> SoldTicket {
         arrival_ms: 5,
         user: UserHash::from_uuid(user),
         quantity: 1,
-        tiers: TierPreferences::from_slice(&[0]),
+        tiers: TierPreferences::from([0]),
         any_quantity: false,
         identity: None,
     };

@@ -32,7 +32,7 @@ fn payment(sequence: u64, seat: Option<u32>) -> LostPayment {
         arrival_ms: 5,
         user: UserHash::from_uuid(Uuid::now_v7()),
         quantity: 2,
-        tiers: TierPreferences::from_slice(&[0]),
+        tiers: TierPreferences::from([0]),
         any_quantity: false,
         identity: None,
     };

@@ -36,7 +36,7 @@ pub(crate) fn item(user_number: u64, request: u64) -> QueueItem {
         user: user(user_number),
         request_id: Uuid::from_u64_pair(user_number, request),
         quantity: 2,
-        tiers: TierPreferences::from_slice(&[1, 0]),
+        tiers: TierPreferences::from([1, 0]),
         any_quantity: false,
         identity: None,
     }

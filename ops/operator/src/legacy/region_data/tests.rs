@@ -161,7 +161,7 @@ async fn queued_buyers_and_the_noted_commit_sequence_are_kept() {
         user,
         request_id: Uuid::nil(),
         quantity: 1,
-        tiers: TierPreferences::from_slice(&[0]),
+        tiers: TierPreferences::from([0]),
         any_quantity: false,
         identity: None,
     };
