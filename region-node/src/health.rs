@@ -6,7 +6,7 @@ use crate::requests::handler_helpers::json_response;
 use axum::extract::State;
 use axum::response::Response;
 use http::{HeaderValue, StatusCode};
-use inventory::peers::peer_watch::{JOINS, SIGNATURE_FORMAT};
+use inventory::peers::peer_watch::JOINS;
 use region_api::wire::admin::HealthStatus;
 use region_api::wire::{HealthAnswer, ReadinessAnswer};
 use std::sync::Arc;
@@ -52,7 +52,8 @@ pub(crate) async fn get_readiness(State(app): State<Arc<AppState>>) -> Response 
     let problems = app.readiness_problems();
     let mut response = readiness_response(problems.into_iter().map(|p| p.name).collect());
     response.headers_mut().insert(JOINS, app.join_intake().to_header());
-    response.headers_mut().insert(SIGNATURE_FORMAT, HeaderValue::from_static("2"));
+    // Without it, nodes of release 0.1.4 sign each guest alone. Later ones do not read it.
+    response.headers_mut().insert("x-boxoffice-signature-format", HeaderValue::from_static("2"));
     response
 }
 

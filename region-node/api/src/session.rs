@@ -305,7 +305,7 @@ impl SignedSession {
     }
 
     /// Gives all tokens one shared signature for other regions. Their contents must not be a
-    /// client's choice. Nodes of release 76d8c98 accept such a token only from their own region.
+    /// client's choice.
     pub fn batch<const N: usize>(sessions: [Session; N], ring: &KeyRing) -> [Self; N] {
         const { assert!(N <= limits::SESSIONS_PER_SIGNATURE_MAX) };
         let mut batch = sessions.map(|session| Self {

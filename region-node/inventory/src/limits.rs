@@ -20,9 +20,6 @@ pub const PEER_NODE_HEAD_START: Duration = Duration::from_millis(25);
 pub const PEER_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval of asking another region whether it takes joins.
 pub const PEER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// How long a region counts as having nodes of an earlier release after one has answered. Checks
-/// reach another node every minute.
-pub const OLD_PEER_REMEMBERED: Duration = Duration::from_secs(3600);
 /// Time for the answer to that: round trips around the world to open a connection and to ask, and
 /// some time for a busy region.
 pub const PEER_CHECK_TIMEOUT: Duration = Duration::from_secs(2);

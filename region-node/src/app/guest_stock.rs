@@ -32,13 +32,11 @@ impl<K> Default for GuestStock<K> {
 }
 
 impl<K: Deref<Target = KeyRing>> GuestStock<K> {
-    /// The session of one new guest. `may_share` tells whether all regions can check a shared
-    /// signature.
+    /// The session of one new guest.
     pub(crate) fn take(
         &self,
         keys: &Arc<K>,
         now_ms: u64,
-        may_share: impl FnOnce() -> bool,
         begin: impl Fn() -> Session,
     ) -> SignedSession {
         let (stocked, arrivals) = self.with_period(keys, now_ms, |period| {
@@ -48,7 +46,7 @@ impl<K: Deref<Target = KeyRing>> GuestStock<K> {
         if let Some(session) = stocked {
             return session;
         }
-        if arrivals <= limits::GUESTS_BEFORE_STOCK || !may_share() {
+        if arrivals <= limits::GUESTS_BEFORE_STOCK {
             return SignedSession::new(begin(), keys);
         }
 
@@ -94,29 +92,22 @@ mod tests {
         Arc::new(Cow::Owned(master.rings().into_values().next().unwrap()))
     }
 
-    fn take(
-        stock: &Stock,
-        keys: &Arc<Cow<'static, KeyRing>>,
-        at_ms: u64,
-        share: bool,
-    ) -> SignedSession {
+    fn take(stock: &Stock, keys: &Arc<Cow<'static, KeyRing>>, at_ms: u64) -> SignedSession {
         let home = || "east".parse().unwrap();
         let begin = || Session::begin(UserId::Guest(rand::random()), false, home(), at_ms);
-        stock.take(keys, at_ms, || share, begin)
+        stock.take(keys, at_ms, begin)
     }
 
     #[test]
-    fn guests_of_a_crowd_differ_and_share_signatures_only_if_allowed() {
+    fn guests_of_a_crowd_differ_and_share_signatures() {
         let guests = limits::GUESTS_BEFORE_STOCK + 3 * SESSIONS_PER_SIGNATURE_MAX;
-        for (may_share, expected) in [(true, limits::GUESTS_BEFORE_STOCK + 3), (false, guests)] {
-            let (stock, keys) = (Stock::default(), keys(1));
-            let taken: Vec<_> = (0..guests).map(|_| take(&stock, &keys, 0, may_share)).collect();
+        let (stock, keys) = (Stock::default(), keys(1));
+        let taken: Vec<_> = (0..guests).map(|_| take(&stock, &keys, 0)).collect();
 
-            let users: HashSet<_> = taken.iter().map(|it| &it.session.user).collect();
-            let signatures: HashSet<_> =
-                taken.iter().map(|it| &it.token.rsplit_once('.').unwrap().1[..80]).collect();
-            assert_eq!((users.len(), signatures.len()), (guests, expected));
-        }
+        let users: HashSet<_> = taken.iter().map(|it| &it.session.user).collect();
+        let signatures: HashSet<_> =
+            taken.iter().map(|it| &it.token.rsplit_once('.').unwrap().1[..80]).collect();
+        assert_eq!((users.len(), signatures.len()), (guests, limits::GUESTS_BEFORE_STOCK + 3));
     }
 
     #[test]
@@ -130,10 +121,10 @@ mod tests {
         ] {
             let stock = Stock::default();
             for _ in 0..=limits::GUESTS_BEFORE_STOCK {
-                take(&stock, &first, life_ms, true);
+                take(&stock, &first, life_ms);
             }
 
-            let taken = take(&stock, keys, at_ms, true);
+            let taken = take(&stock, keys, at_ms);
             assert_eq!(taken.session.issued_at_ms, issued_at_ms);
             assert!(Session::verify(&taken.token, keys, at_ms).is_ok());
         }

@@ -27,9 +27,8 @@ fn new_guest(app: &AppState) -> UserId {
 
 /// Begins the session of a new guest who has solved no challenge.
 pub(super) fn begin_guest(app: &AppState, now_ms: u64) -> SignedSession {
-    let may_share = || app.peer_watch.all_read_shared_signatures();
     let begin = || Session::begin(new_guest(app), false, app.config.region.clone(), now_ms);
-    app.guest_stock.take(&app.keys.load(), now_ms, may_share, begin)
+    app.guest_stock.take(&app.keys.load(), now_ms, begin)
 }
 
 /// Returns the user of an identity token. Refuses tokens that were issued before all sessions of

@@ -22,9 +22,6 @@ use crate::limits;
 
 /// Header of `GET /readyz` and of refused joins: whether the region takes joins.
 pub const JOINS: HeaderName = HeaderName::from_static("x-boxoffice-joins");
-/// Header of `GET /readyz`: the highest format of signatures that the node reads. A node without it
-/// reads no shared ones.
-pub const SIGNATURE_FORMAT: HeaderName = HeaderName::from_static("x-boxoffice-signature-format");
 
 /// Whether a region takes joins, as it says itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -97,11 +94,6 @@ struct PeerObservation {
     refusing_since: Option<CheckTime>,
     /// The region drains.
     hands_over: bool,
-    /// From when all nodes of the region count as reading shared signatures. `None` until one of
-    /// them has answered.
-    upgraded_at: Option<Instant>,
-    /// The last answer of a node.
-    answered_at: Option<Instant>,
 }
 
 impl PeerObservation {
@@ -114,24 +106,7 @@ impl PeerObservation {
             refusing_since: (found != Some(JoinIntake::Accepted))
                 .then(|| self.refusing_since.unwrap_or(began)),
             hands_over: found == Some(JoinIntake::HandedOver),
-            ..self
         }
-    }
-
-    /// Adds the headers of an answer. A check reaches only one node, so an old one is remembered.
-    fn note_format(&mut self, headers: &HeaderMap, now: Instant) {
-        if !headers.contains_key(JOINS) {
-            return;
-        }
-        self.answered_at = Some(now);
-        self.upgraded_at = match headers.contains_key(SIGNATURE_FORMAT) {
-            true => self.upgraded_at.or(Some(now)),
-            false => Some(now + limits::OLD_PEER_REMEMBERED),
-        };
-    }
-
-    fn reads_shared_signatures(&self) -> bool {
-        self.upgraded_at.is_some() && self.upgraded_at <= self.answered_at
     }
 
     fn is_taken_over(&self, now: Instant) -> bool {
@@ -186,11 +161,6 @@ impl PeerWatch {
         !self.peers.contains_key(region) || self.lost_since(region, at_least).is_some()
     }
 
-    /// Whether all other regions accept tokens that share a signature.
-    pub fn all_read_shared_signatures(&self) -> bool {
-        self.peers.values().all(|observed| observed.lock().reads_shared_signatures())
-    }
-
     /// The regions that take joins.
     pub fn taking_joins(&self) -> Vec<RegionName> {
         let takes = |observed: &Mutex<PeerObservation>| observed.lock().refusing_since.is_none();
@@ -228,9 +198,6 @@ pub async fn run(watch: Arc<PeerWatch>, peer: PeerClient, shutdown: Cancellation
             tracing::warn!(region = %peer.region, error, "peers.check_failed");
         }
         last_error = error;
-        if let (Ok(answer), Some(observed)) = (&answer, watch.peers.get(&peer.region)) {
-            observed.lock().note_format(answer.headers(), began.at);
-        }
         let found = (answer.ok())
             .filter(|answer| !is_check_refused(answer.headers(), answer.status()))
             .map(|answer| JoinIntake::of_answer(answer.headers(), answer.status().is_success()));
@@ -258,26 +225,6 @@ mod tests {
             watch.note(&region("east"), began, *found);
         }
         watch
-    }
-
-    #[test]
-    fn signatures_are_shared_only_when_a_region_has_long_shown_no_old_node() {
-        let (old, new, refusal) = (&[JOINS][..], &[JOINS, SIGNATURE_FORMAT][..], &[][..]);
-        let (start, long_s) = (Instant::now(), limits::OLD_PEER_REMEMBERED.as_secs());
-        let mut observed = PeerObservation::default();
-        for (at_s, names, expected) in [
-            (0, refusal, false),
-            (1, new, true),
-            (2, refusal, true),
-            (3, old, false),
-            (long_s + 2, new, false),
-            (long_s + 3, refusal, false),
-            (long_s + 3, new, true),
-        ] {
-            let headers = names.iter().map(|name| (name.clone(), HeaderValue::from(2))).collect();
-            observed.note_format(&headers, start + Duration::from_secs(at_s));
-            assert_eq!(observed.reads_shared_signatures(), expected, "after {at_s} s");
-        }
     }
 
     #[test]
