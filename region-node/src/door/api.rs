@@ -71,8 +71,7 @@ fn read_code<A: DoorAnswer>(
     Ok(code)
 }
 
-/// For doors that also decide without a connection. These are no fields of the body, because nodes
-/// of 76d8c98 would refuse the check.
+/// For doors that also decide without a connection.
 #[derive(Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ScanQuery {

@@ -210,7 +210,7 @@ async fn ask_region<T: DeserializeOwned + Default>(
     let Ok(Ok(response)) = tokio::time::timeout(DOOR_REGION_WAIT, forwarded).await else {
         return (region.clone(), None);
     };
-    // The other region does not sell this concert. Earlier releases answer `401` or `405`.
+    // The other region does not sell this concert.
     if response.status() == StatusCode::NOT_FOUND {
         return (region.clone(), Some(T::default()));
     }

@@ -38,7 +38,7 @@ async fn receive_changes(
                     continue;
                 }
             }
-            // The sync task warns of the same problems. Earlier arbiters lack the route.
+            // The sync task warns of the same problems.
             Err(error) => tracing::debug!(%error, "quota.office_changes_failed"),
         }
         sleep(VITALS_RETRY_PAUSE).await;

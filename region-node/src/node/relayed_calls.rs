@@ -56,7 +56,7 @@ async fn take_calls(
                     running.spawn(answer_in_time(client.clone(), router.clone(), call));
                 }
             }
-            // The sync task warns of the same problems. Earlier arbiters lack the route.
+            // The sync task warns of the same problems.
             Err(error) => {
                 tracing::debug!(%error, "quota.calls_failed");
                 sleep(VITALS_RETRY_PAUSE).await;

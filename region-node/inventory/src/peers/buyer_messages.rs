@@ -4,15 +4,12 @@
 use futures::future::try_join_all;
 use region_api::limits::BUYERS_PER_MESSAGE_MAX;
 use region_api::wire::{BuyerTicketsAnswer, BuyerTicketsMessage, BuyerTicketsRequest};
-use reqwest::{Client, StatusCode};
+use reqwest::Client;
 use sale::limits::PEER_ANSWER_TIMEOUT;
 use url::Url;
 
 /// The concert's name and the field names of a request take as many bytes as so many buyers.
 const REQUEST_OVERHEAD: usize = 2;
-/// Parts of a message that are sent at once to a region of the previous version. Each takes one of
-/// its database connections.
-const SINGLE_REQUESTS_AT_ONCE: usize = 8;
 
 /// Why a region's answer is missing.
 #[derive(Debug, thiserror::Error)]
@@ -85,22 +82,11 @@ async fn send(
         url.set_path(path);
         http.post(url).timeout(PEER_ANSWER_TIMEOUT)
     };
-    if message.requests.len() > 1 {
-        let answer = post("/v1/limits/concerts").json(message).send().await?;
-        // During an upgrade, the other region may not have this route yet.
-        if answer.status() != StatusCode::NOT_FOUND {
-            return answer.error_for_status()?.json().await;
-        }
+    if let [request] = &message.requests[..] {
+        let answer = post("/v1/limits/tickets").json(request).send().await?;
+        return Ok(vec![answer.error_for_status()?.json().await?]);
     }
-    let mut answers = Vec::new();
-    for requests in message.requests.chunks(SINGLE_REQUESTS_AT_ONCE) {
-        let singly = requests.iter().map(|request| {
-            let sent = post("/v1/limits/tickets").json(request).send();
-            async { sent.await?.error_for_status()?.json::<BuyerTicketsAnswer>().await }
-        });
-        answers.extend(try_join_all(singly).await?);
-    }
-    Ok(answers)
+    post("/v1/limits/concerts").json(message).send().await?.error_for_status()?.json().await
 }
 
 #[cfg(test)]
@@ -130,16 +116,14 @@ mod tests {
         BuyerTicketsAnswer { buyers: vec![], questions: request.buyers().map(question).collect() }
     }
 
-    fn older_region() -> Router {
-        Router::new().route("/v1/limits/tickets", post(async |Json(one)| Json(echo(&one))))
-    }
-
     /// A region that leaves out the first `omitted` answers of each shared message.
     fn region(omitted: usize) -> Router {
         let answer = async move |Json(BuyerTicketsMessage { requests })| {
             Json(Vec::from_iter(requests.iter().skip(omitted).map(echo)))
         };
-        older_region().route("/v1/limits/concerts", post(answer))
+        Router::new()
+            .route("/v1/limits/tickets", post(async |Json(one)| Json(echo(&one))))
+            .route("/v1/limits/concerts", post(answer))
     }
 
     async fn ask_region(
@@ -153,12 +137,10 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn each_request_gets_its_own_answer_also_from_a_region_of_the_previous_version() {
+    async fn each_request_gets_its_own_answer() {
         let requests = requests(&[(3, 0), (0, 0), (2, 2), (800, 400), (1, 0)]);
-        for router in [region(0), older_region()] {
-            let answers = ask_region(router, &requests).await.unwrap();
-            assert_eq!(answers, Vec::from_iter(requests.iter().map(echo)));
-        }
+        let answers = ask_region(region(0), &requests).await.unwrap();
+        assert_eq!(answers, Vec::from_iter(requests.iter().map(echo)));
     }
 
     #[tokio::test]

@@ -1,7 +1,6 @@
 //! Reports to a selling region what it must know before it records this region's admissions: their
 //! codes, and the check-ins that were taken back.
 
-use http::StatusCode;
 use inventory::peers::peer_tls::PeerClient;
 use region_api::limits::{ADMITTED_CODES_PER_MESSAGE_MAX, UNDONE_CHECK_INS_PER_MESSAGE_MAX};
 use region_api::wire::TicketUse;
@@ -34,24 +33,21 @@ pub(super) async fn report_undone(db: &Db, seller: &PeerClient) -> anyhow::Resul
         let most = UNDONE_CHECK_INS_PER_MESSAGE_MAX;
         let undone = door_events::undone_to_report(db, &seller.region, most).await?;
         let message = UndoneCheckIns { undone };
-        if message.undone.is_empty() || !send(seller, "/v1/tickets/undone", json!(message)).await? {
+        if message.undone.is_empty() {
             return Ok(());
         }
 
+        send(seller, "/v1/tickets/undone", json!(message)).await?;
         for undone in &message.undone {
             door_events::mark_reported(db, undone).await?;
         }
     }
 }
 
-/// Returns whether the region has the route. The tickets of an older one must still be copied.
-async fn send(seller: &PeerClient, path: &str, body: Value) -> anyhow::Result<bool> {
+async fn send(seller: &PeerClient, path: &str, body: Value) -> anyhow::Result<()> {
     let request = seller.http().post(seller.address.join(path)?);
     let sent = request.timeout(inventory::limits::FORWARD_TIMEOUT).json(&body).send().await;
     let answer = sent.map_err(reqwest::Error::without_url)?;
-    if answer.status() == StatusCode::METHOD_NOT_ALLOWED {
-        return Ok(false);
-    }
     answer.error_for_status().map_err(reqwest::Error::without_url)?;
-    Ok(true)
+    Ok(())
 }

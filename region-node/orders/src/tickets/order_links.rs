@@ -3,7 +3,6 @@
 //!
 //! A trigger marks the tickets of an order as changed when its address changes.
 
-use http::StatusCode;
 use inventory::peers::peer_tls::PeerClient;
 use region_api::ReservationId;
 use region_api::order_link::OrderKey;
@@ -101,10 +100,6 @@ pub(super) async fn complete_copies(db: &Db, seller: &PeerClient) -> anyhow::Res
     let request = seller.http().post(seller.address.join("/v1/tickets/links")?);
     let sent = request.timeout(inventory::limits::FORWARD_TIMEOUT).json(&asked).send().await;
     let answer = sent.map_err(reqwest::Error::without_url)?;
-    // An older release lacks the route.
-    if answer.status() == StatusCode::METHOD_NOT_ALLOWED {
-        return Ok(CopyProgress::Complete);
-    }
     let digests = async { answer.error_for_status()?.json().await };
     let digests: Vec<Uuid> = digests.await.map_err(reqwest::Error::without_url)?;
     anyhow::ensure!(digests.len() == rows.len(), "its answer lacks the digests of links");

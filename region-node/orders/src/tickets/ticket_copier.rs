@@ -177,10 +177,6 @@ impl TicketCopier {
         let request = self.copied.http().post(address.join("/v1/tickets/invoices")?);
         let sent = request.timeout(inventory::limits::FORWARD_TIMEOUT).json(&copied).send().await;
         let answer = sent.map_err(reqwest::Error::without_url)?;
-        // An older release lacks the route.
-        if answer.status() == StatusCode::METHOD_NOT_ALLOWED {
-            return Ok(CopyProgress::Complete);
-        }
         let page = async { answer.error_for_status()?.json().await };
         let page: Vec<InvoiceCopy> = page.await.map_err(reqwest::Error::without_url)?;
         if page.is_empty() {
