@@ -222,9 +222,6 @@ async fn refunds_that_release_76d8c98_began_complete_once() {
         }
         order.expect(*tickets_left, PRICE, &[]).await;
     }
-    let unknown_to_old_nodes = "SELECT count(*) FROM webhook_event
-                                WHERE payload ->> 'kind' IN ('refund_changed', 'refund_failed')";
-    assert_eq!(region.query_number(unknown_to_old_nodes).await, 0);
 }
 
 #[tokio::test]

@@ -8,17 +8,13 @@ use store::db::statements::statements;
 use store::db::{Db, DbError, execute};
 use tokio_postgres::Row;
 
-/// Nodes of release 76d8c98 fail a whole batch for a payload of a kind that they do not know. So
-/// such a payload names a kind without effect, and the column has the true one. Sorted, because
-/// batches with the same events wait for each other.
+/// Sorted, because batches with the same events wait for each other.
 macro_rules! store_events {
     ($processed_at:literal) => {
         concat!(
             "
 INSERT INTO webhook_event (event_id, kind, payload, processed_at)
-SELECT event ->> 'event', event ->> 'kind',
-       CASE WHEN event ->> 'kind' IN ('refund_changed', 'refund_failed')
-           THEN event || jsonb_build_object('kind', 'cancelled') ELSE event END, ",
+SELECT event ->> 'event', event ->> 'kind', event, ",
             $processed_at,
             " FROM unnest($1::jsonb[]) event ORDER BY event ->> 'event' ON CONFLICT DO NOTHING"
         )
@@ -35,7 +31,8 @@ statements! {
     IS_STORED finds ["webhook_event_pkey(event_id)"] = "
 SELECT FROM webhook_event WHERE event_id = $1";
 
-    /// `$3` chooses the events about refunds and disputes, or all others.
+    /// `$3` chooses the events about refunds and disputes, or all others. Some payloads that
+    /// releases up to 0.1.4 have stored name another kind than their column, which is right.
     CLAIM_EVENTS finds ["webhook_event_open(try_after)"] = "
 WITH due AS MATERIALIZED (
     SELECT ctid FROM webhook_event WHERE processed_at IS NULL AND try_after <= now()
