@@ -35,9 +35,7 @@ async function measureClock() {
   const askedAt = Date.now();
   const answer = await fetch('/clock'), text = await answer.text();
   const tookMs = Date.now() - askedAt, now = answer.ok && Number(text);
-  // A node of an older release lacks the route.
-  const stamp = now || Date.parse(answer.headers.get('date') ?? '');
-  if (stamp) clockOffsetMs = stamp + Math.min(tookMs / 2, WAY_BACK_MAX_MS) - Date.now();
+  if (now) clockOffsetMs = now + Math.min(tookMs / 2, WAY_BACK_MAX_MS) - Date.now();
   isClockExact = !!now && tookMs < ROUND_TRIP_MAX_MS;
 }
 

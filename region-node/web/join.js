@@ -4,7 +4,7 @@
 // because the cookie of a second guest would replace the one that has the place.
 import { readClock, serverNow, timerEnd } from './clock.js';
 import { pushAddress } from './history.js';
-import { addTierAndQuantity, missingChoice } from './steppers.js';
+import { missingChoice } from './steppers.js';
 
 /** The page asks for nothing from so long before the opening until so long after it. */
 const QUIET_BEFORE_MS = 2000, QUIET_AFTER_MS = 20000;
@@ -46,13 +46,6 @@ const isLocked = () => isAnnounced(document) && untilOpening() > 0;
 /** Whether a refresh would compete with the joins, or move the form under the buyer's finger. */
 export const holdsRefresh = () => isSending || !!resendTimeout
   || (untilOpening() < QUIET_BEFORE_MS && untilOpening() > -QUIET_AFTER_MS);
-
-/**
- * Whether a node of an older release announces the same opening, without a form.
- * @param {Document} page
- */
-export const lacksForm = (page) => !!joinForm() && isAnnounced(page)
-  && !page.querySelector('[data-join]') && timerEnd(page) === timerEnd(document);
 
 /** @param {string} address @param {RequestInit} [options] */
 async function fetchText(address, options) {
@@ -188,7 +181,7 @@ async function postForm(form, body) {
     return resendIn(Math.max(earlyMs, 0) + 100);
   }
 
-  // A node of an older release redirects to the reservation.
+  // The answer is a redirect if another region has the reservation.
   const address = new URL(answer.headers.get('content-location') ?? answer.url, location.href);
   if (address.pathname.startsWith('/r/')) pushAddress(address.href);
   for (const script of page.querySelectorAll('script[type=module]')) {
@@ -202,7 +195,6 @@ async function postForm(form, body) {
 async function sendForm(form, isJoin) {
   const body = new URLSearchParams(isJoin ? '' : 'use_code=true');
   new FormData(form).forEach((value, name) => body.append(name, String(value)));
-  addTierAndQuantity(body);
   clearTimeout(resendTimeout);
   [isSending, resendTimeout] = [true, 0];
   updateButton();

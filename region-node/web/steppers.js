@@ -17,17 +17,6 @@ export function missingChoice() {
 }
 
 /**
- * Adds the fields that a node of an older release reads.
- * @param {URLSearchParams} body
- */
-export function addTierAndQuantity(body) {
-  const chosen = steppersIn(document).filter(countOf);
-  if (!chosen.length) return;
-  body.set('first', chosen[0].name.split('.')[1]);
-  body.set('quantity', String(quantityOf(chosen)));
-}
-
-/**
  * Writes an amount like the two examples that the server has formatted.
  * @param {number} amount in minor units @param {DOMStringMap} examples
  */

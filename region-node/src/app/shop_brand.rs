@@ -27,8 +27,6 @@ pub(crate) struct ShopBrand {
     pub(crate) logo: Option<PageAsset>,
     /// The style sheet of all pages, with the icon and the seller's rules.
     pub(crate) style: PageAsset,
-    /// The seller's rules alone, for the pages of older nodes. `None` without `[seller]`.
-    pub(crate) seller_style: Option<PageAsset>,
     /// In the order of [`PageLanguage::all`]. Each is prepared at its first use.
     texts: Vec<OnceLock<SellerTexts>>,
 }
@@ -54,15 +52,13 @@ impl ShopBrand {
     pub(crate) fn new(config: &SellerConfig, logo: Option<SellerLogo>) -> Self {
         const STYLE: &str = "text/css; charset=utf-8";
         let has_seller = *config != SellerConfig::default() || logo.is_some();
-        let rules = has_seller.then(|| style_sheet(config));
         let icon = format!("\"{}\"", *ICON_URL);
         let mut style = STYLE_SHEETS.concat().replace("icon.svg", &icon);
         style.extend(PosterHue::all().map(tint_rule));
-        style.push_str(rules.as_deref().unwrap_or_default());
+        style.extend(has_seller.then(|| style_sheet(config)));
         Self {
             logo: logo.map(|logo| PageAsset::new(logo.name, logo.media_type, logo.content)),
             style: PageAsset::new("buyer.css", STYLE, minify(&style)),
-            seller_style: rules.map(|rules| PageAsset::new("seller.css", STYLE, rules)),
             texts: PageLanguage::all().iter().map(|_| OnceLock::new()).collect(),
             config: config.clone(),
         }

@@ -122,10 +122,7 @@ fn respond(brand: &ShopBrand, file: &str, headers: &HeaderMap) -> Result<Respons
         let (stem, extension) = asset.name.rsplit_once('.').unwrap_or((asset.name, ""));
         file.split('.').next() == Some(stem) && file.rsplit('.').next() == Some(extension)
     };
-    let mut assets = std::iter::once(&brand.style)
-        .chain(ASSETS.iter())
-        .chain(&brand.seller_style)
-        .chain(&brand.logo);
+    let mut assets = std::iter::once(&brand.style).chain(ASSETS.iter()).chain(&brand.logo);
     let asset = assets.find(same_file).ok_or_else(|| Refusal::not_found("file"))?;
     let is_current = asset.path.ends_with(file);
     let cache = if is_current { "public, max-age=31536000, immutable" } else { NO_STORE };

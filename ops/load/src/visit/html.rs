@@ -52,7 +52,7 @@ pub(super) fn find_tag<'a>(html: &'a str, name: &str, attribute: &str) -> Option
     read_tags(html).find(|tag| tag.name == name && tag.get(attribute).is_some())
 }
 
-/// Names of the fields of a page's steppers. Older releases have none.
+/// Names of the fields of a page's steppers.
 pub(super) fn find_steppers(html: &str) -> impl Iterator<Item = &str> {
     let fields = read_tags(html).filter(|tag| tag.name == "input");
     fields.filter_map(|tag| tag.get("name")).filter(|name| name.starts_with("n."))
