@@ -173,9 +173,6 @@ async fn try_money_path(
     shop: &TestedShop<'_>,
     whole_profile: &ClusterFile,
 ) -> Result<Vec<CheckLine>> {
-    if shop.nodes.iter().any(|node| node.diagnosis.trials.is_none()) {
-        return Ok(vec![NamedCheck("money", "all").failed("no step has run", "upgrade the nodes")]);
-    }
     let path = MoneyPath {
         shop,
         whole_profile,

@@ -15,16 +15,12 @@ use region_api::wire::trials::TrialRequest;
 pub(crate) const WALLET_CHECK: &str = "wallet";
 
 pub(crate) async fn run(node: &VisitedNode, price: PagePrice) -> Vec<CheckLine> {
-    let Some(settings) = &node.diagnosis.trials else {
-        let check = NamedCheck(payment_pages::CHECK, &node.name);
-        return vec![check.skipped("upgrade the node for this check")];
-    };
     let mut lines = Vec::new();
     // A key that is refused has its own line.
     if let Some(account) = node.diagnosis.provider.as_ref().filter(|it| it.forbidden.is_ok()) {
         lines.push(try_payment_page(node, account.mode, price).await);
     }
-    if settings.has_google_wallet {
+    if node.diagnosis.trials.has_google_wallet {
         lines.push(try_google_wallet(node).await);
     }
     lines

@@ -107,7 +107,7 @@ fn explain_refusal(name: &str, error: anyhow::Error) -> CheckLine {
             "`operator_token_file` in cluster.json must hold the token in the node's \
              admin.operator_token_file"
         }
-        Some(404) => "name the operators' port in `admin` of cluster.json, or upgrade the node",
+        Some(404) => "name the operators' port in `admin` of cluster.json",
         _ => "read the node's log, and see that `admin` in cluster.json is its operators' port",
     };
     NamedCheck("node", name).failed(error, fix)

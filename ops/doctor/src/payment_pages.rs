@@ -47,7 +47,7 @@ pub(crate) async fn find_prices(shop: &TestedShop<'_>) -> Vec<PagePrice> {
             prices.insert(price.currency, PagePrice { price, source });
         }
     };
-    let settings = shop.nodes.iter().filter_map(|node| node.diagnosis.trials.as_ref());
+    let settings = shop.nodes.iter().map(|node| &node.diagnosis.trials);
     for currency in settings.flat_map(|it| it.methods.keys()).flat_map(|it| Currency::new(it)) {
         add(Money { amount: GUESSED_PRICE, currency }, PriceSource::Guessed);
     }
@@ -94,9 +94,6 @@ pub(crate) async fn try_form<'a>(
 ) -> CheckLine {
     let subject = format!("{address} in {}", price.price.currency.as_str());
     let check = NamedCheck(CHECK, &subject);
-    if concert.shop.nodes.iter().any(|node| node.diagnosis.trials.is_none()) {
-        return check.skipped("upgrade the nodes for this check");
-    }
     let fix = "the node's log has the cause. The proxy must pass cookies and Origin, and the \
                provider must take this currency with the list in payments.methods";
     match open_and_cancel(concert, address, price.price.currency).await {

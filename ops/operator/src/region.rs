@@ -11,7 +11,7 @@ use crate::failover::{self, FailoverCommand};
 use crate::lost_database::LostDatabaseOptions;
 use crate::ticket_copies::{self, MissingCopyOptions};
 use crate::{CommandContext, CommandFailure, output};
-use anyhow::{Result, anyhow};
+use anyhow::{Context as _, Result, anyhow};
 use arbiter_api::{CommandReply, RegionOverview, RegionsView, ReplyMeta, WriteOffRequest};
 use clap::Subcommand;
 use cluster::ClusterFile;
@@ -392,13 +392,10 @@ async fn write_off(
     let path = format!("/v1/regions/{region}/write-off?accept_loss={}", missing_copies.accept_loss);
     let reply: CommandReply = arbiters.post(&path, &body).await?;
     if missing_copies.accept_loss {
-        // Older arbiters refuse this, and the write-off holds without it.
         let path = format!("/v1/regions/{region}/accept-loss");
-        if let Err(error) = arbiters.post::<CommandReply>(&path, &json!({})).await {
-            output::note(format_args!(
-                "{error:#}; run `cargo ops region accept-loss {region}` later"
-            ));
-        }
+        let _: CommandReply = arbiters.post(&path, &json!({})).await.with_context(|| {
+            format!("{region} is written off; run `cargo ops region accept-loss {region}` later")
+        })?;
     }
     output::print_command_reply(context, &reply)
 }

@@ -58,7 +58,7 @@ pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
         ),
     };
     let ticket_numbers = (!tickets.is_empty()).then_some(tickets);
-    // Earlier releases have no preview, and neither has a number without check letters.
+    // A number without check letters has no preview.
     let path = format!("/v1/concerts/{concert}/orders/{order}/refund-preview");
     let request = RefundPreviewRequest { ticket_numbers: ticket_numbers.clone() };
     let preview = region.post::<RefundPreview>(&path, &request).await.ok();
@@ -141,17 +141,12 @@ async fn show_order(
     let OrderHistory { entry, amount, steps, .. } = match region.get(&path).await {
         Ok(history) => history,
         Err(error) if !is_missing(&error) => return Err(error),
-        Err(error) if order.has_check_letters() => {
+        Err(error) => {
             let why = format!(
                 "nothing was refunded: {order} was not found in {concert}; compare both with the \
                  receipt ({error})"
             );
             return Err(CommandFailure::Check(why).into());
-        }
-        // Nodes of the release 76d8c98 lack the route.
-        Err(error) => {
-            output::note(format_args!("warning: the order cannot be shown: {error}"));
-            return Ok(order.entry.to_i64());
         }
     };
 

@@ -67,10 +67,10 @@ pub(crate) async fn get_diagnosis(State(app): State<Arc<AppState>>) -> Response 
         sender,
         human_check,
         shop: Some(app.describe_shop()),
-        trials: Some(TrialSettings {
+        trials: TrialSettings {
             methods: app.config.payments.methods_by_currency(),
             has_google_wallet: app.config.seller.google_wallet.is_some(),
-        }),
+        },
     };
     json_response(StatusCode::OK, &diagnosis)
 }

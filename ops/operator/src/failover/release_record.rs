@@ -62,7 +62,6 @@ impl<'a> ReleaseRecord<'a> {
             let removed = std::fs::remove_file(&self.file);
             removed.with_context(|| format!("removing {}", self.file.display()))?;
         }
-        // Arbiters of earlier releases have no record, and would refuse the change.
         if self.is_released().await? {
             self.tell_arbiters(false).await?;
         }

@@ -67,7 +67,7 @@ pub async fn fetch_stored_definition(
     Ok(unless_missing(arbiters.get::<ConcertOrder>(&path).await)?.map(|order| order.definition))
 }
 
-/// A region's definition. Also `None` at older nodes, which know no hidden tiers and codes.
+/// A region's definition. `None` if it lacks the concert.
 pub async fn fetch_region_definition(
     region: &RegionAccess,
     name: &ConcertName,
@@ -268,8 +268,7 @@ pub async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<
     let http = client::http_trusting(&region.admin_ca_file)?;
     match client::fetch_json(http.get(format!("{}{path}", region.public))).await {
         Err(error) if error.is::<ClusterError>() => {
-            // Older nodes lack this route, so the error stays that of the shop.
-            AdminClient::of(region)?.get(&format!("{path}/details")).await.or(Err(error))
+            AdminClient::of(region)?.get(&format!("{path}/details")).await
         }
         Err(error) if is_missing(&error) => {
             let Ok(node) = AdminClient::of(region) else { return Err(error) };

@@ -11,8 +11,6 @@ use cluster::certificates::CertificateFiles;
 use cluster::home::ClusterHome;
 use cluster::layout::{ArbiterLayout, RegionLayout};
 use local::cluster_plan::{ArbiterPlan, ClusterPlan};
-use local::servers::process::{self, ProcessRecord};
-use nix::sys::signal::Signal;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -53,13 +51,6 @@ pub(super) async fn start(setup: &ClusterSetup<'_>, operator: &CertificateFiles)
 
 fn launch(setup: &ClusterSetup<'_>, arbiter: &ArbiterPlan) -> Result<servers::RunningProgram> {
     let folder = setup.plan.home.subfolder(&arbiter.name);
-    // An arbiter of release 0.1.3 may still run, which has no port for the console.
-    let former = std::fs::read_to_string(folder.join("arbiter.toml")).unwrap_or_default();
-    let running = ProcessRecord::read(&process::record_file(&folder, "arbiter"));
-    if let Some(record) = running.filter(|it| it.alive() && !former.contains("[console]")) {
-        record.stop(Signal::SIGTERM, Duration::from_secs(30));
-    }
-
     let (program, args) = ARBITER.command(setup.plan.write_arbiter(arbiter)?)?;
     let mut addresses = vec![arbiter.peer_listen, arbiter.operator_listen];
     addresses.extend(arbiter.console_listen);

@@ -41,13 +41,13 @@ pub struct NodeDiagnosis {
     pub mail: Option<ProbeResult>,
     /// The payment provider; null if there is none.
     pub provider: Option<ProviderDiagnosis>,
-    /// The identity provider; null if there is none. Older nodes leave it out.
+    /// The identity provider; null if there is none.
     pub sign_in: Option<SignInDiagnosis>,
-    /// The sender of mails; null without a mail server. Older nodes leave it out.
+    /// The sender of mails; null without a mail server.
     pub sender: Option<SenderDiagnosis>,
-    /// Older nodes leave it out, and have no trials.
-    pub trials: Option<TrialSettings>,
-    /// The shop's settings in file and document. Older nodes leave them out.
+    /// What decides which trials the node needs.
+    pub trials: TrialSettings,
+    /// The shop's settings in file and document.
     pub shop: Option<crate::shop::NodeShop>,
     /// The secret of the check for humans, tried at its provider; null without `[human_check]`.
     pub human_check: Option<ProbeResult>,
