@@ -50,8 +50,6 @@ pub struct NodeVitals {
     pub node: String,
     /// The latest format of concert definitions that it reads. `None`: format 1.
     pub definition_format: Option<u32>,
-    /// Whether it understands [`VitalsReply::export`].
-    pub answers_exports: bool,
     /// Whether it has the seller's name and address, without which it issues no invoice.
     pub names_seller: bool,
     /// Whether it lacks the seller's VAT number.
@@ -62,7 +60,7 @@ pub struct NodeVitals {
     /// Whether the seller's country demands the notice on withdrawal.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub owes_withdrawal_notice: bool,
-    /// Whether it has a mail server. Earlier releases do not report this.
+    /// Whether it has a mail server.
     pub sends_mails: bool,
     /// The pace of its mails, if its configuration limits that.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -73,8 +71,7 @@ pub struct NodeVitals {
     pub faults: Vec<RegionFault>,
     /// Unsafe settings of PostgreSQL and Redis.
     pub settings: Vec<SettingFinding>,
-    /// Further faults. They are no [`RegionFault`], because arbiters up to release 0.1.3 refuse
-    /// vitals with a variant that they do not know.
+    /// Further faults. Unlike a [`RegionFault`], one of an unknown kind is accepted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<region_api::wire::ServerFinding>,
     /// The region's longest queues, at most [`REPORTED_QUEUES_MAX`].
@@ -95,7 +92,7 @@ pub struct NodeVitals {
     pub fonts: FontCoverage,
     /// When the first of this node's certificates expires.
     pub certificate_expires_at: Option<Timestamp>,
-    /// `None` from a node of release 76d8c98.
+    /// Its resources.
     pub capacity: Option<NodeCapacity>,
     /// The region's draws from the opening of their entry to the end of their sales, at most
     /// [`REPORTED_DRAWS_MAX`]. Only the coordinator reports them.

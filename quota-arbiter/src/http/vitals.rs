@@ -43,7 +43,6 @@ pub(super) async fn receive_vitals(
         context.node.report_drawn(region, drawn);
     }
     let (console, memory) = (&context.console, &context.console.memory);
-    let answers_exports = vitals.answers_exports;
     console.nodes.note(region, vitals, arrived);
     for OrderAnswer { id, mut orders } in answers {
         orders.truncate(FOUND_ORDERS_MAX);
@@ -67,7 +66,7 @@ pub(super) async fn receive_vitals(
         () = memory.taken_seats.wait_for_question(region) => {}
         () = console.deletions.wait_for_question(region) => {}
         () = console.copies.wait_for_question(region) => {}
-        () = memory.exports.wait_for_question(region), if answers_exports => {}
+        () = memory.exports.wait_for_question(region) => {}
         () = tokio::time::sleep(Duration::from_millis(VITALS_WAIT_MS)) => {}
     }
     let questions = memory.searches.open_for(region).into_iter();
@@ -84,7 +83,7 @@ pub(super) async fn receive_vitals(
         seats: seats.map(|(id, concert)| SeatQuestion { id, concert }),
         deletion: deletion.map(|(id, concert)| DeletionQuestion { id, concert }),
         copies: copies.map(|(id, region)| CopiesQuestion { id, region }),
-        export: answers_exports.then(|| memory.exports.take_question(region)).flatten(),
+        export: memory.exports.take_question(region),
         revoked_keys: context.node.status().revoked_keys.clone(),
     }))
 }

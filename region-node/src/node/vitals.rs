@@ -243,7 +243,6 @@ impl<'a> VitalsTask<'a> {
         self.paying = paying;
         NodeVitals {
             definition_format: Some(region_api::wire::ConcertDefinition::FORMAT_VERSION),
-            answers_exports: true,
             names_seller: app.invoice_seller().is_some(),
             lacks_vat_id: app.seller().vat_id.is_none(),
             shop_keys: Some(app.shop.keys()),

@@ -89,7 +89,7 @@ pub(crate) fn check(plan: &PlanReport, sale: &SaleFacts) -> CheckOutcome {
     } else if !unknown_regions.is_empty() {
         not_known(
             format!("No word about processors from {}", list_text(unknown_regions)),
-            "Nodes of an older release do not report them. See which nodes run:",
+            "Nodes report them within seconds. See which nodes run:",
             Some(advice::STATUS),
         )
     } else {

@@ -248,7 +248,7 @@ fn a_plan_passes_only_if_its_regions_report_enough_servers() {
     };
     assert_eq!(open("east", Some(4)), [""; 0]);
     assert_eq!(open("east", Some(3)), ["Capacity"]);
-    assert_eq!(open("east", None), ["Capacity"], "a node of an older release");
+    assert_eq!(open("east", None), ["Capacity"], "a node that has not reported them");
     assert_eq!(open("nowhere", Some(4)), ["Capacity"]);
 }
 

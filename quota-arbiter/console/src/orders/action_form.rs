@@ -297,7 +297,7 @@ impl OrderActionForm {
         form
     }
 
-    /// Names the money of the chosen tickets. A node of an earlier release gives no preview.
+    /// Names the money of the chosen tickets, if there is a preview.
     pub(super) fn with_sum(mut self, action: OrderAction, preview: Option<RefundPreview>) -> Self {
         let Some(preview) = preview else { return self };
         let amount = preview.amount;

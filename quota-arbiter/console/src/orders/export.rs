@@ -141,18 +141,13 @@ impl ExportSources {
     }
 }
 
-/// Refuses at once if a region is silent, or reports only through nodes of an earlier release.
+/// Refuses at once if a region is silent.
 fn check_nodes_export(
     recent: &BTreeMap<RegionId, RegionVitals>,
     regions: &BTreeSet<RegionId>,
 ) -> Result<(), Refusal> {
-    for region in regions {
-        let vitals = recent.get(region).ok_or_else(|| region_failed(*region, "no node answers"))?;
-        if !vitals.0.iter().any(|node| node.answers_exports) {
-            return Err(region_failed(*region, "no node knows exports; upgrade one first"));
-        }
-    }
-    Ok(())
+    let silent = regions.iter().find(|region| !recent.contains_key(*region));
+    silent.map_or(Ok(()), |region| Err(region_failed(*region, "no node answers")))
 }
 
 fn region_failed(region: RegionId, why: impl fmt::Display) -> Refusal {
@@ -197,14 +192,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_region_needs_one_node_that_knows_exports() {
+    fn a_region_needs_one_node_that_reports() {
         let (nodes, east) = (NodeReports::default(), "east".parse().unwrap());
         assert!(check_nodes_export(&nodes.recent(), &BTreeSet::from([east])).is_err());
-        for (node, answers_exports) in [("old", false), ("new", true)] {
-            let vitals = NodeVitals { node: node.into(), answers_exports, ..NodeVitals::default() };
-            nodes.note(east, vitals, Instant::now());
-            let checked = check_nodes_export(&nodes.recent(), &BTreeSet::from([east]));
-            assert_eq!(checked.is_ok(), answers_exports);
-        }
+        nodes.note(east, NodeVitals::default(), Instant::now());
+        assert!(check_nodes_export(&nodes.recent(), &BTreeSet::from([east])).is_ok());
     }
 }
