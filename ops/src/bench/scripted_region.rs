@@ -141,7 +141,9 @@ impl ScriptedRegion {
             typical_wait_ms: Some(60_000),
         };
         let queues = queues.into_iter().take(REPORTED_QUEUES_MAX).map(queue).collect();
-        let vitals = NodeVitals { queues, paying: Some(100), ..NodeVitals::default() };
+        let definition_format = Some(region_api::wire::ConcertDefinition::FORMAT_VERSION);
+        let vitals =
+            NodeVitals { definition_format, queues, paying: Some(100), ..NodeVitals::default() };
         let mut body = VitalsBody { vitals, ..VitalsBody::default() };
         loop {
             // The arbiter answers after two seconds, or with a question.

@@ -19,6 +19,8 @@ use crate::limits::{FIRST_REPORTS_MS, LEADER_CLOCK_OFFSET_MAX_MS};
 
 /// Silent regions that each have an alarm. More of them share one, so that the page stays short.
 const OWN_ALARMS_MAX: usize = 3;
+/// The format that nodes of release 0.1.4 report. Older nodes must not run beside this release.
+const NODE_FORMAT_MIN: u32 = 14;
 
 /// All alarms of the moment, urgent ones first.
 pub(crate) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
@@ -36,6 +38,7 @@ pub(crate) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
     }
     alarms.extend(region_faults(facts));
     alarms.extend(measured_faults(facts));
+    alarms.extend(outdated_nodes(facts));
     alarms.extend(leader_clock(facts));
     alarms.extend(unsafe_settings(facts));
     alarms.extend(silent_regions(facts));
@@ -83,6 +86,27 @@ fn measured_faults(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
         let found = region.vitals.0.iter().flat_map(|node| &node.findings);
         found.map(|finding| (region.region.as_str(), finding))
     }))
+}
+
+/// A migration stops no node that already runs.
+fn outdated_nodes(facts: &SaleFacts) -> Option<ConsoleAlarm> {
+    let (mut regions, mut nodes) = (BTreeSet::new(), BTreeSet::new());
+    for region in facts.regions.iter().filter(|region| region.state != RegionState::WrittenOff) {
+        for node in &region.vitals.0 {
+            if node.definition_format.unwrap_or(1) < NODE_FORMAT_MIN {
+                regions.insert(region.region);
+                nodes.insert(&node.node);
+            }
+        }
+    }
+    (!nodes.is_empty()).then(|| {
+        findings::urgent(
+            format!("A node is too old in {}", list_text(regions)),
+            &format!("Releases before 0.1.4 may refund wrongly. One runs at {}.", list_text(nodes)),
+            "Stop each such node now, and upgrade it. This shows whether any is left:",
+            advice::STATUS.to_owned(),
+        )
+    })
 }
 
 /// Set if a region differs from the leader, although the other clocks confirm its own.

@@ -71,7 +71,10 @@ fn with_view(read: impl FnOnce(&NodeView<'_>, &dyn Fn(Option<&str>) -> SaleFacts
     leader.note_waiting_buyers(region, 9_005);
     let queue =
         QueueVitals { concert: "door".parse().unwrap(), waiting: 9_000, typical_wait_ms: None };
-    let vitals = RegionVitals(vec![NodeVitals { queues: vec![queue], ..NodeVitals::default() }]);
+    let vitals = RegionVitals(vec![NodeVitals {
+        queues: vec![queue],
+        ..super::render_tests::current_node()
+    }]);
 
     let (sales, heard_at) = (SalesHistory::default(), BTreeMap::<u64, Instant>::new());
     let view = NodeView::of(&driver, &leader, &sales, &heard_at, std::time::Instant::now());
@@ -101,7 +104,10 @@ fn finds_unserved_buyers(reports: &[(u64, u64, u64)]) -> bool {
         leader.receive_report(0, RegionReport { region, incarnation, epoch, pools });
     }
     let queue = QueueVitals { concert: "demo".parse().unwrap(), waiting: 1, typical_wait_ms: None };
-    let vitals = RegionVitals(vec![NodeVitals { queues: vec![queue], ..NodeVitals::default() }]);
+    let vitals = RegionVitals(vec![NodeVitals {
+        queues: vec![queue],
+        ..super::render_tests::current_node()
+    }]);
 
     let (sales, heard_at) = (SalesHistory::default(), BTreeMap::<u64, Instant>::new());
     let view = NodeView::of(&driver, &leader, &sales, &heard_at, Instant::now());

@@ -42,7 +42,7 @@ fn ready_node() -> NodeVitals {
         certificate_expires_at: time("2027-03-02T00:00:00Z"),
         sends_mails: true,
         checks_humans: true,
-        ..NodeVitals::default()
+        ..super::render_tests::current_node()
     }
 }
 

@@ -15,9 +15,15 @@ use crate::contents::{
     sales_overview::describe,
 };
 
+/// A node of this release that has nothing to report.
+pub(crate) fn current_node() -> NodeVitals {
+    let definition_format = Some(region_api::wire::ConcertDefinition::FORMAT_VERSION);
+    NodeVitals { definition_format, ..NodeVitals::default() }
+}
+
 pub(crate) fn region(name: &str, free: u64, waiting: u32) -> RegionFacts {
     let concert = "ferries".parse().unwrap();
-    let node = NodeVitals { paying: Some(106), ..NodeVitals::default() };
+    let node = NodeVitals { paying: Some(106), ..current_node() };
     RegionFacts {
         region: name.parse().unwrap(),
         state: RegionState::Active,
@@ -269,9 +275,25 @@ fn a_fault_that_one_node_reports_is_an_alarm_and_its_region_is_not_healthy() {
         (RegionFault::Provider, "Payments fail in east", "cargo ops concert pause"),
     ] {
         let mut overview = selling();
-        let node = NodeVitals { faults: vec![fault], ..NodeVitals::default() };
+        let node = NodeVitals { faults: vec![fault], ..current_node() };
         overview.regions[0].vitals.0.push(node);
         check(&overview, &[heading, command, "west healthy"], &["east healthy", "Nothing to do"]);
+    }
+}
+
+#[test]
+fn a_node_from_before_the_previous_release_is_an_urgent_alarm() {
+    for (definition_format, is_too_old) in [(None, true), (Some(13), true), (Some(14), false)] {
+        let mut overview = selling();
+        let node = NodeVitals { node: "west-2".to_owned(), definition_format, ..current_node() };
+        overview.regions[1].vitals.0.push(node);
+
+        let alarms = describe(&overview, None).alarms;
+        assert_eq!(alarms.len(), usize::from(is_too_old), "{alarms:?}");
+        for alarm in alarms {
+            assert_eq!(alarm.heading, "A node is too old in west");
+            assert!(alarm.is_urgent && alarm.meaning.ends_with(" at west-2."), "{alarm:?}");
+        }
     }
 }
 

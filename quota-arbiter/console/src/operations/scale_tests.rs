@@ -75,7 +75,7 @@ impl LargeSale {
                 typical_wait_ms: Some(60_000),
             });
             let (queues, faults) = (queues.collect(), vec![RegionFault::Redis]);
-            let node = NodeVitals { queues, faults, ..NodeVitals::default() };
+            let node = NodeVitals { queues, faults, ..super::render_tests::current_node() };
             vitals.insert(region, RegionVitals(vec![node]));
         }
         let state = ReplicatedState::with(issuer, open.iter().cloned().chain(later));
