@@ -10,12 +10,28 @@ use std::io::Read as _;
 
 /// Decodes UTF-8, or the encoding that a byte-order mark names. All lines then end with LF.
 pub fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
-    let (text, is_damaged) = match bytes {
-        [0xff, 0xfe, 0, 0, rest @ ..] => (decode_utf_32(rest, u32::from_le_bytes).into(), false),
-        [0, 0, 0xfe, 0xff, rest @ ..] => (decode_utf_32(rest, u32::from_be_bytes).into(), false),
-        _ => Encoding::for_bom(bytes)
-            .map_or(UTF_8, |(found, _)| found)
-            .decode_with_bom_removal(bytes),
+    decode_as(bytes, UTF_8).map(|(text, _)| text)
+}
+
+/// Like [`decode`], but detects an older encoding, and then returns its name. Only for texts that a
+/// person checks in a preview.
+pub(crate) fn decode_any(bytes: &[u8]) -> Result<(String, Option<&'static str>), FileMistake> {
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    let guessed = detector.guess(None, Utf8Detection::Allow);
+    let (text, is_marked) = decode_as(bytes, guessed)?;
+    Ok((text, (guessed != UTF_8 && !is_marked).then(|| guessed.name())))
+}
+
+/// Returns the text, and whether a byte-order mark has named another encoding.
+fn decode_as(bytes: &[u8], encoding: &'static Encoding) -> Result<(String, bool), FileMistake> {
+    let (text, used, is_damaged) = match bytes {
+        [0xff, 0xfe, 0, 0, rest @ ..] => (decode_utf_32(rest, u32::from_le_bytes), None, false),
+        [0, 0, 0xfe, 0xff, rest @ ..] => (decode_utf_32(rest, u32::from_be_bytes), None, false),
+        _ => {
+            let (text, used, is_damaged) = encoding.decode(bytes);
+            (text.into_owned(), Some(used), is_damaged)
+        }
     };
     // Old programs end a file with Ctrl-Z.
     let text = text.trim_end_matches('\u{1a}').replace("\r\n", "\n").replace('\r', "\n");
@@ -26,24 +42,8 @@ pub fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
             text[..at].matches('\n').count() + 1,
             "is not UTF-8: save the file as \"CSV UTF-8\" or as .xlsx",
         )),
-        None => Ok(text),
+        None => Ok((text, used != Some(encoding))),
     }
-}
-
-/// Like [`decode`], but guesses an older encoding, and then returns its name. Only for texts that a
-/// person checks in a preview.
-pub(crate) fn decode_any(bytes: &[u8]) -> Result<(String, Option<&'static str>), FileMistake> {
-    let refusal = match decode(bytes) {
-        Ok(text) => return Ok((text, None)),
-        Err(refusal) => refusal,
-    };
-    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-    detector.feed(bytes, true);
-    let (text, encoding, is_damaged) = detector.guess(None, Utf8Detection::Deny).decode(bytes);
-    if is_damaged {
-        return Err(refusal);
-    }
-    Ok((decode(text.as_bytes())?, Some(encoding.name())))
 }
 
 /// Invalid characters become NUL.
