@@ -42,6 +42,16 @@ impl ConnectionPool {
         Some(Self { address: host.parse().ok()?, host, idle_max, idle: Mutex::default() })
     }
 
+    /// Opens the connections in advance, so that a measurement does not include that.
+    pub(crate) async fn open(address: SocketAddr, connections: usize) -> io::Result<Self> {
+        let host = address.to_string();
+        let pool = Self { address, host, idle_max: connections, idle: Mutex::default() };
+        for _ in 0..connections {
+            pool.keep_idle(pool.connect().await?);
+        }
+        Ok(pool)
+    }
+
     /// Address and port, as in the URL.
     pub(crate) fn host(&self) -> &str {
         &self.host
@@ -57,14 +67,11 @@ impl ConnectionPool {
         answered.map_err(|_| io::Error::new(ErrorKind::TimedOut, "operation timed out"))?
     }
 
-    async fn exchange(&self, request: &[u8]) -> io::Result<(StatusCode, Vec<u8>)> {
+    /// Like [`Self::send`], without a timeout.
+    pub(crate) async fn exchange(&self, request: &[u8]) -> io::Result<(StatusCode, Vec<u8>)> {
         let mut connection = match self.take_idle() {
             Some(connection) => connection,
-            None => {
-                let stream = TcpStream::connect(self.address).await?;
-                stream.set_nodelay(true)?;
-                HttpConnection::new(stream)
-            }
+            None => self.connect().await?,
         };
 
         let response = connection.exchange(request).await?;
@@ -75,6 +82,12 @@ impl ConnectionPool {
             self.keep_idle(connection);
         }
         Ok((status, body))
+    }
+
+    async fn connect(&self) -> io::Result<HttpConnection<TcpStream>> {
+        let stream = TcpStream::connect(self.address).await?;
+        stream.set_nodelay(true)?;
+        Ok(HttpConnection::new(stream))
     }
 
     fn take_idle(&self) -> Option<HttpConnection<TcpStream>> {

@@ -95,7 +95,7 @@ pub async fn run_generator(
 }
 
 /// Opens a connection.
-pub(crate) async fn connect(address: SocketAddr) -> Result<SendRequest<Full<Bytes>>> {
+async fn connect(address: SocketAddr) -> Result<SendRequest<Full<Bytes>>> {
     let stream =
         TcpStream::connect(address).await.with_context(|| format!("connecting to {address}"))?;
     stream.set_nodelay(true)?;

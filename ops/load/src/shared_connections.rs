@@ -1,30 +1,23 @@
 //! HTTP/1.1 connections that many simulated buyers share: each takes one for the length of a
 //! request.
 
-use crate::generator::connect;
+use crate::connection_pool::ConnectionPool;
 use anyhow::{Context as _, Result, ensure};
-use bytes::Bytes;
 use futures::future::BoxFuture;
-use http::header::{AUTHORIZATION, CONTENT_TYPE, HOST};
-use http::{Method, Request, StatusCode};
-use http_body_util::{BodyExt as _, Full};
-use hyper::client::conn::http1::SendRequest;
-use parking_lot::Mutex;
+use http::{Method, StatusCode};
 use serde::de::DeserializeOwned;
 use std::net::SocketAddr;
 use tokio::sync::Semaphore;
 
-/// Connections to one server.
+/// A pool for one server, with a limit to the requests in progress.
 pub struct SharedConnections {
-    address: SocketAddr,
-    host: String,
+    pool: ConnectionPool,
     /// As many permits as connections.
     permits: Semaphore,
-    idle: Mutex<Vec<SendRequest<Full<Bytes>>>>,
 }
 
 /// Status and body of an answer.
-pub type HttpAnswer = (StatusCode, Bytes);
+pub type HttpAnswer = (StatusCode, Vec<u8>);
 
 /// Reads the answers of a server that must not refuse anything.
 pub trait ReadAnswer {
@@ -50,12 +43,9 @@ impl ReadAnswer for HttpAnswer {
 impl SharedConnections {
     /// Opens the connections.
     pub async fn open(address: SocketAddr, connections: usize) -> Result<Self> {
-        let mut idle = Vec::with_capacity(connections);
-        for _ in 0..connections {
-            idle.push(connect(address).await?);
-        }
-        let (host, permits) = (address.to_string(), Semaphore::new(connections));
-        Ok(Self { address, host, permits, idle: Mutex::new(idle) })
+        let pool = ConnectionPool::open(address, connections).await;
+        let pool = pool.with_context(|| format!("connecting to {address}"))?;
+        Ok(Self { pool, permits: Semaphore::new(connections) })
     }
 
     /// Sends `GET` with a session.
@@ -84,40 +74,27 @@ impl SharedConnections {
         self.send(Method::POST, path, "", "application/x-www-form-urlencoded", form).await
     }
 
-    async fn send(
+    fn send(
         &self,
         method: Method,
         path: &str,
         token: &str,
         content_type: &str,
         body: &str,
-    ) -> Result<HttpAnswer> {
-        let mut request = Request::builder().method(method).uri(path).header(HOST, &self.host);
-        if !token.is_empty() {
-            request = request.header(AUTHORIZATION, format!("Bearer {token}"));
-        }
-        let body = Full::new(Bytes::copy_from_slice(body.as_bytes()));
-        self.exchange(request.header(CONTENT_TYPE, content_type).body(body)?).await
-    }
-
-    /// Sends a request over an idle connection, and reads the answer.
-    fn exchange(&self, request: Request<Full<Bytes>>) -> BoxFuture<'_, Result<HttpAnswer>> {
-        Box::pin(async {
+    ) -> BoxFuture<'_, Result<HttpAnswer>> {
+        let (host, length) = (self.pool.host(), body.len());
+        let session = match token {
+            "" => String::new(),
+            _ => format!("authorization: Bearer {token}\r\n"),
+        };
+        let request = format!(
+            "{method} {path} HTTP/1.1\r\nhost: {host}\r\n{session}content-type: {content_type}\r\n\
+             content-length: {length}\r\n\r\n{body}"
+        );
+        Box::pin(async move {
             let _permit = self.permits.acquire().await?;
-            let idle = self.idle.lock().pop();
-            let mut connection = match idle {
-                Some(connection) if !connection.is_closed() => connection,
-                // The server closes connections that nobody used for a while.
-                _ => connect(self.address).await?,
-            };
-            connection.ready().await?;
-            let answer = connection.send_request(request).await;
-            let answer =
-                answer.with_context(|| format!("sending a request to {}", self.address))?;
-            let status = answer.status();
-            let body = answer.into_body().collect().await.context("reading an answer")?.to_bytes();
-            self.idle.lock().push(connection);
-            Ok((status, body))
+            let answer = self.pool.exchange(request.as_bytes()).await;
+            answer.with_context(|| format!("sending a request to {host}"))
         })
     }
 }
