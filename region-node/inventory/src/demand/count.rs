@@ -1,15 +1,14 @@
 //! Counts the demand of one concert in this region, from its recorded joins and its books.
 
-use foldhash::HashMap;
-use region_api::wire::concert_demand::{ConcertDemand, DemandOutcomes, PeopleAndTickets};
-use region_api::{Entry, ProductNo, unpack_products};
+use region_api::wire::concert_demand::{ConcertDemand, PersonWish, RequestOutcome, count_people};
+use region_api::{Entry, unpack_products};
 use std::sync::Arc;
 use store::concerts::snapshot::QueueGeneration;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
 use tokio_postgres::Row;
 
-use super::join_log::{JoinRecord, PersonKey, person_key};
+use super::join_log::{JoinRecord, person_key};
 use crate::catalog::concert_view::ConcertView;
 use crate::limits::JOIN_LOG_READ_MAX_BYTES;
 
@@ -27,27 +26,6 @@ FROM waitlist WHERE concert_id = $1 AND tier = tiers[1] ORDER BY arrival_ms";
     DECIDED_REQUESTS finds ["reservation_pkey(concert_id)"] = "
 SELECT entry, user_hash, tier, quantity, state::text
 FROM reservation WHERE concert_id = $1 ORDER BY entry";
-}
-
-/// The result of a request. A person counts with the first that any of their requests has.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum RequestOutcome {
-    Bought,
-    OnHold,
-    Waiting,
-    Away,
-    Unpaid,
-    Nothing,
-}
-
-/// One request of a person.
-#[derive(Debug, Clone, Copy)]
-struct PersonWish {
-    person: PersonKey,
-    outcome: RequestOutcome,
-    /// `None` for a reservation that never had a hold.
-    product: Option<ProductNo>,
-    tickets: u16,
 }
 
 /// Counts on a blocking thread, because a rush can have a million joins.
@@ -125,80 +103,4 @@ fn is_undecided(view: &ConcertView, entry: Entry, join: &JoinRecord) -> bool {
     (is_queued || view.parts().concert.awaits_draw())
         && !view.is_lost(entry)
         && view.range_rejection_for(entry, join.min_quantity.into(), &join.tiers).is_none()
-}
-
-/// The outcomes of all people, and by product. Buyers count with all their orders, and others with
-/// one request: the earliest of those with their best outcome.
-fn count_people(
-    mut wishes: Vec<PersonWish>,
-) -> (DemandOutcomes, HashMap<ProductNo, DemandOutcomes>) {
-    wishes.sort_by_key(|it| (it.person, it.outcome, it.product.is_none()));
-    let mut all = DemandOutcomes::default();
-    let mut by_product: HashMap<ProductNo, DemandOutcomes> = HashMap::default();
-    for of_person in wishes.chunk_by_mut(|a, b| a.person == b.person) {
-        let orders = of_person.partition_point(|it| it.outcome == RequestOutcome::Bought);
-        let counted = &mut of_person[..orders.max(1)];
-        add_person(&mut all, counted);
-
-        counted.sort_by_key(|it| it.product);
-        for of_product in counted.chunk_by(|a, b| a.product == b.product) {
-            if let Some(product) = of_product[0].product {
-                add_person(by_product.entry(product).or_default(), of_product);
-            }
-        }
-    }
-    (all, by_product)
-}
-
-/// `wishes` are of one person, and have the same outcome.
-fn add_person(outcomes: &mut DemandOutcomes, wishes: &[PersonWish]) {
-    let tickets = wishes.iter().map(|it| u64::from(it.tickets)).sum();
-    let person = PeopleAndTickets { people: 1, tickets };
-    outcomes.came += person;
-    let of_outcome = match wishes[0].outcome {
-        RequestOutcome::Bought => &mut outcomes.bought,
-        RequestOutcome::OnHold => &mut outcomes.on_hold,
-        RequestOutcome::Waiting => &mut outcomes.waiting,
-        RequestOutcome::Away => &mut outcomes.away,
-        RequestOutcome::Unpaid => &mut outcomes.unpaid,
-        RequestOutcome::Nothing => &mut outcomes.got_nothing,
-    };
-    *of_outcome += person;
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_person_counts_once_with_the_best_outcome_and_a_buyer_with_all_orders() {
-        use RequestOutcome::{Away, Bought, Nothing, OnHold, Unpaid, Waiting};
-        let wishes = [
-            (1, Nothing, Some(0), 4),
-            (1, Bought, Some(1), 2),
-            (1, Bought, Some(0), 1),
-            (1, Bought, Some(1), 1),
-            (2, Nothing, None, 2),
-            (2, Nothing, Some(0), 2),
-            (2, Nothing, Some(1), 6),
-            (3, Unpaid, Some(0), 2),
-            (3, Away, Some(0), 3),
-            (4, Nothing, Some(1), 5),
-            (4, Unpaid, Some(1), 5),
-            (5, Waiting, Some(1), 1),
-            (6, OnHold, Some(0), 1),
-        ];
-        let wishes = wishes.map(|(person, outcome, product, tickets)| PersonWish {
-            person: [person; 8],
-            outcome,
-            product,
-            tickets,
-        });
-
-        let (all, tiers) = count_people(wishes.to_vec());
-        let pairs = |of: &DemandOutcomes| of.columns().map(|(_, it)| (it.people, it.tickets));
-        assert_eq!(pairs(&all), [(6, 16), (1, 4), (1, 1), (1, 1), (1, 3), (1, 5), (1, 2)]);
-        assert_eq!(pairs(&tiers[&0]), [(4, 7), (1, 1), (1, 1), (0, 0), (1, 3), (0, 0), (1, 2)]);
-        assert_eq!(pairs(&tiers[&1]), [(3, 9), (1, 3), (0, 0), (1, 1), (0, 0), (1, 5), (0, 0)]);
-    }
 }
