@@ -201,7 +201,7 @@ pub async fn run_controlled(
     run_crowd(target, options, false, uses, control, std::future::pending()).await
 }
 
-pub(crate) async fn run_crowd(
+async fn run_crowd(
     target: &LoadTarget,
     options: &LoadOptions,
     progress: bool,

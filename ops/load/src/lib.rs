@@ -31,7 +31,6 @@ mod crowd_patience;
 mod crowd_people;
 pub mod crowd_plan;
 pub mod crowd_tally;
-mod deprecated;
 pub mod dns_routing;
 pub mod generator;
 pub mod http_connection;
@@ -53,4 +52,3 @@ pub use crowd::run_controlled;
 pub use crowd::{
     LoadOptions, LoadResult, LoadTarget, RegionLookup, fetch_plan, parse_share, run, run_until,
 };
-pub use deprecated::run_with_ticket_uses;

@@ -2,8 +2,6 @@
 
 pub mod back_office;
 pub mod continuation;
-#[deprecated = "kept for programs written against earlier releases"]
-mod deprecated;
 pub mod export;
 pub mod history;
 pub mod invoices;

@@ -5,7 +5,6 @@
 
 extern crate region_node_orders as orders;
 
-mod deprecated;
 mod payments;
 mod plans;
 mod region_database;

@@ -3,7 +3,6 @@
 //! A buyer is rejected before their turn only if it is certain that they cannot get tickets.
 //! Tickets on unpaid holds count as unsold, in every region, because each of these holds may end.
 
-pub use crate::deprecated::{QueueLength, waitlist_cutoff};
 use crate::tickets_by_tier::TicketsByTier;
 use common_api::product_numbers::unpack_products;
 

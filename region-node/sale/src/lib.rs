@@ -4,7 +4,6 @@
 //! rule can be tested without a server.
 
 pub mod allocate;
-mod deprecated;
 pub mod early_rejection;
 mod free_runs;
 pub mod gate;

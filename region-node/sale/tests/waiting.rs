@@ -40,17 +40,6 @@ fn a_waitlist_keeps_factor_times_the_unsold_tickets() {
 }
 
 #[test]
-fn a_waitlist_ends_where_it_is_full() {
-    let lengths = [(100, 10), (200, 20), (300, 30)]
-        .map(|(arrival_ms, entries)| QueueLength { arrival_ms, entries });
-    assert_eq!(waitlist_cutoff(0, &lengths), Some(100));
-    assert_eq!(waitlist_cutoff(20, &lengths), Some(200));
-    assert_eq!(waitlist_cutoff(21, &lengths), None, "full only with the last entry");
-    assert_eq!(waitlist_cutoff(30, &lengths), None);
-    assert_eq!(waitlist_cutoff(5, &[]), None);
-}
-
-#[test]
 fn the_pause_between_polls_grows_from_5_to_30_seconds() {
     for (position, pause_ms) in [
         (Some(0), 5_000),
@@ -165,28 +154,6 @@ proptest! {
         prop_assert!(best_chance(quantity, [further_back]) <= chance);
         let more_available = TierOutlook { available: available + more, ..outlook };
         prop_assert!(best_chance(quantity, [more_available]) >= chance);
-    }
-
-    #[test]
-    fn a_waitlist_never_keeps_fewer_entries_than_its_capacity(
-        capacity in 0u64..500,
-        steps in prop::collection::vec((1u64..50, 0u64..50), 0..20),
-    ) {
-        let mut length = QueueLength { arrival_ms: 0, entries: 0 };
-        let lengths: Vec<QueueLength> = steps
-            .iter()
-            .map(|&(ms, entries)| {
-                length.arrival_ms += ms;
-                length.entries += entries;
-                length
-            })
-            .collect();
-        if let Some(cutoff_ms) = waitlist_cutoff(capacity, &lengths) {
-            let kept = lengths.iter().filter(|length| length.arrival_ms <= cutoff_ms);
-            let kept = kept.map(|length| length.entries).max().unwrap();
-            prop_assert!(kept >= capacity);
-            prop_assert!(lengths.last().unwrap().entries > kept, "the cutoff rejects somebody");
-        }
     }
 
     #[test]

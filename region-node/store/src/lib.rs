@@ -4,8 +4,6 @@
 pub mod clock;
 pub mod concerts;
 pub mod db;
-#[deprecated = "kept for programs written against earlier releases"]
-mod deprecated;
 pub mod hold_clock;
 pub mod holder;
 pub mod leases;

@@ -179,12 +179,7 @@ impl Visit<'_> for ImportReader<'_> {
 
     fn visit_item_use(&mut self, import: &ItemUse) {
         for (_, path) in flatten(&import.tree, &[]) {
-            // Keeps a released path. Nothing calls it, because that is a warning.
-            let is_former_path = matches!(import.vis, syn::Visibility::Public(_))
-                && path.iter().take(2).eq(["crate", "deprecated"]);
-            if !is_former_path {
-                self.note_path(&path);
-            }
+            self.note_path(&path);
         }
     }
 

@@ -131,16 +131,6 @@ fn tests_comments_and_texts_close_no_cycle() {
     }
 }
 
-#[test]
-fn a_deprecated_function_may_be_exported_but_not_imported() {
-    for (text, expected) in [("pub use crate::deprecated::f;", 0), ("use crate::deprecated::f;", 1)]
-    {
-        let sources = [("lib.rs", "mod a; mod deprecated { use crate::a::A; }"), ("a.rs", text)];
-        let sources = sources.map(|(file, text)| (file.into(), text.to_owned()));
-        assert_eq!(cycles(&import_graph(&sources.into(), Path::new("lib.rs"))).len(), expected);
-    }
-}
-
 #[derive(Deserialize)]
 struct Workspace {
     workspace_root: PathBuf,

@@ -55,8 +55,7 @@ async fn a_batch_gives_each_cancellation_the_result_that_it_would_get_alone() {
     assert_eq!(region.services.fencing_token(id).commit_seq, commit_seq);
     region.audit(&joined).await;
 
-    #[allow(deprecated, reason = "the released path has to keep working")]
-    concert_lock::halt(db, id, "test").await.unwrap();
+    region.exec("UPDATE concert_lock SET halt_reason = 'a test'").await;
     for request in [&joined[2], &joined[5]] {
         let error = canceller.cancel(id, request.clone(), BuyerRequest).await.unwrap_err();
         assert!(matches!(error.unshared(), DbError::Halted { .. }), "{error}");

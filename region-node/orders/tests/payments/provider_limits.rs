@@ -38,8 +38,7 @@ async fn refunds_count_against_one_endpoint_and_forwarded_events_against_the_tot
     region.sql.execute("UPDATE provider_limit SET used_until = '2999-01-01'", &[]).await.unwrap();
     let used_s = "SELECT extract(epoch FROM used_until - '2999-01-01')::bigint FROM provider_limit";
 
-    #[allow(deprecated, reason = "a released function")]
-    pace::count_follow_ups(&region.db, 10).await.unwrap();
+    pace::count_spread_calls(&region.db, 10, 10).await.unwrap();
     assert_eq!(region.query_number(used_s).await, 40);
 
     let intent = json!({"id": "pi_1", "amount_received": 500, "currency": "eur"});

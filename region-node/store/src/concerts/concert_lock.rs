@@ -15,9 +15,6 @@ use serde_json::{Value, json};
 use std::time::Duration;
 use tokio_postgres::Row;
 
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::halt;
-
 /// A node's knowledge from outside the database. A transaction is refused if the database does not
 /// match it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -8,9 +8,6 @@ use deadpool_postgres::Object;
 use std::time::{Duration, SystemTime};
 use tokio_postgres::Row;
 
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::count_follow_ups;
-
 statements! {
     LOAD finds [] = "
 SELECT extract(epoch FROM opened_until - now())::double precision AS wait_s,

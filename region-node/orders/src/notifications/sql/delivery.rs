@@ -68,12 +68,6 @@ SELECT date_part('epoch', now() - min(created_at) FILTER (WHERE event = ANY ($1:
 FROM (SELECT * FROM notification WHERE channel = 'mail' AND state = 'waiting' ORDER BY try_after) n
 WHERE NOT ", is_recipient_blamed!());
 
-    /// Kept for programs written against earlier releases.
-    PUT_BACK finds ["notification_pkey(notification_id)"] = "
-UPDATE notification SET attempts = greatest(attempts - 1, 0),
-    try_after = now() + make_interval(secs => $2::double precision)
-WHERE notification_id = $1";
-
     /// Skips locked rows, because several deliveries may run it at once.
     GIVE_UP_ALL finds ["notification_due(channel)"] = "
 WITH waiting AS MATERIALIZED (
@@ -94,13 +88,6 @@ UPDATE notification n SET (state, last_result, attempts, try_after) = (
            now() + make_interval(secs => ($5::double precision[])[place])
     FROM array_position($1::uuid[], n.notification_id) place
 ) WHERE notification_id = ANY ($1::uuid[])";
-
-    /// Kept for programs written against earlier releases.
-    RECORD finds ["notification_pkey(notification_id)"] = "
-UPDATE notification SET state = CASE WHEN state = 'waiting' THEN $2 ELSE state END,
-    last_result = $3,
-    try_after = now() + make_interval(secs => $4::double precision)
-WHERE notification_id = $1";
 }
 
 /// A notification to deliver.

@@ -17,9 +17,6 @@ use time::OffsetDateTime;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::ticket_copies::{check_in, check_in_scan, follow_payment};
-
 statements! {
     /// Includes all tickets of the last transaction.
     CHANGES finds [
@@ -129,16 +126,6 @@ WHERE known.use_to_report IS NULL AND (excluded.refunded, coalesce(excluded.tran
     REPORT_USES_AGAIN finds ["ticket_copy_changed(region, changed_in)"] = "
 UPDATE ticket_copy SET use_to_report = true
 WHERE region = $1 AND changed_in > 0 AND used_at IS NOT NULL AND NOT refunded";
-
-    /// Tickets whose money the buyer gets back in another way stay void. `$3`: the buyer has all
-    /// the money for good, so no refund is left to check.
-    SET_VOID finds ["ticket_copy_intent(intent)", "refund_intent(intent)"] = "
-UPDATE ticket_copy
-SET status = CASE WHEN $2 THEN 'void' WHEN used_at IS NULL THEN 'valid' ELSE 'used' END,
-    refunded = refunded OR $3, refund_checked = CASE WHEN $3 THEN true ELSE refund_checked END
-WHERE intent = $1
-    AND ($2 OR NOT refunded
-        AND (SELECT bool_or(is_last) FROM refund r WHERE r.intent = $1) IS NOT TRUE)";
 
     READ_COPY finds ["ticket_copy_pkey(ticket_id)"] = "
 SELECT to_json(c)::text AS ticket FROM ticket_copy c WHERE ticket_id = $1";

@@ -12,9 +12,6 @@ use time::OffsetDateTime;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::tickets::{check_in, check_in_scan};
-
 statements! {
     READ finds [
         "ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)",

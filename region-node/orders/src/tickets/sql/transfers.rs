@@ -33,12 +33,6 @@ UPDATE ticket SET owner_hash = $2, holder_hash = gen_random_uuid(), offer_key = 
     transfers = coalesce(transfers, 0) + 1, transferred_at = now()
 WHERE ticket_id = $1";
 
-    /// A released constant that the node no longer uses.
-    GIVEN_AWAY finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
-SELECT t.ticket_id FROM unnest($1::uuid[]) asked (ticket_id) CROSS JOIN LATERAL (
-    SELECT * FROM ticket_with_seat t WHERE t.ticket_id = asked.ticket_id LIMIT 1
-) t WHERE t.owner_hash <> t.user_hash LIMIT 1";
-
     OF_OWNER finds ["ticket_owner(owner_hash)", "ticket_copy_owner(owner_hash)"] = "
 SELECT DISTINCT t.ticket_id FROM unnest($1::uuid[]) u (owner_hash) CROSS JOIN LATERAL (
     (SELECT ticket_id FROM ticket t WHERE t.owner_hash = u.owner_hash LIMIT $2)

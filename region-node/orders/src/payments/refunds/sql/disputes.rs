@@ -10,9 +10,6 @@ use crate::provider::provider_event::ProviderEvent;
 use store::db::statements::statements;
 use store::db::{Db, DbError, execute, query};
 
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::{drop_refund, postpone_refund};
-
 statements! {
     /// The reservation and its tickets are locked. Refunded tickets stay void.
     SET_VOID finds [
@@ -44,13 +41,6 @@ UPDATE payment SET disputed = $2 WHERE intent = $1";
 UPDATE refund
 SET disputed = false, try_after = CASE WHEN done_at IS NULL THEN now() ELSE try_after END
 WHERE intent = $1";
-
-    POSTPONE_REFUND finds ["refund_pkey(refund_id)"] = "
-UPDATE refund SET disputed = true, try_after = now() + make_interval(secs => $2)
-WHERE refund_id = $1";
-
-    DROP_REFUND finds ["refund_intent(intent)"] = "
-UPDATE refund SET done_at = coalesce(done_at, now()) WHERE intent = $1";
 }
 
 /// Voids the tickets of a disputed payment.

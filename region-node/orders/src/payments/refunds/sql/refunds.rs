@@ -17,9 +17,6 @@ use store::notifications::store::{NotificationSubject, store};
 use tokio_postgres::Row;
 use uuid::Uuid;
 
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::complete_refund;
-
 statements! {
     STORE_REFUND finds [] = "
 INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, reason)
@@ -71,16 +68,6 @@ UPDATE refund SET spent_keys = greatest(spent_keys, $2 + 1) WHERE refund_id = $1
 UPDATE refund SET status = 'failed', failure = $2, try_after = 'infinity', disputed = false,
     open_amount = coalesce(open_amount, amount)
 WHERE refund_id = $1 AND status = 'unsent' AND num_nulls(done_at) = 1";
-
-    COMPLETE_REFUND finds ["refund_pkey(refund_id)", "payment_pkey(intent)"] = "
-WITH open AS MATERIALIZED (SELECT done_at FROM refund WHERE refund_id = $1 FOR NO KEY UPDATE),
-done AS (
-    UPDATE refund SET done_at = now(), provider_refund = $2
-    WHERE refund_id = $1 AND (SELECT done_at IS NULL FROM open)
-    RETURNING intent, is_last
-)
-UPDATE payment SET status = 'refunded', changed_at = now()
-WHERE intent = (SELECT intent FROM done WHERE is_last)";
 }
 
 /// Stores a full refund, at most one per payment. A late payment is also noted as the reason in the

@@ -7,16 +7,8 @@ use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, to_smallints};
 use uuid::Uuid;
 
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::is_on_waitlist;
-
 statements! {
     /// The order keeps PostgreSQL from reading the whole waitlist of the concert.
-    FIRST_OF_TIER finds ["waitlist_there(concert_id, tier)"]
-    returns SmallestOrderRow { min_quantity: i16 } = "
-SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = $2 AND NOT is_away
-ORDER BY min_quantity, arrival_ms, entry LIMIT 1";
-
     FIRST_OF_PRODUCTS finds ["waitlist_there(concert_id, tier)"] = "
 SELECT min(w.min_quantity) FROM unnest($2::smallint[]) product CROSS JOIN LATERAL (
     SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = product AND NOT is_away
@@ -35,17 +27,7 @@ CROSS JOIN LATERAL unnest(returned.seats + q.free_seats) run
 WHERE run && returned.seats";
 }
 
-/// The fewest tickets of this tier that somebody on the waitlist accepts.
-pub async fn load_smallest_order(
-    db: &Db,
-    concert_id: i32,
-    tier: u8,
-) -> Result<Option<u16>, DbError> {
-    let row = db.query_opt(FIRST_OF_TIER.sql, &[&concert_id, &i16::from(tier)]).await?;
-    Ok(row.map(|row| SmallestOrderRow::read(&row).min_quantity.unsigned_abs()))
-}
-
-/// Like [`load_smallest_order`], for any of these tiers and passes.
+/// The fewest tickets that somebody on the waitlist accepts, of any of these tiers and passes.
 pub async fn load_smallest_order_of_any(
     db: &Db,
     concert_id: i32,

@@ -1,7 +1,6 @@
 //! Payments to regions that were written off: the progress of the search for them at the provider,
 //! their refunds, and the refunds that such a region decided and may not have sent.
 
-use super::price::price_left;
 use super::refunds::notify_lost_orders;
 use crate::history::lost_order::name_order;
 use crate::limits;
@@ -15,9 +14,6 @@ use store::db::statements::statements;
 use store::db::{Db, DbError, query};
 use time::OffsetDateTime;
 use uuid::Uuid;
-
-#[allow(deprecated, reason = "a released path")]
-pub use crate::deprecated::refund_unsent;
 
 statements! {
     /// The entry is that of the lost region. Copies that are void have their own refunds.
@@ -49,31 +45,6 @@ SELECT (SELECT count(*) FILTER (WHERE NOT refunded) FROM ticket_copy WHERE inten
 
     MARK_CHECKED finds ["ticket_copy_pkey(ticket_id)"] = "
 UPDATE ticket_copy SET refund_checked = true WHERE ticket_id = $1";
-
-    /// Marks all refunded tickets of the payment at once, so that only one node stores the refunds.
-    /// `$2` is what the provider has returned so far, and `$3` has the keys of its refunds.
-    ///
-    /// A node of the lost region may still send its refunds. So a partial refund gets the same id
-    /// and amount here, and the provider pays it once. A last refund returns only what is left.
-    REFUND_UNSENT finds ["ticket_copy_intent(intent)"] = concat!("
-WITH checked AS (
-    UPDATE ticket_copy SET refund_checked = true
-    WHERE intent = $1 AND coalesce(refund_checked, NOT refunded) IS FALSE
-    RETURNING concert, entry, quantity,
-       ", price_left!("line", "ticket_copy"), " AS price, currency, refund_id
-), decided AS (
-    SELECT concert, entry, currency, is_last,
-           CASE WHEN NOT is_last THEN refund_id END AS partial_id,
-           sum(price)::bigint - CASE WHEN is_last THEN $2::bigint ELSE 0 END AS amount
-    FROM (SELECT *, count(*) OVER () = quantity AS is_last FROM checked) tickets
-    GROUP BY concert, entry, currency, is_last, partial_id
-)
-INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, is_last, reason)
-SELECT coalesce(partial_id, gen_random_uuid()), $1,
-       coalesce((SELECT concert_id FROM concert c WHERE c.concert = decided.concert), 0),
-       entry, amount, currency, is_last, 'region_lost'
-FROM decided WHERE amount > 0 AND (is_last OR partial_id::text <> ALL ($3::text[]))
-ON CONFLICT DO NOTHING");
 }
 
 /// A ticket that a lost region had refunded. The region may not have sent its money.
