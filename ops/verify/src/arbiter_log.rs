@@ -381,16 +381,8 @@ pub(crate) fn pack_commands(mut item: CommittedLogItem) -> CommittedLogItem {
     item
 }
 
-/// Reads the whole log of one arbiter. `base` must have been read from it before.
-pub async fn read_log(
-    arbiters: &ArbiterClient,
-    arbiter: &ArbiterAccess,
-    base: ReplayBase,
-) -> Result<ArbiterLog> {
-    read_log_with(arbiters, arbiter, base, std::convert::identity).await
-}
-
-/// Like [`read_log`], and converts the entries page by page.
+/// Reads the whole log of one arbiter, and converts the entries page by page. `base` must have been
+/// read from it before.
 pub(crate) async fn read_log_with(
     arbiters: &ArbiterClient,
     arbiter: &ArbiterAccess,

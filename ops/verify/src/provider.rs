@@ -112,17 +112,8 @@ impl ProviderApi {
         in_books.or(self.installation.as_deref())
     }
 
-    /// Reads the payments for the concerts of these books, oldest first.
-    pub async fn read_payments(
-        &self,
-        http: &reqwest::Client,
-        books: &[ConcertBooks],
-    ) -> Result<Vec<ProviderPayment>> {
-        Ok(self.read_with_others(http, books, None).await?.of_books)
-    }
-
-    /// Like [`Self::read_payments`]. With `others_since_s`, the same pass also finds this
-    /// installation's payments for other concerts.
+    /// Reads the payments for the concerts of these books, oldest first. With `others_since_s`, the
+    /// same pass also finds this installation's payments for other concerts.
     pub(crate) async fn read_with_others(
         &self,
         http: &reqwest::Client,

@@ -58,9 +58,6 @@ impl fmt::Display for OperatorRole {
 pub struct RoleSet(u8);
 
 impl RoleSet {
-    /// All roles that exist.
-    pub const EVERY: Self = Self(0b1111);
-
     /// Whether it has this very role. See [`RouteRoles::check`] for what it allows.
     pub fn contains(self, role: OperatorRole) -> bool {
         self.0 & Self::from(role).0 != 0

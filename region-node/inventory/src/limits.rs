@@ -105,8 +105,6 @@ pub const CANCEL_BATCH_MAX: usize = 1_000;
 /// Pause after a single cancellation of a concert; longer after a batch. From 20 a second, they
 /// share transactions.
 pub const CANCEL_PAUSE: Duration = Duration::from_millis(50);
-/// Concerts that keep their two tasks for cancellations while these are idle, some kilobytes each.
-pub const CANCEL_CONCERTS_KEPT: usize = store::limits::PER_CONCERT_KEPT;
 /// Age of the catalog at which `/readyz` reports the database as unavailable. Joins are still
 /// accepted.
 pub const CATALOG_STALE: Duration = Duration::from_secs(10);

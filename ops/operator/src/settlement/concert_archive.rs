@@ -30,9 +30,6 @@ pub const DRAW_FORMAT_VERSION: u32 = 3;
 pub const GATE_FORMAT_VERSION: u32 = 4;
 /// The version for books of which [`needs_latest_format`] is true.
 pub(super) const CATALOGUE_FORMAT_VERSION: u32 = 5;
-/// Version 5, which is not the latest.
-#[deprecated(note = "the latest version is `ConcertDefinition::FORMAT_VERSION`")]
-pub const LATEST_FORMAT_VERSION: u32 = CATALOGUE_FORMAT_VERSION;
 /// The version for a concert with numbered seats: also has `seat_maps` and the seats of all rows.
 pub const SEAT_FORMAT_VERSION: u32 = 6;
 /// The version for books with a corrected invoice, which earlier readers would take for a refund,

@@ -60,12 +60,6 @@ WITH unservable AS MATERIALIZED (
 )
 SELECT count(*) FROM unservable";
 
-    HAS_UNSERVABLE finds ["waitlist_pkey(concert_id)"] = "
-SELECT EXISTS (
-    SELECT FROM waitlist w WHERE concert_id = $1 AND ($2::smallint[] IS NULL OR NOT EXISTS (
-        SELECT FROM unnest(w.tiers) t
-        WHERE coalesce(($2::smallint[])[t + 1] >= w.min_quantity, true))))";
-
     CLOSE_SALE_IF_EMPTY finds ["waitlist_pkey(concert_id)"] = "
 UPDATE concert SET closed_at = now(), version = version + 1
 WHERE concert_id = $1 AND closed_at IS NULL
@@ -196,14 +190,4 @@ pub async fn remove_unservable(
     let unsold = unsold.map(to_smallints);
     let row = tx.query_one(REMOVE_UNSERVABLE.sql, &[&concert_id, &unsold, &most]).await?;
     Ok(to_u64(row.get(0)))
-}
-
-/// Whether there is an entry that `unsold` tickets by tier cannot serve (`None`: any entry).
-pub async fn has_unservable(
-    db: &Db,
-    concert_id: i32,
-    unsold: Option<&[u16]>,
-) -> Result<bool, DbError> {
-    let unsold = unsold.map(to_smallints);
-    Ok(db.query_one(HAS_UNSERVABLE.sql, &[&concert_id, &unsold]).await?.get(0))
 }

@@ -222,11 +222,6 @@ impl ConcertView {
         self.stock.get(usize::from(no)).copied().unwrap_or_default()
     }
 
-    /// When the last of the buyers who got tickets of a tier joined. `None` if nobody got any.
-    pub fn last_served_arrival(&self, no: u8) -> Option<Timestamp> {
-        Some(self.stock(no).last_served_arrival_ms).filter(|ms| *ms > 0).map(Timestamp::from_ms)
-    }
-
     /// State of the sale at a time of the database's clock.
     pub fn state(&self, now_ms: u64) -> ConcertState {
         let concert = &self.parts.concert;

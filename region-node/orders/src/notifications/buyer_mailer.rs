@@ -140,13 +140,7 @@ impl BuyerMailer {
         Self { keys: Some(keys), ..self }
     }
 
-    /// Names this seller below every mail and on the attached tickets.
-    #[must_use]
-    pub fn with_seller(self, seller: Seller) -> Self {
-        self.with_brand(MailBrand { seller, ..MailBrand::default() })
-    }
-
-    /// Like [`Self::with_seller`], with logo and colour.
+    /// Names this seller, with logo and colour, in every mail and on the attached tickets.
     #[must_use]
     pub fn with_brand(self, brand: MailBrand) -> Self {
         let from = self.frame.load().from.clone();

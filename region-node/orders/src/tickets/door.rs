@@ -51,15 +51,7 @@ impl TicketService {
 
     /// Records that a door has admitted a ticket on its own. Has no effect if the scan is known:
     /// the door may have missed only the answer, and the guest may have left since.
-    pub async fn record_admission(
-        &self,
-        code: TicketCode,
-        scan: Uuid,
-    ) -> Result<TicketCheckAnswer, DbError> {
-        self.record_admission_at(code, scan, None).await
-    }
-
-    /// Like [`Self::record_admission`], with the door's time, which tells the day of a pass.
+    /// `at` is the door's time, which tells the day of a pass.
     pub async fn record_admission_at(
         &self,
         code: TicketCode,

@@ -159,12 +159,7 @@ pub(super) async fn write_limits(
     Ok(())
 }
 
-/// Multiplies the time that buyers still have to wait before they can pay.
-pub async fn scale_opening_times(db: &Db, factor: f64) -> Result<(), DbError> {
-    scale_in_batches(&db.client().await?, factor).await
-}
-
-/// Begins with the buyers who can pay next.
+/// Multiplies the time that buyers still have to wait before they can pay. Begins with the next.
 pub(super) async fn scale_in_batches(client: &Object, factor: f64) -> Result<(), DbError> {
     let row = query_one(client, WAITING_HOLDS.sql, &[]).await?;
     let (from, concerts, entries): (SystemTime, Vec<i32>, Vec<i64>) =
