@@ -1,14 +1,13 @@
 //! Command line of a region node.
 
 use crate::config::{Config, NodeRole};
-use crate::former_paths::with_moved_targets;
 use crate::node;
 use crate::requests::credentials::Credentials;
 use anyhow::Context as _;
 use clap::Parser;
 use common::config::ServerConfig as _;
 use common::fail_points;
-use common::logging::{self, LogConfig};
+use common::logging;
 use common::server::{self, ServerOptions, environment_help};
 use std::ffi::OsString;
 
@@ -43,8 +42,7 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
 
 fn run(arguments: Arguments) -> anyhow::Result<()> {
     let mut config: Config = common::config::load(&arguments.server.config_file::<Config>()?)?;
-    let log = config.log();
-    logging::start(&LogConfig { filter: with_moved_targets(&log.filter), format: log.format });
+    logging::start(config.log());
     if let Some(roles) = arguments.roles {
         config.roles = roles;
     }

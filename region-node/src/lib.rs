@@ -14,8 +14,7 @@ pub mod config;
 mod contact;
 mod door;
 mod draws;
-mod fail_points;
-mod former_paths;
+pub mod fail_points;
 mod gates;
 mod health;
 pub mod http;
@@ -50,8 +49,3 @@ mod sessions;
 mod sign_in;
 mod tickets;
 mod transfers;
-
-pub use former_paths::{
-    allocator, catalog, clock, db, fencing, node_keys, notifications, payments, peers, queue,
-    quota, tasks, traces,
-};

@@ -35,9 +35,6 @@ use crate::{
     sessions::{ConsoleForm, ConsoleOperator},
 };
 
-/// The released name, which a `log.filter` may contain.
-const LOG_TARGET: &str = "quota_arbiter::http::console::export";
-
 pub(crate) const CSV_TYPE: &str = "text/csv; charset=utf-8";
 
 /// The regions that an export needs.
@@ -76,7 +73,7 @@ pub(crate) async fn download_export(
     let ExportDownload { operator, concert, kind, file, .. } = &download;
     let (kind, lines) = (kind.as_str(), file.lines());
     tracing::info!(
-        target: LOG_TARGET, operator, %concert, kind, lines, "console.export_downloaded"
+        operator, %concert, kind, lines, "console.export_downloaded"
     );
 
     let name = format!("{concert}-{kind}.csv");

@@ -20,9 +20,6 @@ use crate::{
     sessions::{ConsoleForm, ConsoleOperator},
 };
 
-/// The released name, which a `log.filter` may contain.
-const LOG_TARGET: &str = "quota_arbiter::http::console::order_search";
-
 #[derive(askama::Template, Default)]
 #[template(path = "order.html")]
 struct OrderPage {
@@ -97,7 +94,7 @@ pub(crate) async fn find_order(
         (regions, list_text(view.state().write_offs().into_keys()))
     });
     let (regions, written_off) = read.await?;
-    tracing::info!(target: LOG_TARGET, operator, "console.order_searched");
+    tracing::info!(operator, "console.order_searched");
     let awaited = context.arbiter.vitals().into_keys().collect();
     let answers =
         context.memory.searches.ask(text.to_owned(), &awaited, ORDER_SEARCH_TIMEOUT).await;

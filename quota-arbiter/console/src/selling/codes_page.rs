@@ -29,9 +29,6 @@ use crate::{
     sessions::{ConsoleForm, ConsoleOperator},
 };
 
-/// The released name, which a `log.filter` may contain.
-const LOG_TARGET: &str = "quota_arbiter::http::console::codes_page";
-
 #[derive(askama::Template)]
 #[template(path = "codes.html")]
 struct CodesPage {
@@ -147,6 +144,6 @@ pub(crate) async fn download_codes(
     let write_file = move || String::from_iter(series.csv_lines());
     let file = context.memory.file_thread.run(write_file).await?;
     let series = name.as_str();
-    tracing::info!(target: LOG_TARGET, operator, %concert, series, "console.codes_downloaded");
+    tracing::info!(operator, %concert, series, "console.codes_downloaded");
     Ok(attachment(&format!("{concert}-codes-{name}.csv"), CSV_TYPE, Bytes::from(file)))
 }

@@ -13,7 +13,7 @@ use common::http::Refusal;
 use http::{HeaderMap, StatusCode, header::SET_COOKIE};
 
 use super::{
-    ConsoleForm, LOG_TARGET, find_session,
+    ConsoleForm, find_session,
     passkey_routes::log_in_with_passkey,
     session::{is_console_page, next_query, session_cookie, session_secret},
 };
@@ -70,12 +70,12 @@ pub(crate) async fn log_in(
 
     let (token, next) = (form.text("token"), next_page(form.text("next")));
     let Some(operator) = context.arbiter.token_owner(token) else {
-        tracing::warn!(target: LOG_TARGET, "console.login_refused");
+        tracing::warn!("console.login_refused");
         let refused = LoginPage { takes_passkeys: false, is_refused: true, next, retry: None };
         return page(StatusCode::FORBIDDEN, &refused);
     };
     let TokenOwner { name, role } = operator;
-    tracing::info!(target: LOG_TARGET, operator = name, %role, "console.login_accepted");
+    tracing::info!(operator = name, %role, "console.login_accepted");
     let secret = context.sessions.begin(operator.clone(), token, Instant::now());
     ([(SET_COOKIE, session_cookie(None, Some(&secret)))], Redirect::to(next)).into_response()
 }

@@ -15,6 +15,3 @@ pub(crate) use passkey_routes::{
     accept_invitation, give_passkey_options, read_new_passkey, show_invitation,
 };
 pub(crate) use session::{ConsoleOperator, ConsoleSession, SessionProof, find_session};
-
-/// The released name, which a `log.filter` may contain.
-const LOG_TARGET: &str = "quota_arbiter::http::console::sessions";

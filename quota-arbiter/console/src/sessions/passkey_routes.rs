@@ -17,7 +17,7 @@ use http::{StatusCode, header::SET_COOKIE, request::Parts};
 use region_api::Code;
 use serde::Serialize;
 
-use super::{ConsoleForm, LOG_TARGET, find_session, session::session_cookie};
+use super::{ConsoleForm, find_session, session::session_cookie};
 use crate::{
     contents::layout::{page, role_text},
     context::{ConsoleContext, wall_time},
@@ -184,7 +184,7 @@ async fn begin_session(
     let (name, (secret, digest)) = (&account.member.name, new_secret());
     context.change_team(name, command(digest)).await?;
     let (role, client) = (account.member.roles, origin.client);
-    tracing::info!(target: LOG_TARGET, operator = name, %role, %client, "console.login_accepted");
+    tracing::info!(operator = name, %role, %client, "console.login_accepted");
     let cookie = session_cookie(Some(origin), Some(&secret));
     Ok((StatusCode::NO_CONTENT, [(SET_COOKIE, cookie)]).into_response())
 }
@@ -196,7 +196,7 @@ fn count_refusal(context: &ConsoleContext, origin: &ConsoleOrigin, refusal: Refu
         return Refusal::new(Code::RateLimited, detail).retry(WRONG_TRIES_PERIOD);
     }
     let (client, reason) = (origin.client, refusal.detail());
-    tracing::warn!(target: LOG_TARGET, %client, reason, "console.login_refused");
+    tracing::warn!(%client, reason, "console.login_refused");
     refusal
 }
 

@@ -25,9 +25,6 @@ use crate::{
     store::{StoredRaftState, WriteBatch},
 };
 
-/// The name by which a `log.filter` selects the events of this file.
-const LOG_TARGET: &str = "quota_arbiter::raft::driver";
-
 /// Settings of a raft node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RaftSettings {
@@ -293,7 +290,7 @@ impl<M: StateMachine> RaftDriver<M> {
         }
         self.last_messages.insert(message.from, self.ticks);
         if let Err(error) = self.raw.step(message) {
-            tracing::debug!(target: LOG_TARGET, %error, "raft.message_dropped");
+            tracing::debug!(%error, "raft.message_dropped");
         }
     }
 

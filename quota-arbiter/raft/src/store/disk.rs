@@ -20,9 +20,6 @@ use super::{
 };
 use crate::limits::{DISK_CACHE_SIZE_BYTES, HISTORY_SIZE_DEFAULT_BYTES};
 
-/// The name by which a `log.filter` selects the events of this file.
-const LOG_TARGET: &str = "quota_arbiter::store::disk";
-
 pub(super) const ENTRIES: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("entries");
 pub(super) const RECORDS: TableDefinition<'_, &str, &[u8]> = TableDefinition::new("records");
 
@@ -61,7 +58,7 @@ impl Drop for DatabaseGuard {
         let database = self.0.take();
         if std::panic::catch_unwind(AssertUnwindSafe(move || drop(database))).is_err() {
             // Persisted data is not affected.
-            tracing::error!(target: LOG_TARGET, "store.close_failed");
+            tracing::error!("store.close_failed");
         }
     }
 }
@@ -351,7 +348,7 @@ impl Drop for DiskStore {
             && let Err(error) =
                 self.write(&WriteBatch { hard_state, ..WriteBatch::default() }, extent)
         {
-            tracing::debug!(target: LOG_TARGET, %error, "store.last_commit_not_written");
+            tracing::debug!(%error, "store.last_commit_not_written");
         }
     }
 }
