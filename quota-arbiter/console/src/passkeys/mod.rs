@@ -1,6 +1,5 @@
 //! Passkeys, as [WebAuthn](https://www.w3.org/TR/webauthn-2/) defines them. Nothing here does I/O.
 
-mod cbor;
 mod challenges;
 #[cfg(test)]
 mod tests;

@@ -4,7 +4,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use proptest::{collection::vec, prelude::*, sample::Index, test_runner::RngSeed};
 use sha2::{Digest as _, Sha256};
 
-use super::{PasskeyAssertion, PasskeyRefused::*, cbor::CborItem, verify_creation};
+use super::{PasskeyAssertion, PasskeyRefused::*, verification::read_cbor, verify_creation};
 
 const ORIGIN: &str = "https://office.example.org";
 
@@ -57,7 +57,7 @@ fn both_algorithms_register_and_sign_in_while_the_counter_rises() {
     for (key, assertion) in [0, 1].map(assertion) {
         let attestation = attestation("office.example.org", 0xc5, &key);
         let made = verify_creation(ORIGIN, &client_data("create", ORIGIN), &attestation).unwrap();
-        assert_eq!((made.id, made.public_key), (&b"id"[..], &key[..]));
+        assert_eq!((&made.id[..], &made.public_key[..]), (&b"id"[..], &key[..]));
 
         let answer = assertion.verify(ORIGIN, &key, 6).unwrap();
         assert_eq!((answer.challenge.as_str(), answer.counter), ("abc", 7));
@@ -89,7 +89,7 @@ fn a_new_passkey_needs_this_site_a_verified_user_and_a_known_algorithm() {
 fn deep_and_endless_items_are_refused() {
     let endless = |head: u8| [&[head][..], &[0xff; 8], &[0; 9]].concat();
     for input in [vec![0x81; 100_000], endless(0x5b), endless(0x9b), endless(0xbb)] {
-        assert_eq!(CborItem::read(&mut &input[..]), None);
+        assert_eq!(read_cbor(&mut &input[..]), None);
     }
 }
 
@@ -117,7 +117,7 @@ proptest! {
             *at.get_mut(&mut sent) = byte;
         }
         if let Ok(made) = verify_creation(ORIGIN, &client, &sent) {
-            prop_assert!(CborItem::read(&mut &made.public_key[..]).is_some());
+            prop_assert!(read_cbor(&mut &made.public_key[..]).is_some());
         }
     }
 }

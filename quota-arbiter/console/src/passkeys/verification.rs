@@ -1,6 +1,8 @@
 //! The checks of a new passkey and of a sign-in (WebAuthn, sections 7.1 and 7.2). Attestations are
 //! not checked: a member may use any authenticator that verifies its user.
 
+use coset::cbor::{self, Value};
+use coset::{CborSerializable as _, CoseKey, KeyType, Label, iana};
 use ring::signature::{
     ECDSA_P256_SHA256_ASN1, RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents, UnparsedPublicKey,
 };
@@ -9,12 +11,10 @@ use sha2::{Digest as _, Sha256};
 use thiserror::Error;
 use url::Url;
 
-use super::cbor::CborItem::{self, Integer, Text};
+use crate::limits::CBOR_DEPTH_MAX;
 
 const USER_PRESENT_AND_VERIFIED: u8 = 0b101;
 const HAS_CREDENTIAL: u8 = 0b100_0000;
-const ES256: i128 = -7;
-const RS256: i128 = -257;
 
 /// Why a passkey's answer is not accepted.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
@@ -46,26 +46,32 @@ pub(crate) struct VerifiedAnswer {
 
 /// A passkey that a browser has just made.
 #[derive(Debug)]
-pub(crate) struct CreatedPasskey<'a> {
-    pub(crate) id: &'a [u8],
+pub(crate) struct CreatedPasskey {
+    pub(crate) id: Vec<u8>,
     /// In the format COSE.
-    pub(crate) public_key: &'a [u8],
+    pub(crate) public_key: Vec<u8>,
     pub(crate) answer: VerifiedAnswer,
 }
 
 /// Checks the result of `navigator.credentials.create` at a page of `origin`.
-pub(crate) fn verify_creation<'a>(
+pub(crate) fn verify_creation(
     origin: &str,
     client_data: &[u8],
-    mut attestation: &'a [u8],
-) -> Result<CreatedPasskey<'a>, PasskeyRefused> {
-    let attestation = CborItem::read(&mut attestation).ok_or(Unreadable)?;
-    let data = attestation.get(&Text(b"authData")).and_then(CborItem::bytes).ok_or(Unreadable)?;
+    mut attestation: &[u8],
+) -> Result<CreatedPasskey, PasskeyRefused> {
+    let fields = read_cbor(&mut attestation).and_then(|it| it.into_map().ok()).ok_or(Unreadable)?;
+    let data = fields.iter().find(|(name, _)| name.as_text() == Some("authData"));
+    let data = data.and_then(|(_, data)| data.as_bytes()).ok_or(Unreadable)?;
     let answer = verify_context(origin, "webauthn.create", client_data, data)?;
 
     let (id, public_key) = read_credential(data).ok_or(Unreadable)?;
     PasskeyKey::read(public_key).ok_or(Algorithm)?;
-    Ok(CreatedPasskey { id, public_key, answer })
+    Ok(CreatedPasskey { id: id.to_vec(), public_key: public_key.to_vec(), answer })
+}
+
+/// Takes one item from the start of `input`.
+pub(super) fn read_cbor(input: &mut &[u8]) -> Option<Value> {
+    cbor::de::from_reader_with_recursion_limit(input, CBOR_DEPTH_MAX).ok()
 }
 
 /// The id and the key. They follow 37 bytes that all answers have, and 16 that name the model.
@@ -73,7 +79,7 @@ fn read_credential(data: &[u8]) -> Option<(&[u8], &[u8])> {
     let (id_length, rest) = data.get(53..)?.split_first_chunk()?;
     let (id, key) = rest.split_at_checked(u16::from_be_bytes(*id_length).into())?;
     let mut extensions = key;
-    CborItem::read(&mut extensions)?;
+    read_cbor(&mut extensions)?;
     let is_present = data[32] & HAS_CREDENTIAL != 0 && !id.is_empty();
     is_present.then_some((id, &key[..key.len() - extensions.len()]))
 }
@@ -143,26 +149,38 @@ fn verify_context(
     Ok(VerifiedAnswer { challenge: client.challenge, counter: u32::from_be_bytes(counter) })
 }
 
-enum PasskeyKey<'a> {
+enum PasskeyKey {
     /// An uncompressed point of P-256.
     Es256(Vec<u8>),
-    Rs256(RsaPublicKeyComponents<&'a [u8]>),
+    Rs256(RsaPublicKeyComponents<Vec<u8>>),
 }
 
-impl<'a> PasskeyKey<'a> {
-    /// The labels are those of RFC 9053 and RFC 8230.
-    fn read(mut cose: &'a [u8]) -> Option<Self> {
-        let key = CborItem::read(&mut cose)?;
-        let get = |label| key.get(&Integer(label));
-        let bytes = |label| get(label).and_then(CborItem::bytes);
-        match (get(1)?, get(3)?, get(-1)?) {
-            (Integer(2), Integer(ES256), Integer(1)) => {
-                let (x, y) = (bytes(-2)?, bytes(-3)?);
-                (x.len() == 32 && y.len() == 32).then(|| Self::Es256([&[4], x, y].concat()))
+impl PasskeyKey {
+    fn read(cose: &[u8]) -> Option<Self> {
+        let key = CoseKey::from_slice(cose).ok()?;
+        let (KeyType::Assigned(kind), Some(coset::Algorithm::Assigned(algorithm))) =
+            (&key.kty, &key.alg)
+        else {
+            return None;
+        };
+        let get = |label: i64| {
+            key.params.iter().find(|(known, _)| *known == Label::Int(label)).map(|(_, it)| it)
+        };
+
+        match (kind, algorithm) {
+            (iana::KeyType::EC2, iana::Algorithm::ES256) => {
+                let curve = get(iana::Ec2KeyParameter::Crv as i64)?;
+                let is_p256 = *curve == Value::from(iana::EllipticCurve::P_256 as i64);
+                let point = key.to_sec1_octet_string().ok()?;
+                (is_p256 && point.len() == 65 && point[0] == 4).then_some(Self::Es256(point))
             }
-            (Integer(3), Integer(RS256), _) => {
-                // Some authenticators write a sign byte, which ring refuses.
-                let [n, e] = [bytes(-1)?, bytes(-2)?].map(|it| it.strip_prefix(&[0]).unwrap_or(it));
+            (iana::KeyType::RSA, iana::Algorithm::RS256) => {
+                let number = |label: iana::RsaKeyParameter| {
+                    let bytes = get(label as i64)?.as_bytes()?.as_slice();
+                    // Some authenticators write a sign byte, which ring refuses.
+                    Some(bytes.strip_prefix(&[0]).unwrap_or(bytes).to_vec())
+                };
+                let (n, e) = (number(iana::RsaKeyParameter::N)?, number(iana::RsaKeyParameter::E)?);
                 let is_usual = (256..=1024).contains(&n.len());
                 is_usual.then_some(Self::Rs256(RsaPublicKeyComponents { n, e }))
             }
