@@ -1,6 +1,6 @@
 //! The length of each phase of a drill, and the processor time that the machine had left in it.
 
-use crate::test::ProcessorTicks;
+use super::processor_ticks::ProcessorTicks;
 use operator::output;
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -20,6 +20,7 @@ mod machine;
 mod overload;
 mod overload_judge;
 mod probes;
+mod processor_ticks;
 mod progress;
 pub mod record;
 mod replication;

@@ -3,29 +3,23 @@
 //! Nextest runs each test in its own process. Tests rely on that, because fail points and simulated
 //! crashes affect the whole process.
 
-mod costs;
-mod lanes;
 mod lints;
 mod nextest;
-mod phases;
 mod report;
 mod selection;
 
-pub(crate) use phases::ProcessorTicks;
 pub use selection::TestArgs;
 
 use anyhow::{Context as _, Result};
-use costs::TestRunCosts;
-use lanes::LaneTally;
 use local::servers::python_program::{CARGO_DENY, CARGO_NEXTEST};
 use local::servers::test_logs::TestRunLogs;
 use local::servers::testing::stop_shared_if_unused;
 use nextest::NextestOutcome;
 use operator::cargo::{cargo, cargo_plugin};
 use operator::{CommandContext, CommandFailure, output, packages};
-use phases::{PhaseTimer, TestRunPhase};
 use report::TestRunReport;
 use std::path::Path;
+use std::time::Instant;
 
 /// Advisories are left out, because a new one would fail unchanged code.
 const DENY: [&str; 6] = ["--log-level", "error", "check", "bans", "licenses", "sources"];
@@ -35,9 +29,7 @@ const NOT_BUILT: &str = "building the tests";
 
 /// Runs all selected checks, also after a failure, and reports those that failed.
 pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
-    let mut report = TestRunReport::default();
-    report.phases.extend(TestRunPhase::since_process_start("building ops"));
-    let (whole_run, installing) = (PhaseTimer::start(), PhaseTimer::start());
+    let (begun, mut report) = (Instant::now(), TestRunReport::default());
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
     packages::ensure(&packages::FOR_TESTS)?;
     packages::ensure(&[packages::PGBOUNCER])?;
@@ -49,64 +41,54 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
     }
     let nextest = CARGO_NEXTEST.path()?;
 
-    report.phases.push(installing.finish("installing"));
     if args.has_source_checks() {
         check_namespaces()?;
         check_sources(&mut report)?;
     }
 
-    let lanes = report.measure("building", || build(&nextest, &args))?;
+    let is_built = build(&nextest, &args)?;
     if args.has_source_checks() {
         output::note("== lints");
-        if !report.measure("lints", lints::check)? {
+        if !lints::check()? {
             report.failed_steps.push("lints");
         }
     }
-    match lanes {
-        Some(lanes) => run_tests(&nextest, &args, lanes, &mut report)?,
-        None => report.failed_steps.push(NOT_BUILT),
+    if is_built {
+        run_tests(&nextest, &args, &mut report)?;
+    } else {
+        report.failed_steps.push(NOT_BUILT);
     }
-    report.finish(context, whole_run.finish("since ops began"))
+    report.finish(context, begun.elapsed())
 }
 
-/// Returns `None` if the tests do not compile. Only a whole tier has lanes: single tests are built
-/// by their run, which saves a call of Cargo.
-fn build(nextest: &Path, args: &TestArgs) -> Result<Option<LaneTally>> {
+/// Returns whether the tests compile. Single tests are built by their run, which saves a call of
+/// Cargo.
+fn build(nextest: &Path, args: &TestArgs) -> Result<bool> {
     if let Some(profile) = args.programs_to_build() {
         profile.build(&crate::docker::PROGRAMS)?;
     }
     if !args.is_whole_tier() {
-        return Ok(Some(LaneTally::default()));
+        return Ok(true);
     }
     output::note("== building");
-    nextest::build(nextest, &args.nextest_arguments())
+    Ok(nextest::build(nextest, &args.nextest_arguments())?.is_some())
 }
 
 fn is_long_run_within_budget(nextest: &Path) -> Result<bool> {
     let listed = nextest::build(nextest, &["--workspace", "--tests", "--profile", "long"])?;
-    let tests = listed.map_or(0, |lanes| lanes.selected());
+    let tests = listed.unwrap_or(0);
     output::note(format_args!("--long has {tests} tests, of at most {LONG_TESTS_MAX}"));
     Ok((1..=LONG_TESTS_MAX).contains(&tests))
 }
 
-fn run_tests(
-    nextest: &Path,
-    args: &TestArgs,
-    mut lanes: LaneTally,
-    report: &mut TestRunReport,
-) -> Result<()> {
+fn run_tests(nextest: &Path, args: &TestArgs, report: &mut TestRunReport) -> Result<()> {
     if args.is_whole_tier() && !is_long_run_within_budget(nextest)? {
         report.failed_steps.push("the number of long tests");
     }
 
-    let records = costs::records_file()?;
-    std::fs::write(&records, "").with_context(|| format!("writing {}", records.display()))?;
-    let (logs, selection) = (TestRunLogs::create()?, args.nextest_arguments());
-    let outcome = report.measure("tests", || nextest::run(nextest, &selection, &logs, &mut lanes));
+    let logs = TestRunLogs::create()?;
+    let outcome = nextest::run(nextest, &args.nextest_arguments(), &logs);
     stop_shared_if_unused();
-
-    report.costs = TestRunCosts::parse(&std::fs::read_to_string(records)?, args.has_all_tests());
-    report.lanes.extend(lanes.lanes.into_iter().filter(|lane| lane.tests > 0));
     match outcome? {
         NextestOutcome::Finished(counts, tests) => report.add_tests(counts, tests, &logs),
         NextestOutcome::NotBuilt => report.failed_steps.push(NOT_BUILT),
@@ -134,8 +116,7 @@ fn check_sources(report: &mut TestRunReport) -> Result<()> {
         ("dependencies", cargo_plugin(CARGO_DENY.path()?, DENY)),
     ] {
         output::note(format_args!("== {name}"));
-        let status = report.measure(name, || command.status());
-        if !status.with_context(|| format!("checking {name}"))?.success() {
+        if !command.status().with_context(|| format!("checking {name}"))?.success() {
             report.failed_steps.push(name);
         }
     }

@@ -1,7 +1,5 @@
 //! Runs the tests with cargo-nextest, shows its progress and parses its results.
 
-use super::costs;
-use super::lanes::LaneTally;
 use anyhow::{Context as _, Result};
 use local::servers::test_logs::TestRunLogs;
 use operator::cargo::cargo_plugin;
@@ -10,7 +8,6 @@ use serde::Serialize;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::Stdio;
-use std::time::Instant;
 
 /// Options on which the parsers depend: one plain line for each test.
 const OPTIONS: [&str; 4] =
@@ -59,13 +56,18 @@ pub(super) enum NextestOutcome {
     NoMatch,
 }
 
-/// Builds the tests and returns their lanes, or `None` if they do not compile.
-pub(super) fn build(program: &Path, selection: &[&str]) -> Result<Option<LaneTally>> {
+/// Builds the tests and returns their number, or `None` if they do not compile.
+pub(super) fn build(program: &Path, selection: &[&str]) -> Result<Option<usize>> {
     let mut command = cargo_plugin(program, ["nextest", "show-config", "test-groups"]);
     command.args(["--show-default", "--color=never"]).args(selection);
     let shown = command.stdout(Stdio::piped()).stderr(Stdio::inherit()).output();
     let shown = shown.context("running cargo nextest")?;
-    Ok(shown.status.success().then(|| LaneTally::parse(&String::from_utf8_lossy(&shown.stdout))))
+    Ok(shown.status.success().then(|| count_tests(&String::from_utf8_lossy(&shown.stdout))))
+}
+
+/// In the output of `show-config test-groups`, only the names of tests are indented this far.
+fn count_tests(groups: &str) -> usize {
+    groups.lines().filter(|line| line.len() - line.trim_start().len() == 10).count()
 }
 
 /// Runs the tests, and removes the logs of those that pass.
@@ -73,14 +75,12 @@ pub(super) fn run(
     program: &Path,
     selection: &[&str],
     logs: &TestRunLogs,
-    lanes: &mut LaneTally,
 ) -> Result<NextestOutcome> {
     output::note(format_args!("== cargo nextest run {}", selection.join(" ")));
     let mut command = cargo_plugin(program, ["nextest", "run"]);
     logs.collect_from(command.args(OPTIONS).args(selection));
     // Debian has the folder of servers such as HAProxy only in the `PATH` of root.
     command.env("PATH", std::env::var("PATH").unwrap_or_default() + ":/usr/sbin");
-    command.env(costs::VARIABLE, costs::records_file()?);
     if std::env::var_os(THREADS).is_none() {
         // Two for each core, because most tests wait for servers.
         let cores = std::thread::available_parallelism().context("counting the cores")?;
@@ -88,7 +88,7 @@ pub(super) fn run(
     }
     let mut child = command.stderr(Stdio::piped()).spawn().context("running cargo nextest")?;
 
-    let (begun, mut counts, mut tests) = (Instant::now(), None, Vec::<FinishedTest>::new());
+    let (mut counts, mut tests) = (None, Vec::<FinishedTest>::new());
     let stderr = child.stderr.take().context("nextest has no output")?;
     for line in BufReader::new(stderr).split(b'\n') {
         let line = line.context("reading nextest's output")?;
@@ -99,7 +99,6 @@ pub(super) fn run(
                 logs.remove(&test.program, &test.name);
             }
             if !tests.iter().any(|known| known.name == test.name && known.program == test.program) {
-                lanes.add(&test.program, &test.name, test.elapsed_ms, begun.elapsed());
                 tests.push(test);
             }
         } else if let Some(test) = tests.last_mut() {
@@ -153,6 +152,24 @@ fn parse_summary(line: &str) -> Option<TestCounts> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_tests_of_all_groups_are_counted() {
+        let groups = "\
+group: clusters (max threads = 1)
+  * override for default profile with filter 'binary(cluster)' (from .config/nextest.toml):
+      tests::cluster:
+          draws::a
+          draws::b
+group: searches (max threads = 1)
+    (no matches)
+group: @global
+  * from default settings:
+      edge:
+          draws::a
+";
+        assert_eq!(count_tests(groups), 3);
+    }
 
     #[test]
     fn only_the_last_line_about_a_test_is_a_result() {

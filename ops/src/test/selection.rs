@@ -39,11 +39,6 @@ impl TestArgs {
         self.is_whole_tier() && !self.long
     }
 
-    /// Whether the run is that of CI.
-    pub(super) fn has_all_tests(&self) -> bool {
-        self.has_source_checks() && !self.quick
-    }
-
     /// Whether the run has tests of all crates, without a filter on their names.
     pub(super) fn is_whole_tier(&self) -> bool {
         self.filters.is_empty() && self.packages.is_empty() && !self.docker
