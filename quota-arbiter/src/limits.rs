@@ -23,7 +23,7 @@ pub const LOGGED_SEATS_COMMAND_MAX_CHARS: usize = 4_000;
 /// pause before a repetition.
 pub const NODES_FIND_LEADER_MS: u64 = arbiter_api::limits::VITALS_WAIT_MS + 1_000;
 
-/// How long the first draw, gate or channel waits for servers to show their support: longer than
+/// How long the first use of a new format waits for servers to show their support: longer than
 /// that time, and well below the timeout of `ops`.
 pub const SUPPORT_WAIT: Duration = Duration::from_secs(4);
 

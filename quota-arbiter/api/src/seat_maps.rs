@@ -105,11 +105,6 @@ impl SeatMaps {
         self.0.get(id).map_or("", |stored| &stored.name)
     }
 
-    /// Whether only an arbiter that knows names can read these maps.
-    pub fn has_names(&self) -> bool {
-        self.0.values().any(|stored| !stored.name.is_empty())
-    }
-
     /// Names a map. Returns its former name, or `None` if it is not stored.
     pub fn rename(&mut self, id: &SeatMapId, name: &str) -> Option<String> {
         self.0.get_mut(id).map(|stored| std::mem::replace(&mut stored.name, name.to_owned()))

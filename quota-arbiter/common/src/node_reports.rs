@@ -82,20 +82,14 @@ impl NodeReports {
         Ok(())
     }
 
-    /// Refuses definitions of a format that a running node cannot read. That node would understand
-    /// no answer to its heartbeats any more.
-    pub fn check_nodes_read(&self, format: u32) -> Result<(), Refusal> {
-        let is_older = |node: &&NodeVitals| node.definition_format.unwrap_or(1) < format;
+    /// Refuses a feature that a running node cannot read. That node would understand no answer to
+    /// its heartbeats any more.
+    pub fn check_nodes_read(&self, feature: LogFeature) -> Result<(), Refusal> {
+        let is_older = |node: &&NodeVitals| node.definition_format.unwrap_or(1) < feature.version();
         for (region, vitals) in self.recent() {
             if let Some(NodeVitals { node, .. }) = vitals.0.iter().find(is_older) {
-                let unknown = if let Some(feature) = LogFeature::of_format(format) {
-                    &format!("{}s: upgrade it first{}", feature.name(), feature.explanation())
-                } else {
-                    "time zone, end, opening of the doors, long title, price above 99,999,999 \
-                     minor units or corrected currency: upgrade it first, or leave these out and \
-                     give the times in UTC"
-                };
-                let detail = format!("node {node} of {region} knows no {unknown}");
+                let detail =
+                    format!("node {node} of {region} knows no {feature}: upgrade it first");
                 return Err(Refusal::new(Code::Conflict, detail));
             }
         }
@@ -148,20 +142,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_concert_with_a_zone_is_refused_until_all_nodes_can_read_it() {
+    fn a_feature_is_refused_until_all_nodes_can_read_it() {
         let nodes = NodeReports::default();
-        let is_accepted = |zone: Option<&str>| {
-            let fields = serde_json::json!({
-                "title": "T", "sale_opens_at": Timestamp::MAX, "tiers": [], "time_zone": zone,
-            });
-            let definition: region_api::wire::ConcertDefinition =
-                serde_json::from_value(fields).unwrap();
-            nodes.check_nodes_read(definition.format_version()).is_ok()
-        };
-        for (definition_format, expected) in [(None, [true, false]), (Some(2), [true, true])] {
+        let features = [LogFeature::SkippedRegion, LogFeature::NewerSetting(16)];
+        for (definition_format, expected) in [
+            (None, [false, false]),
+            (Some(14), [false, false]),
+            (Some(15), [true, false]),
+            (Some(16), [true, true]),
+        ] {
             let vitals = NodeVitals { definition_format, ..NodeVitals::default() };
             nodes.note("east".parse().unwrap(), vitals, Instant::now());
-            assert_eq!([None, Some("Asia/Seoul")].map(is_accepted), expected);
+            assert_eq!(features.map(|it| nodes.check_nodes_read(it).is_ok()), expected);
         }
     }
 

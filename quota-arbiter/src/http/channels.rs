@@ -29,11 +29,10 @@ use super::{
     auth::ChannelCaller,
     command_request::{CommandRequest, CommandResponse},
     draw_rules::{self, VitalsByRegion},
-    server_support::wait_for_support,
 };
 use crate::{
     limits::CHANNEL_RETRY_AFTER,
-    log_entry::{EntryPayload, LogFeature, OperatorCommand, OperatorRequest},
+    log_entry::{EntryPayload, OperatorCommand, OperatorRequest},
     node::{NodeView, ReadConsistency},
     state::{CommandEffect, EntryOutcome, OperatorCommandRefused},
 };
@@ -117,9 +116,7 @@ pub(super) async fn set(
     let (pool, channel) = own_counters(&caller, &path)?;
     let request: ChannelRequest = body::parse(body, CHANNEL_BODY_MAX_BYTES).await?;
     let (call, operator) = (ChannelCall { pool, channel, request }, caller.operator());
-    if operator.is_some() {
-        wait_for_support(&context, LogFeature::Channel).await?;
-    } else if request.limit.is_some() {
+    if operator.is_none() && request.limit.is_some() {
         return Err(Refusal::new(Code::Forbidden, "limit: only operators can set it"));
     }
 

@@ -149,7 +149,6 @@ pub(super) async fn execute(
     let request = OperatorRequest { id, who: operator, order: command };
     team_rules::check_request(context, &request).await?;
     log_request(&request);
-    context.console.nodes.check_nodes_read(request.definition_format())?;
     context.console.nodes.check_nodes_charge(&request.order)?;
     if let Some(feature) = request.feature() {
         wait_for_support(context, feature).await?;

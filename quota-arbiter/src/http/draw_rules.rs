@@ -12,7 +12,7 @@ use tokio::sync::MutexGuard;
 
 use super::{ApiContext, Refusal};
 use crate::{
-    log_entry::{LogFeature, OperatorCommand, OperatorRequest},
+    log_entry::{OperatorCommand, OperatorRequest},
     node::{NodeView, ReadConsistency},
     state::{DefinitionChanges, draw_of},
 };
@@ -25,9 +25,12 @@ pub(super) async fn check_request<'a>(
     context: &'a ApiContext,
     request: &OperatorRequest,
 ) -> Result<Option<MutexGuard<'a, ()>>, Refusal> {
-    // A later format does not tell whether there is a draw. Without one, no rule applies.
-    let may_have_draw = request.definition_format() >= LogFeature::Draw.version();
-    if !may_have_draw && !changes_a_draw(context, &request.order).await? {
+    let has_rules = |it: &&ConcertDefinition| {
+        it.draw.is_some() || it.gate.is_some() || !it.personal_codes.is_empty()
+    };
+    let may_have_rules = matches!(request.order, OperatorCommand::MoveSeats { .. })
+        || request.definitions().iter().any(has_rules);
+    if !may_have_rules && !changes_a_draw(context, &request.order).await? {
         return Ok(None);
     }
 

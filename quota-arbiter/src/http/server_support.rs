@@ -16,7 +16,6 @@ use crate::{
     limits::{NODES_FIND_LEADER_MS, SUPPORT_POLL, SUPPORT_WAIT},
     log_entry::LogFeature,
     node::{NodeView, ReadConsistency},
-    state::ReplicatedState,
     transport::LOG_VERSION,
 };
 
@@ -48,7 +47,7 @@ pub(super) async fn wait_for_support(
         let read = move |view: &NodeView<'_>| support(view, feature, &versions, &vitals);
         let support = context.node.read(ReadConsistency::Leader, read).await?;
         if feature.reaches_nodes() {
-            context.console.nodes.check_nodes_read(feature.version())?;
+            context.console.nodes.check_nodes_read(feature)?;
         }
 
         let shown_format = &context.console.shown_format;
@@ -67,31 +66,8 @@ pub(super) async fn wait_for_support(
                 tokio::time::sleep(SUPPORT_POLL).await;
             }
             ServerSupport::Lacking(detail) | ServerSupport::Unknown(detail) => {
-                return Err(Refusal::new(Code::Conflict, detail + feature.explanation()));
+                return Err(Refusal::new(Code::Conflict, detail));
             }
-        }
-    }
-}
-
-fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
-    match feature {
-        LogFeature::Draw => state.has_draws(),
-        LogFeature::Gate => state.concerts(..).any(|order| order.definition.gate.is_some()),
-        LogFeature::Catalogue => state.concerts(..).any(|order| order.definition.uses_catalogue()),
-        LogFeature::Channel => !state.channels().is_empty(),
-        LogFeature::Seats => state.concerts(..).any(|order| order.definition.seat_map.is_some()),
-        LogFeature::SeatMap => !state.seat_maps().is_empty(),
-        LogFeature::HallName => state.seat_maps().has_names(),
-        // An arbiter may be lost with the database, and the sale must not wait for it.
-        LogFeature::Continuation | LogFeature::StandbyRelease => true,
-        // Buyers may need a message most while a region is away. An older server that returns
-        // follows again once it is upgraded.
-        LogFeature::Message | LogFeature::NarrowMessage => true,
-        // The skipped region is away, and cannot show its support.
-        LogFeature::SkippedRegion => true,
-        LogFeature::Office | LogFeature::TeamAccess => state.has_office_data(),
-        LogFeature::NewerSetting(format) => {
-            state.concerts(..).any(|order| order.definition.format_version() >= format)
         }
     }
 }
@@ -102,32 +78,72 @@ fn support(
     versions: &BTreeMap<u64, u32>,
     vitals: &BTreeMap<RegionId, RegionVitals>,
 ) -> ServerSupport {
-    let (state, members, name) = (view.state(), view.driver().members(), feature.name());
+    let (state, members) = (view.state(), view.driver().members());
     let others = members.voters.into_iter().chain(members.learners);
-    let others: Vec<u64> = others.filter(|id| *id != view.driver().id()).collect();
-    let is_older = |id: &&u64| versions.get(id).is_some_and(|it| *it < feature.version());
-    if let Some(id) = others.iter().find(is_older) {
-        return ServerSupport::Lacking(format!("arbiter {id} knows no {name}s: upgrade it first"));
-    }
+    let others = others.filter(|id| *id != view.driver().id());
+    let arbiters = Vec::from_iter(others.map(|id| (id, versions.get(&id).copied())));
+    // A region is skipped, and a standby released, when servers are away.
+    let LogFeature::NewerSetting(format) = feature else {
+        return older_arbiter(feature, &arbiters).unwrap_or(ServerSupport::Shown);
+    };
     // Silent servers have shown their support for the first use. A recovery may need a concert
     // before a lost region can be written off.
-    if is_in_use(state, feature) || state.issuer().recovering().is_some() {
-        return ServerSupport::Shown;
-    }
-
+    let may_be_silent = state.concerts(..).any(|it| it.definition.format_version() >= format)
+        || state.issuer().recovering().is_some();
+    let silent_region = state.drawing_regions().find(|it| !vitals.contains_key(it));
     let leads_ms = view.now_ms().saturating_sub(view.leader().elected_ms());
-    let detail = if let Some(id) = others.iter().find(|id| !versions.contains_key(id)) {
+    let silent = silent_server(feature, &arbiters, silent_region, leads_ms);
+    let objection = older_arbiter(feature, &arbiters).or(silent.filter(|_| !may_be_silent));
+    objection.unwrap_or(ServerSupport::Shown)
+}
+
+/// `arbiters` has the id of each other arbiter, and the version that it has reported.
+fn older_arbiter(feature: LogFeature, arbiters: &[(u64, Option<u32>)]) -> Option<ServerSupport> {
+    let (id, _) = arbiters.iter().find(|(_, it)| it.is_some_and(|it| it < feature.version()))?;
+    Some(ServerSupport::Lacking(format!("arbiter {id} knows no {feature}: upgrade it first")))
+}
+
+fn silent_server(
+    feature: LogFeature,
+    arbiters: &[(u64, Option<u32>)],
+    silent_region: Option<RegionId>,
+    leads_ms: u64,
+) -> Option<ServerSupport> {
+    let detail = if let Some((id, _)) = arbiters.iter().find(|(_, version)| version.is_none()) {
         format!("arbiter {id} does not answer: start it, or remove it")
-    } else if !feature.reaches_nodes() {
-        return ServerSupport::Shown;
-    } else if let Some(region) = state.drawing_regions().find(|it| !vitals.contains_key(it)) {
+    } else if let Some(region) = silent_region {
         format!("no node of {region} reports: start one, or write the region off")
     } else if leads_ms < NODES_FIND_LEADER_MS {
         "the leader is new: try again in a few seconds".to_owned()
     } else {
-        return ServerSupport::Shown;
+        return None;
     };
-    ServerSupport::Unknown(format!(
-        "before the first {name}, all servers must show that they know {name}s, but {detail}"
-    ))
+    Some(ServerSupport::Unknown(format!(
+        "before the first use of {feature}, all servers must show that they know them, but {detail}"
+    )))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn older_and_silent_servers_are_named() {
+        let (feature, east) = (LogFeature::NewerSetting(15), "east".parse().ok());
+        for (version, region, leads_ms, expected) in [
+            (Some(14), None, NODES_FIND_LEADER_MS, "arbiter 2 knows no settings of format 15"),
+            (None, None, NODES_FIND_LEADER_MS, "arbiter 2 does not answer"),
+            (Some(15), east, NODES_FIND_LEADER_MS, "no node of east reports"),
+            (Some(15), None, 0, "the leader is new"),
+            (Some(15), None, NODES_FIND_LEADER_MS, "shown"),
+        ] {
+            let arbiters = [(2, version)];
+            let silent = silent_server(feature, &arbiters, region, leads_ms);
+            let said = match older_arbiter(feature, &arbiters).or(silent) {
+                Some(ServerSupport::Lacking(detail) | ServerSupport::Unknown(detail)) => detail,
+                Some(ServerSupport::Shown) | None => "shown".to_owned(),
+            };
+            assert!(said.contains(expected), "{said}");
+        }
+    }
 }

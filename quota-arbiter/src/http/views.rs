@@ -22,11 +22,11 @@ use quota_protocol::{
 use region_api::{Code, ConcertName};
 use serde::Deserialize;
 
-use super::{ApiContext, Refusal, server_support::wait_for_support};
+use super::{ApiContext, Refusal};
 use crate::{
     backup::StateBackup,
     legacy,
-    log_entry::{LogFeature, MemberAddress},
+    log_entry::MemberAddress,
     node::{KnownLeader, NodeView, ReadConsistency},
 };
 
@@ -170,8 +170,6 @@ pub(super) async fn rooms(
     path: PathSegments,
 ) -> Result<Json<RegionRooms>, Refusal> {
     let region: RegionId = path.get(0, "region")?;
-    // The command must learn of an older arbiter before it halts the region.
-    wait_for_support(&context, LogFeature::Continuation).await?;
     let read = context.node.read(ReadConsistency::Linearizable, move |view| {
         let issuer = view.state().issuer();
         let (incarnation, epoch) = (issuer.incarnation(), issuer.regions().get(&region)?.epoch);

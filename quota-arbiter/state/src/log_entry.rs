@@ -74,56 +74,29 @@ pub struct OperatorRequest {
 }
 
 impl OperatorRequest {
-    /// The latest feature that this request uses.
+    /// What the previous release cannot read of this request.
     pub fn feature(&self) -> Option<LogFeature> {
         match &self.order {
-            OperatorCommand::SetChannel(_) | OperatorCommand::ConfirmChannel { .. } => {
-                Some(LogFeature::Channel)
-            }
-            OperatorCommand::SendMessage { mail, .. } if !mail.to.is_all_buyers() => {
-                Some(LogFeature::NarrowMessage)
-            }
-            OperatorCommand::SendMessage { .. } => Some(LogFeature::Message),
-            OperatorCommand::PutSeatMap { map } if !map.plan().from_middle.is_empty() => {
-                LogFeature::of_format(map.plan().storage_version())
-            }
-            OperatorCommand::PutSeatMap { .. } => Some(LogFeature::SeatMap),
-            OperatorCommand::ChangeShop(_)
-            | OperatorCommand::Team(
-                TeamCommand::Invite { .. } | TeamCommand::InviteLocalAdmin { .. },
-            ) => Some(LogFeature::Office),
-            OperatorCommand::Team(_) => Some(LogFeature::TeamAccess),
             OperatorCommand::SkipRegion { .. } => Some(LogFeature::SkippedRegion),
-            OperatorCommand::NameSeatMap { .. } => Some(LogFeature::HallName),
             OperatorCommand::SetStandby { .. } => Some(LogFeature::StandbyRelease),
-            OperatorCommand::Quota(
-                QuotaCommand::Continue { .. } | QuotaCommand::AcceptLoss { .. },
-            ) => Some(LogFeature::Continuation),
-            OperatorCommand::Quota(command) if has_seats(command) => Some(LogFeature::SeatMap),
-            _ => LogFeature::of_format(self.definition_format()),
+            _ => {
+                let formats = self.definitions().into_iter().map(ConcertDefinition::format_version);
+                formats.max().and_then(LogFeature::of_format)
+            }
         }
     }
 
     /// Whether it has a seat map or sets of seats.
     pub fn has_seats(&self) -> bool {
-        // A later format does not tell whether there are seats.
-        matches!(self.feature(), Some(LogFeature::Seats | LogFeature::SeatMap))
-            || matches!(self.order, OperatorCommand::PutSeatMap { .. })
-            || self.definitions().iter().any(|it| it.seat_map.is_some())
+        match &self.order {
+            OperatorCommand::PutSeatMap { .. } | OperatorCommand::MoveSeats { .. } => true,
+            OperatorCommand::Quota(command) => has_seats(command),
+            _ => self.definitions().iter().any(|it| it.seat_map.is_some()),
+        }
     }
 
-    /// The earliest format that holds the concert definitions in this request, and their change.
-    pub fn definition_format(&self) -> u32 {
-        let least = match &self.order {
-            OperatorCommand::CorrectCurrencies { .. } => 2,
-            OperatorCommand::MoveSeats { .. } => LogFeature::Seats.version(),
-            OperatorCommand::CancelTier { .. } => 12,
-            _ => 1,
-        };
-        self.definitions().into_iter().map(ConcertDefinition::format_version).fold(least, u32::max)
-    }
-
-    fn definitions(&self) -> Vec<&ConcertDefinition> {
+    /// The concert definitions in this request, including those that it replaces.
+    pub fn definitions(&self) -> Vec<&ConcertDefinition> {
         match &self.order {
             OperatorCommand::PutConcert { definition, .. } => vec![definition.as_ref()],
             OperatorCommand::ChangeConcert { replaces, definition, .. }
@@ -444,17 +417,13 @@ impl EntryPayload {
 }
 
 impl LogEntry {
-    /// An entry in the earliest version that can hold it, for arbiters that are not upgraded yet.
+    /// An entry that the previous release reads, unless it has a [`LogFeature`].
     pub fn new(proposed_at_ms: u64, work: EntryPayload) -> Self {
-        let version = match &work {
-            EntryPayload::KeepBackupRegions {} => 2,
-            EntryPayload::Request(request) => {
-                request.feature().map_or(request.definition_format(), LogFeature::version)
-            }
-            EntryPayload::Channel(_) => LogFeature::Channel.version(),
-            EntryPayload::Quota(_) if work.has_seats() => LogFeature::Seats.version(),
-            _ => 1,
+        let feature = match &work {
+            EntryPayload::Request(request) => request.feature(),
+            _ => None,
         };
+        let version = feature.map_or(ConcertDefinition::BASE_FORMAT, LogFeature::version);
         Self { version, proposed_at_ms, work }
     }
 
@@ -504,11 +473,14 @@ mod tests {
         assert_eq!(
             String::from_utf8_lossy(&bytes),
             concat!(
-                r#"{"version":1,"proposed_at_ms":7,"#,
+                r#"{"version":14,"proposed_at_ms":7,"#,
                 r#""work":{"quota":[{"add_region":{"region":"east"}}]}}"#
             )
         );
         assert_eq!(LogEntry::decode(&bytes).unwrap(), entry);
+
+        let first = String::from_utf8_lossy(&bytes).replace(":14,", ":1,");
+        assert_eq!(LogEntry::decode(first.as_bytes()).unwrap(), LogEntry { version: 1, ..entry });
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Real arbiters refuse a draw until all servers know draws, and keep it from changing.
+//! Real arbiters keep a draw from changing, and skip a region only if all nodes can read that.
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -29,29 +29,17 @@ async fn expect(cluster: &ArbiterCluster, format: u32, request: (Method, &str, V
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_draw_needs_the_support_of_all_servers_and_is_frozen_while_it_runs() {
+async fn a_draw_is_frozen_while_it_runs_and_only_a_skip_needs_upgraded_nodes() {
     let cluster = ArbiterCluster::start_steady("").await;
     RegionClient::new(&cluster, "east").register(&cluster).await;
     let put = |total| (Method::PUT, "/v1/concerts/demo", definition(total));
     let import = |total| (Method::POST, "/v1/concerts", json!({"concerts": [definition(total)]}));
 
-    let silent = send(&cluster, Method::PUT, "/v1/concerts/demo", &definition(10)).await;
-    assert!(silent.starts_with("409") && silent.contains("no node of east reports"), "{silent}");
-    expect(&cluster, 2, import(10), "node east-1 of east knows no draws").await;
-    assert_eq!(cluster.get("/v1/concerts").await["concerts"], json!([]));
-    expect(&cluster, 3, put(10), "created").await;
-
-    let mut gate = definition(10);
-    gate["gate"] = json!({"shop_url": "https://shop.example/", "admit_per_min": 60});
-    (gate["concert"], gate["hold_ms"]) = (json!("door"), json!(180_000));
-    expect(&cluster, 3, (Method::PUT, "/v1/concerts/door", gate), "east knows no gates").await;
-
-    let mut taxed = definition(10);
-    (taxed["concert"], taxed["draw"], taxed["vat_rate"]) = (json!("tax"), Value::Null, json!(19));
-    let put_taxed = || (Method::PUT, "/v1/concerts/tax", taxed.clone());
-    let older = "knows no catalogue fields: upgrade it first. Catalogue fields are description";
-    expect(&cluster, 4, put_taxed(), older).await;
-    expect(&cluster, 5, put_taxed(), "created").await;
+    expect(&cluster, 14, put(10), "created").await;
+    let skip = || (Method::POST, "/v1/draws/demo/regions/east/skip", json!({}));
+    let older = "node east-1 of east knows no draws that go on without a region";
+    expect(&cluster, 14, skip(), older).await;
+    expect(&cluster, 15, skip(), "east can still take entries").await;
 
     let mut without_draw = definition(10);
     without_draw["draw"] = Value::Null;

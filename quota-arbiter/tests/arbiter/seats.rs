@@ -1,4 +1,4 @@
-//! Seat maps and seated concerts at real arbiters: sizes, who may call, and older servers.
+//! Seat maps and seated concerts at real arbiters: sizes, and who may call.
 
 use region_api::{SeatMapId, SeatSet, limits::SEAT_MAP_MAX_BYTES};
 use reqwest::Method;
@@ -30,10 +30,10 @@ async fn send(cluster: &ArbiterCluster, method: Method, path: &str, body: &Value
     format!("{status} {answer}")
 }
 
-/// Repeats a `PUT` until its answer has this text. A node of east reports a format meanwhile.
-async fn put_until(cluster: &ArbiterCluster, format: u32, path: &str, body: &[u8], text: &str) {
+/// Repeats a `PUT` until its answer has this text. A node of east reports meanwhile.
+async fn put_until(cluster: &ArbiterCluster, path: &str, body: &[u8], text: &str) {
     let east = RegionClient::new(cluster, "east");
-    let vitals = json!({"vitals": {"node": "east-1", "definition_format": format}});
+    let vitals = json!({"vitals": {"node": "east-1", "definition_format": 14}});
     tests::wait_until(text, async || {
         let url = cluster.arbiters[&cluster.wait_for_leader().await].url(path);
         let put = cluster.operator.put(url).body(body.to_vec()).send();
@@ -81,19 +81,17 @@ async fn wrong_requests_are_refused(cluster: &ArbiterCluster, map_path: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_largest_map_reaches_all_arbiters_and_its_concert_waits_for_all_nodes() {
+async fn the_largest_map_reaches_all_arbiters_and_a_concert_uses_it() {
     let cluster = ArbiterCluster::start_steady("").await;
     RegionClient::new(&cluster, "east").register(&cluster).await;
     let map = largest_map();
     let (id, path) = (SeatMapId::of(&map), format!("/v1/seat-maps/{}", SeatMapId::of(&map)));
-    put_until(&cluster, 5, &path, &map, r#""seats":99900,"rows":100"#).await;
+    put_until(&cluster, &path, &map, r#""seats":99900,"rows":100"#).await;
     every_arbiter_gives_a_region_the_exact_map(&cluster, &path, &map).await;
 
     let (demo, body) = ("/v1/concerts/demo", definition("demo", id).to_string().into_bytes());
     assert!(body.len() > arbiter_api::limits::OPERATOR_BODY_MAX_BYTES);
-    put_until(&cluster, 5, demo, &body, "node east-1 of east knows no numbered seats").await;
-    assert_eq!(cluster.get("/v1/concerts").await["concerts"], json!([]));
-    put_until(&cluster, 6, demo, &body, r#""changed":"#).await;
+    put_until(&cluster, demo, &body, r#""changed":"#).await;
     wrong_requests_are_refused(&cluster, &path).await;
 
     let moved = json!({"seats": "2", "to": "A"});

@@ -21,8 +21,6 @@ pub(crate) const PASSES_WITH_CODE_PAIRS_MAX: usize = 56;
 /// Stops of a train: they make 990 trips in a class, and each has a row in the database. The legs
 /// of all classes must also fit into [`TIERS_PER_CONCERT_MAX`].
 pub const STOPS_MAX: usize = 45;
-/// Stops of a train in format 11.
-pub(crate) const FORMAT_11_STOPS_MAX: usize = 20;
 /// Classes of a train. They share the tiers with its legs.
 pub const CLASSES_MAX: usize = 3;
 /// Name of a class: with `-44-45` it is the longest name of a tier.

@@ -57,16 +57,16 @@ fn assert_refused<const N: usize>(cases: [(&str, Value, &str); N]) {
 }
 
 #[test]
-fn each_field_needs_format_five_and_is_not_written_while_it_is_unused() {
+fn each_field_counts_as_catalogue_and_is_not_written_while_it_is_unused() {
     let (without, all) = (parse(&plain()).unwrap(), parse(&full()).unwrap());
-    assert_eq!((without.format_version(), all.format_version()), (1, 5));
+    assert_eq!((without.uses_catalogue(), all.uses_catalogue()), (false, true));
     assert_eq!(parse(&json!(all)), Ok(all.clone()));
     assert!(!format!("{all:?}").contains("Fans"));
     for (pointer, value) in fields() {
         assert_eq!(json!(without).pointer(pointer), None);
         let one: ConcertDefinition =
             serde_json::from_value(with(plain(), (pointer, value))).unwrap();
-        assert_eq!(one.format_version(), 5, "{pointer}");
+        assert!(one.uses_catalogue(), "{pointer}");
     }
 }
 
@@ -101,11 +101,11 @@ fn a_pasted_text_is_cleaned_and_a_valid_one_is_stored_as_it_was_sent() {
 }
 
 #[test]
-fn a_code_may_be_a_word_of_any_script_in_a_format_that_older_servers_do_not_get() {
+fn a_code_may_be_a_word_of_any_script() {
     for code in ["नमस्ते", "ที่นั่ง", "வணக்கம்", "علی\u{200c}رضا", "Cafe\u{301}", "FANS–31"]
     {
         let parsed = parse(&with(full(), ("/codes/0/code", json!(code))));
-        assert_eq!(parsed.map(|it| it.format_version()), Ok(7), "{code}");
+        assert_eq!(parsed.err(), None, "{code}");
     }
 }
 

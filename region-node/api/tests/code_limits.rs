@@ -59,7 +59,6 @@ fn a_limited_code_for_access_and_one_for_a_price_share_a_pass() {
     typed.codes.push(second);
     let stored = typed.with_limit_stock(None);
     stored.check().unwrap();
-    assert_eq!(stored.format_version(), 12);
     for (codes, product, expected) in [
         ([0, 1], 1, Some(vec![1, 3, 4])),
         ([2, 0], 1, Some(vec![1, 3, 5])),
@@ -105,10 +104,6 @@ fn a_removed_code_continues_its_count_however_it_comes_back() {
     let stored = festival().with_limit_stock(None);
     let removed = typed.clone().with_limit_stock(Some(&stored));
     removed.check().unwrap();
-    let mut released = stored.clone();
-    assert_eq!(released.passes.pop().unwrap().tier.as_str(), "code-limit.a-1");
-    let stopped = typed.clone().with_limit_stock(Some(&released));
-    assert_eq!(stopped.format_version(), 11, "a code can be stopped during an upgrade");
     assert!(!json!(removed).to_string().to_lowercase().contains("radio"));
     // Other changes come in between, with or without the stock.
     let removed = typed.clone().with_limit_stock(Some(&removed)).with_limit_stock(None);
@@ -175,7 +170,7 @@ fn no_name_that_a_release_has_allowed_is_that_of_a_limit() {
     released.tiers[0].tier = TierName::new("code-limit-1").unwrap();
     released.tiers[2].tier = TierName::new("code-limit-2").unwrap();
     released.check().unwrap();
-    assert_eq!(released.format_version(), 5);
+    assert!(!released.has_code_limits());
     assert_eq!(released.clone().with_limit_stock(None).without_limit_stock(), released);
     for name in ["a.1", "code-limit.", "code-limit.1.2", "code-limit.123456"] {
         assert!(TierName::new(name).is_err(), "{name}");

@@ -31,7 +31,7 @@ fn edited(edit: DefinitionEdit) -> ConcertDefinition {
 #[test]
 fn series_open_a_presale_and_tiers_and_buyers_learn_only_their_limit() {
     let definition = concert();
-    assert_eq!((definition.check(), definition.format_version()), (Ok(()), 10));
+    assert_eq!(definition.check(), Ok(()));
     assert!(definition.is_drawn(&definition.tiers[1]));
 
     let (name, region) = ("may".parse().unwrap(), "east".parse().unwrap());

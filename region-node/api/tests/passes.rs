@@ -66,7 +66,6 @@ fn public(definition: &ConcertDefinition) -> Concert {
 #[test]
 fn a_pass_has_the_pools_and_windows_of_its_tiers_in_their_order() {
     let definition = parse(&festival()).unwrap();
-    assert_eq!(definition.format_version(), 11);
 
     let pass = definition.product_named("weekend").unwrap();
     assert_eq!((pass.number, pass.pools, pass.body.total), (64, vec![0, 1], 80));
@@ -110,12 +109,10 @@ fn a_line_has_as_many_stops_as_its_legs_fit_into_the_tiers_and_may_end_where_it_
         };
         let longest = line(most).unwrap();
         assert!(longest.product_named(&format!("ten-letter-{}-{most}", most - 2)).is_some());
-        assert_eq!(longest.format_version(), 12);
         assert!(line(most + 1).unwrap_err().to_string().ends_with(&most.to_string()));
     }
     let circle = parse(&with(train(), ("/stops", json!(["A", "B", "A"])))).unwrap();
     assert_eq!(circle.product_named("second-1-3").unwrap().body.title, "A – A, second");
-    assert_eq!((circle.format_version(), parse(&train()).unwrap().format_version()), (12, 11));
 }
 
 #[test]
@@ -129,7 +126,7 @@ fn a_stop_can_be_corrected_but_not_moved() {
         changed
     };
     let corrected = changed("Köln Hbf", "Halle, Saale");
-    assert_eq!((corrected.check_change(&before), corrected.format_version()), (Ok(()), 12));
+    assert_eq!(corrected.check_change(&before), Ok(()));
     assert_eq!(corrected.tiers[0].title, "Köln Hbf – Halle, Saale, second");
     assert!(corrected.import_warnings(Some(&before))[0].contains("Köln Hbf instead of Köln"));
     assert!(changed("Halle, Saale", "Köln").check_change(&before).is_err());

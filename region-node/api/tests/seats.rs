@@ -117,7 +117,6 @@ fn wrong_seats_of_a_tier_are_refused() {
         definition.check().and_then(|()| definition.check_seats_in(&map))
     };
     assert_eq!(check(concert()), Ok(()));
-    assert_eq!(definition(concert()).format_version(), 6);
     for (pointer, value, message) in [
         ("/seat_map", Value::Null, "needs seat_map"),
         ("/tiers/0/total", json!(5), "must be 4"),

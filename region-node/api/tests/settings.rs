@@ -66,12 +66,13 @@ fn a_number_has_the_bounds_that_the_schema_names() {
 fn only_a_definition_that_uses_a_setting_has_its_field_and_its_format() {
     for SettingChange { setting, before, after } in setting_changes() {
         let mut alone = ConcertDefinition::new(before.title, before.sale_opens_at, before.tiers);
-        assert_eq!(alone.format_version(), 1);
+        assert_eq!(alone.format_version(), ConcertDefinition::BASE_FORMAT);
         let is_written = json!(alone).get(setting.name).is_some();
         assert!(setting.format == 1 || !is_written, "older servers refuse {}", setting.name);
 
         setting.copy(&mut alone, &after);
-        assert_eq!(alone.format_version(), setting.format, "{}", setting.name);
+        let format = setting.format.max(ConcertDefinition::BASE_FORMAT);
+        assert_eq!(alone.format_version(), format, "{}", setting.name);
         assert!(setting.format <= ConcertDefinition::FORMAT_VERSION);
     }
 }

@@ -233,7 +233,7 @@ async fn every_cent_is_accounted_for_after_two_write_offs_refunds_a_dispute_and_
     assert_eq!(sale.ops.json("concert archive far --into books --yes").await["deleted"], true);
     assert_eq!(sale.ops.json("verify --archive books/far.archive").await["account"], account);
     let archive = std::fs::read_to_string(sale.ops.path("books/far.archive")).unwrap();
-    assert!(archive.starts_with(r#"{"version":5,"#) && archive.contains(r#""line":{"category""#));
+    assert!(archive.starts_with(r#"{"version":14,"#) && archive.contains(r#""line":{"category""#));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -158,7 +158,7 @@ impl SeatedSale {
         assert_eq!(stranger.json("verify --archive file --public-key key").await["ok"], true);
         let text = std::fs::read_to_string(file).unwrap();
         let archive: Value = serde_json::from_str(text.lines().next().unwrap()).unwrap();
-        assert_eq!(archive["version"], 6);
+        assert_eq!(archive["version"], 14);
         assert_eq!(archive["seat_maps"][self.map.id().to_string()], self.map.json());
     }
 

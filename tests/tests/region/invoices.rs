@@ -109,7 +109,7 @@ async fn the_archive_keeps_them(region: &TestRegion) {
     let keys = harness::cluster::secrets::read_master_keys(&region.cluster_file().master_keys_file);
     let (file, keys) = (std::fs::read(file).unwrap(), keys.unwrap().archive_public_keys());
     let archive: Value = region_api::archive_file::open_archive(&file, &keys).unwrap();
-    assert_eq!(archive["version"], 5);
+    assert_eq!(archive["version"], 14);
     assert_eq!(archive["records"]["books"][0]["invoices"].as_array().unwrap().len(), 3);
     assert!(!archive.to_string().contains("Quay 1"));
 

@@ -7,13 +7,12 @@ mod columns;
 mod json;
 mod table;
 
-use super::catalogue_fields::keep_fields;
+use super::catalogue_fields::{keep_fields, without_fields};
 use super::pass_fields::keep_passes;
 use super::seat_fields::keep_seats;
 use columns::CONCERT_TABLE;
 use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
-use region_api::wire::setting::CATALOGUE_FORMAT;
 use region_api::{ConcertName, InvalidField, TierName, TitleText};
 use std::collections::{HashMap, HashSet};
 use table::ConcertLines;
@@ -96,12 +95,13 @@ impl ImportedFile {
                 Some(given) => given.iter().any(|it| (it.0.as_ref(), it.1) == (tier, field)),
                 None => self.heading.has(field.trim_end_matches("_ms")),
             };
+            let checked_when_read = without_fields(new);
             if let Some(old) = new.concert.as_ref().and_then(|name| stored.get(name)) {
                 keep_fields(new, old, is_given);
                 keep_passes(new, old, is_given);
                 keep_seats(new, old);
             }
-            if new.format_version() >= CATALOGUE_FORMAT
+            if *new != checked_when_read
                 && let Err(error) = new.check()
             {
                 mistakes.push(match self.lines.get(index) {

@@ -56,7 +56,7 @@ fn tiers_take_categories_spaces_the_rest_or_no_seats() {
 fn seat_choice_needs_a_hall_and_stays_until_it_is_removed() {
     let map = demo_hall::map().unwrap();
     let stored = create(&map, &format!("{TIERS}|--seat-choice=box-office")).unwrap();
-    assert_eq!((json!(stored.seat_choice), stored.format_version()), (json!("box_office"), 10));
+    assert_eq!(json!(stored.seat_choice), json!("box_office"));
 
     let run = |line: &str| run_in_hall(line, Some(&stored), Some(&map)).map(|it| it.seat_choice);
     assert_eq!(run(&format!("{CREATE}|{TIERS}")), Ok(Some(SeatChoice::BoxOffice)));

@@ -6,11 +6,7 @@
 //! and the arbiters' state.
 
 use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
-use super::concert_archive::{
-    CATALOGUE_FORMAT_VERSION, CORRECTION_FORMAT_VERSION, ConcertArchive, DRAW_FORMAT_VERSION,
-    FORMAT_VERSION, GATE_FORMAT_VERSION, LIST_FORMAT_VERSION, PARTS_FORMAT_VERSION,
-    RESEAT_FORMAT_VERSION, SEAT_FORMAT_VERSION, has_refunded_parts, needs_latest_format,
-};
+use super::concert_archive::ConcertArchive;
 use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
 };
@@ -24,7 +20,7 @@ use cluster::ClusterFile;
 use common::files::replace_durably;
 use region_api::archive_file::{seal_archive, sha256_hex};
 use region_api::limits::{SALTS_PER_REQUEST_MAX, SETTLEMENT_CONCERTS_MAX};
-use region_api::wire::ledger::LedgerKind;
+use region_api::wire::ConcertDefinition;
 use region_api::wire::people::PersonSalts;
 use region_api::wire::settlement::{SettlementStage, SettlementStatus};
 use region_api::{ConcertName, MasterKeys, SeatMap, SeatMapId};
@@ -194,8 +190,6 @@ fn new_archive(
     let tiers = verdict.concerts.iter().filter(|tier| tier.concert == concert.as_str());
     // Buyers above a limit are named by hashes that an archive must not have.
     let not_proven = verdict.not_proven.iter().filter(|what| !what.starts_with("limits of "));
-    let has_draw = records.books.iter().any(|books| books.state.definition.draw.is_some());
-    let is_gate = records.books.iter().any(|books| books.state.definition.gate.is_some());
     let shared = tiers.clone().filter(|tier| !tier.channels.is_empty());
     let channels: BTreeMap<_, _> =
         shared.map(|it| (it.tier.clone(), it.channels.clone())).collect();
@@ -203,30 +197,9 @@ fn new_archive(
     let seat_maps: BTreeMap<_, _> =
         ids.filter_map(|id| Some((id, all_maps.get(&id)?.clone()))).collect();
     let formats = records.books.iter().map(|books| books.state.definition.format_version());
-    let formats = formats.chain(seat_maps.values().map(|map| map.plan().storage_version()));
-    let documents = records.books.iter().flat_map(|books| &books.invoices);
-    let corrections = documents.filter(|row| row.is_correction).map(|_| CORRECTION_FORMAT_VERSION);
-    let tickets = records.books.iter().flat_map(|books| &books.tickets);
-    let voided = tickets.filter(|row| row.voided_at.is_some()).map(|_| CORRECTION_FORMAT_VERSION);
-    let listed = records.books.iter().filter(|books| {
-        !books.list_entries.is_empty() || books.reservations.iter().any(|it| it.exchanges > Some(0))
-    });
-    let listed = listed.map(|_| LIST_FORMAT_VERSION);
-    let parts = records.books.iter().any(has_refunded_parts).then_some(PARTS_FORMAT_VERSION);
-    let mut ledger = records.books.iter().flat_map(|books| &books.ledger);
-    let reseated = ledger.any(|row| row.kind == LedgerKind::Reseat);
-    let formats = formats.chain(reseated.then_some(RESEAT_FORMAT_VERSION));
-    let format =
-        formats.chain(corrections).chain(voided).chain(listed).chain(parts).max().unwrap_or(1);
+    let version = formats.fold(ConcertDefinition::BASE_FORMAT, u32::max);
     ConcertArchive {
-        version: match has_draw {
-            _ if format > SEAT_FORMAT_VERSION => format,
-            _ if !seat_maps.is_empty() => SEAT_FORMAT_VERSION,
-            _ if records.books.iter().any(needs_latest_format) => CATALOGUE_FORMAT_VERSION,
-            _ if is_gate || !channels.is_empty() => GATE_FORMAT_VERSION,
-            true => DRAW_FORMAT_VERSION,
-            false => FORMAT_VERSION,
-        },
+        version,
         channels,
         concert: concert.clone(),
         written_at: now(),

@@ -17,48 +17,9 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::Path;
 use verify::account::{ConcertAccount, ConcertRecords};
-use verify::concert_books::ConcertBooks;
 use verify::problems::{AuditProblem, ProblemList};
 use verify::proof::LostRegions;
 use verify::{buyer_limits, draws, payments, seat_owners};
-
-/// The earliest version that this program writes. It also reads version 1.
-pub const FORMAT_VERSION: u32 = 2;
-/// The version for a concert with a draw: also has its entries, its winners and `draw_files`.
-pub const DRAW_FORMAT_VERSION: u32 = 3;
-/// The version for a gate, and for a concert with `channels`.
-pub const GATE_FORMAT_VERSION: u32 = 4;
-/// The version for books of which [`needs_latest_format`] is true.
-pub(super) const CATALOGUE_FORMAT_VERSION: u32 = 5;
-/// The version for a concert with numbered seats: also has `seat_maps` and the seats of all rows.
-pub const SEAT_FORMAT_VERSION: u32 = 6;
-/// The version for books with a corrected invoice, which earlier readers would take for a refund,
-/// or with a ticket that staff have voided.
-pub(super) const CORRECTION_FORMAT_VERSION: u32 = 7;
-/// The version for books with a waiting list or exchanged seats, even if the setting was removed.
-pub(super) const LIST_FORMAT_VERSION: u32 = 10;
-/// The version for books with refunded parts of prices, which earlier readers would overlook.
-pub(super) const PARTS_FORMAT_VERSION: u32 = 12;
-/// Version of an archive in which sold tickets have got other seats.
-pub(super) const RESEAT_FORMAT_VERSION: u32 = 13;
-
-/// Whether a line of the books has a refunded part.
-pub(super) fn has_refunded_parts(books: &ConcertBooks) -> bool {
-    let own = books.reservations.iter().flat_map(|order| order.lines.iter().flatten());
-    let copied = books.written_off_tickets.iter().filter_map(|ticket| ticket.line.as_ref());
-    own.chain(copied).any(|line| !line.refunds.is_empty())
-}
-
-/// Whether the books have something that a reader of version 4 would refuse or overlook.
-pub fn needs_latest_format(books: &ConcertBooks) -> bool {
-    books.state.definition.uses_catalogue()
-        || books.tickets.iter().any(|ticket| ticket.owner_hash.is_some())
-        || books.written_off_tickets.iter().any(|ticket| ticket.owner_hash.is_some())
-        || books.reservations.iter().any(|order| order.paid_by.is_some())
-        || books.written_off_tickets.iter().any(|ticket| ticket.paid_by.is_some())
-        || books.reservations.iter().any(|order| order.lines.is_some())
-        || books.written_off_tickets.iter().any(|ticket| ticket.line.is_some())
-}
 
 /// The books of one concert in all regions. People are in it only as pseudonyms.
 #[derive(Debug, Clone, Serialize, Deserialize)]

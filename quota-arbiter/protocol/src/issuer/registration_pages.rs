@@ -33,11 +33,6 @@ pub(super) struct StagedRegistration {
 }
 
 impl Issuer {
-    /// Whether an unfinished registration has seats. Its pools may be unknown after a restore.
-    pub fn has_staged_seats(&self) -> bool {
-        self.staged.values().any(|staged| !staged.owned.is_empty())
-    }
-
     pub(super) fn register_page(
         &mut self,
         page: &DatabaseRegistration,

@@ -112,7 +112,7 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::{format_version::read_version, log_entry::LogEntry};
+    use crate::log_entry::LogEntry;
     use arbiter_raft::raft::StateMachine as _;
 
     /// `+a` registers a region, `?a` only adds it, `-a` writes it off, and `!` keeps the plan.
@@ -195,11 +195,5 @@ mod tests {
         let entry = LogEntry::new(5, serde_json::from_value(work).unwrap());
         state.apply(&entry.encode().unwrap()).unwrap();
         assert_eq!(must_keep(&state), [true, false]);
-    }
-
-    #[test]
-    fn only_a_stored_plan_needs_the_second_version_of_snapshots() {
-        let version = |steps| read_version(&state_after(steps).snapshot()).unwrap();
-        assert_eq!([version("+e +w"), version("+e +w !")], [1, 2]);
     }
 }

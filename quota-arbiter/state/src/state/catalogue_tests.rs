@@ -1,4 +1,4 @@
-//! Definitions of format 5: their versions, their size, and where their codes may appear.
+//! Definitions with catalogue fields: their storage, their size, and where their codes may appear.
 
 use arbiter_api::{
     ChangeConcertRequest,
@@ -30,13 +30,13 @@ fn change(from: ConcertDefinition, to: ConcertDefinition) -> OperatorCommand {
 }
 
 #[test]
-fn entries_snapshots_and_backups_have_version_five_and_are_read_again() {
+fn entries_snapshots_and_backups_have_the_base_version_and_are_read_again() {
     let mut state = ReplicatedState::default();
     for command in [import(&["one"], &with_presale()), put("one", with_presale())] {
-        assert_eq!(read_version(&entry(BEFORE, command.clone())).unwrap(), 5);
+        assert_eq!(read_version(&entry(BEFORE, command.clone())).unwrap(), 14);
         apply(&mut state, BEFORE, command);
     }
-    assert_eq!(read_version(&state.snapshot()).unwrap(), 5);
+    assert_eq!(read_version(&state.snapshot()).unwrap(), 14);
     let mut restarted = ReplicatedState::default();
     restarted.restore(&state.snapshot()).unwrap();
     assert_eq!(restarted, state);
@@ -46,11 +46,8 @@ fn entries_snapshots_and_backups_have_version_five_and_are_read_again() {
     let expected = definition("one", with_presale());
     assert_eq!(restored.unwrap().concert(&one).unwrap().definition, expected);
 
-    // The entry that removes the last such field still contains it.
     let removal = change(expected, definition("one", json!({"draw": null})));
-    assert_eq!(read_version(&entry(BEFORE, removal.clone())).unwrap(), 5);
     assert!(apply(&mut state, BEFORE, removal));
-    assert_eq!(read_version(&state.snapshot()).unwrap(), 1);
 }
 
 #[test]
@@ -129,7 +126,7 @@ fn the_largest_definition_fits_into_requests_entries_and_the_answers_to_regions(
     let both = ChangeConcertRequest { from: most.clone(), to: most.clone() };
     // A node takes half as much as an arbiter.
     assert!(json!(both).to_string().len() < OPERATOR_BODY_MAX_BYTES / 2);
-    assert_eq!(read_version(&entry(BEFORE, change(most.clone(), most))).unwrap(), 5);
+    assert_eq!(read_version(&entry(BEFORE, change(most.clone(), most))).unwrap(), 14);
 
     for tiers in [POOLS_PER_PAGE_MAX / CONCERTS_PER_PAGE_MAX, limits::TIERS_PER_CONCERT_MAX] {
         let page_bytes = json!(largest(tiers)).to_string().len() * (POOLS_PER_PAGE_MAX / tiers);

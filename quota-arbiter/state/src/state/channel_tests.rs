@@ -8,7 +8,7 @@ use quota_protocol::{Incarnation, PoolId};
 use serde_json::{Value, json};
 
 use super::{EntryOutcome, ReplicatedState};
-use crate::{format_version::read_version, log_entry::LogEntry};
+use crate::log_entry::LogEntry;
 
 const HALL: u64 = 100;
 const CHANNELS: [&str; 2] = ["agency", "shop"];
@@ -133,14 +133,12 @@ fn the_capacity_of_a_full_gate_can_be_lowered_and_only_the_leader_lowers_its_poo
 
     arbiters.apply(json!({"quota": [set_total(12, 10)["quota"]]}));
     assert_eq!(arbiters.totals(), [5, 10]);
-    assert_eq!(read_version(&arbiters.state.snapshot()).unwrap(), 4);
 }
 
 #[test]
 fn a_channel_gets_unallocated_tickets_up_to_its_limit_and_no_total_brings_them_back() {
     let mut arbiters = Arbiters::with(definition(HALL));
     arbiters.grant(50);
-    assert_eq!(read_version(&arbiters.state.snapshot()).unwrap(), 1);
     let import = json!({"import_concerts":
         {"definitions": [definition(HALL)], "replaces": [definition(70)]}});
     let settle = |stage| json!({"advance_settlement": {"stage": stage, "concerts": ["demo"]}});
@@ -165,13 +163,11 @@ fn a_channel_gets_unallocated_tickets_up_to_its_limit_and_no_total_brings_them_b
         assert!(answer.contains(refusal) && answer.is_empty() == refusal.is_empty(), "{answer}");
         assert_eq!(arbiters.totals(), [total; 2], "{order}");
     }
-    assert_eq!(read_version(&arbiters.state.snapshot()).unwrap(), 4);
 
     arbiters.order(settle("archived"));
     let archived = arbiters.state.concert(&pool().concert).unwrap().archived_tickets.unwrap();
     assert_eq!((archived.total, archived.in_channels), (90, Some(20)));
     assert!(arbiters.state.channels().is_empty());
-    assert_eq!(read_version(&arbiters.state.snapshot()).unwrap(), 4);
 }
 
 #[test]

@@ -57,12 +57,6 @@ impl ReplicatedState {
         self.execute(now, &OperatorCommand::SetChannel(*call), changes)
     }
 
-    /// Whether only an arbiter that knows channels can read this state.
-    pub(super) fn has_channel_data(&self) -> bool {
-        let mut archived = self.concerts.values().filter_map(|order| order.archived_tickets);
-        !self.channels.is_empty() || archived.any(|tickets| tickets.in_channels.is_some())
-    }
-
     pub(super) fn set_channel(
         &mut self,
         call: &ChannelCall,

@@ -140,7 +140,7 @@ fn the_concerts_of_a_shared_draw_change_its_times_only_together() {
     for concert in ["one", "two"] {
         assert!(apply(&mut state, BEFORE, put(concert, json!({"draw": null}))));
     }
-    assert!(!state.has_draws());
+    assert_eq!(state.draw_concerts(&"tour".parse().unwrap()).count(), 0);
 }
 
 #[test]
@@ -192,24 +192,19 @@ fn restored_arbiters_accept_the_draws_that_their_backup_lacks() {
 }
 
 #[test]
-fn only_entries_and_snapshots_with_a_draw_have_version_three() {
-    let cases = [
-        (json!({"draw": null}), 1),
-        (json!({"draw": null, "time_zone": "Asia/Seoul"}), 2),
-        (json!({}), 3),
-    ];
-    for (changes, version) in cases {
+fn entries_and_snapshots_have_the_base_version_with_and_without_a_draw() {
+    for changes in [json!({"draw": null}), json!({})] {
         let mut state = ReplicatedState::default();
         for command in [import(&["one"], &changes), put("one", changes.clone())] {
-            assert_eq!(read_version(&entry(BEFORE, command.clone())).unwrap(), version);
+            assert_eq!(read_version(&entry(BEFORE, command.clone())).unwrap(), 14);
             apply(&mut state, BEFORE, command);
         }
-        assert_eq!(read_version(&state.snapshot()).unwrap(), version);
+        assert_eq!(read_version(&state.snapshot()).unwrap(), 14);
         let mut restored = ReplicatedState::default();
         restored.restore(&state.snapshot()).unwrap();
         assert_eq!(restored, state);
     }
-    assert_eq!(LogEntry::new(5, EntryPayload::KeepBackupRegions {}).version, 2);
+    assert_eq!(LogEntry::new(5, EntryPayload::KeepBackupRegions {}).version, 14);
 }
 
 #[test]

@@ -61,11 +61,6 @@ fn remove_from<K: Ord>(sets: &mut BTreeMap<K, BTreeSet<ConcertId>>, key: &K, con
 }
 
 impl ReplicatedState {
-    /// Whether any concert has a draw, including archived ones.
-    pub fn has_draws(&self) -> bool {
-        !self.draws.by_name.is_empty()
-    }
-
     /// The concerts of a draw, by name.
     pub fn draw_concerts(&self, draw: &ConcertName) -> impl Iterator<Item = &ConcertOrder> {
         let names = self.draws.by_name.get(draw).into_iter().flatten();

@@ -14,16 +14,6 @@ use super::{
 use crate::limits::{MESSAGES_KEPT_MS, MESSAGES_PER_CONCERT_MAX, MESSAGES_SIZE_MAX_BYTES};
 
 impl ReplicatedState {
-    /// Whether any concert has a message.
-    pub fn has_messages(&self) -> bool {
-        self.concerts.values().any(|order| !order.messages.is_empty())
-    }
-
-    pub(super) fn has_narrow_messages(&self) -> bool {
-        let mut messages = self.concerts.values().flat_map(|order| &order.messages);
-        messages.any(|message| !message.mail.to.is_all_buyers())
-    }
-
     pub(super) fn send_message(
         &mut self,
         concert: &ConcertId,
@@ -70,7 +60,6 @@ mod tests {
     use region_api::wire::{ConcertDefinition, messages::MessageAudience};
 
     use super::*;
-    use crate::{format_version::read_version, log_entry::LogFeature};
 
     fn name(number: usize) -> ConcertId {
         format!("c{number}").parse().unwrap()
@@ -94,13 +83,12 @@ mod tests {
 
         assert!(send(&mut state, 0, 0, began.plus_ms(2 * MESSAGES_KEPT_MS)));
         assert_eq!(state.concerts(..).map(|order| order.messages.len()).sum::<usize>(), 1);
-        assert_eq!(read_version(&state.to_json()).unwrap(), LogFeature::Message.version());
 
         let tier = MessageAudience::Tier("A".parse().unwrap());
-        for (to, version) in [(tier, None), (MessageAudience::WaitingList, Some(13))] {
+        for (to, is_sent) in [(tier, false), (MessageAudience::WaitingList, true)] {
             let mail = MailText { to, ..MailText::default() };
             let sent = state.send_message(&name(1), &mail, began, &mut ChangeSet::default());
-            assert_eq!(sent.ok().map(|_| read_version(&state.to_json()).unwrap()), version);
+            assert_eq!(sent.is_ok(), is_sent);
         }
     }
 }

@@ -15,7 +15,7 @@ use quota_protocol::{
     CommandOutcome, ConcertId, Incarnation, Issuer, QuotaCommand, RegionId,
     command::CommandRefused, issuer::RegionState,
 };
-use region_api::{Code, Timestamp, shop::ShopDocument};
+use region_api::{Code, Timestamp, shop::ShopDocument, wire::ConcertDefinition};
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 use sha2::{Digest, Sha256};
 use thiserror::Error;
@@ -34,9 +34,7 @@ use crate::{
     team::Team,
 };
 
-/// Latest version of the snapshot format. Version 1 has no backup plan, and only concert
-/// definitions of format 1. Version 2 has no draws, version 3 no gates and no channels, version 4
-/// no catalogue fields, version 5 no seats, version 6 no accepted losses.
+/// Latest version of the snapshot format.
 const SNAPSHOT_VERSION: u32 = crate::log_entry::VERSION;
 
 /// Stands for the pool where an operator names a region. No region may have this name.
@@ -293,24 +291,16 @@ impl ReplicatedState {
         serde_json::to_vec(&snapshot).unwrap_or_default()
     }
 
-    /// The state in the earliest version that can hold it, for arbiters that are not upgraded yet.
+    /// The state in a version that the previous release reads, unless it has a [`LogFeature`].
     fn versioned(&self) -> VersionedSnapshot<&Self> {
-        let least = match self.kept_backup_plan {
-            _ if self.has_skipped_regions() => LogFeature::SkippedRegion.version(),
-            _ if !self.released_standbys.is_empty() => LogFeature::StandbyRelease.version(),
-            _ if self.has_office_data() => LogFeature::Office.version(),
-            _ if self.seat_maps.has_names() => LogFeature::HallName.version(),
-            _ if self.has_narrow_messages() => LogFeature::NarrowMessage.version(),
-            _ if self.has_messages() => LogFeature::Message.version(),
-            _ if !self.issuer.accepted_losses().is_empty() => LogFeature::Continuation.version(),
-            _ if self.has_seat_data() => LogFeature::SeatMap.version(),
-            _ if self.has_channel_data() => LogFeature::Channel.version(),
-            Some(_) => 2,
-            None => 1,
-        };
+        let features = [
+            self.has_skipped_regions().then_some(LogFeature::SkippedRegion),
+            (!self.released_standbys.is_empty()).then_some(LogFeature::StandbyRelease),
+        ];
         let formats = self.concerts.values().map(|order| order.definition.format_version());
-        let formats = formats.chain(self.seat_maps.iter().map(|it| it.plan().storage_version()));
-        VersionedSnapshot { version: formats.fold(least, u32::max), state: self }
+        let formats = formats.chain(features.into_iter().flatten().map(LogFeature::version));
+        let version = formats.fold(ConcertDefinition::BASE_FORMAT, u32::max);
+        VersionedSnapshot { version, state: self }
     }
 
     /// What operators have ordered.

@@ -1,4 +1,4 @@
-//! Seat maps and seated concerts in the replicated state, and the versions of their entries.
+//! Seat maps and seated concerts in the replicated state, and the sizes of their entries.
 
 use arbiter_api::limits::{SEAT_MAPS_MAX_BYTES, UNUSED_MAP_KEPT_MIN_MS, UNUSED_MAP_KEPT_MS};
 use arbiter_raft::raft::StateMachine as _;
@@ -10,7 +10,6 @@ use serde_json::{Value, json};
 
 use super::{EntryOutcome, ReplicatedState};
 use crate::{
-    format_version::read_version,
     limits::ENTRY_SIZE_MAX_BYTES,
     log_entry::{EntryPayload, LogEntry},
 };
@@ -320,22 +319,18 @@ fn a_map_stays_while_a_concert_uses_it_or_may_still_come() {
 }
 
 #[test]
-fn a_named_map_is_kept_with_its_name_and_needs_version_13() {
+fn a_named_map_is_kept_with_its_name() {
     let (mut arbiters, map) = (SeatArbiters::with(OPENS_MS, &["0-3"]), hall("Stalls"));
     let name = |map: &SeatMap, name| json!({"name_seat_map": {"map": map.id(), "name": name}});
-    let version = |json: &[u8]| crate::format_version::read_version(json).unwrap();
     arbiters.refuse(name(&hall("Circle"), "Dome"), "there is no seat map");
-    assert_eq!(version(&encoded(0, request(name(&map, "Dome")))), 13);
 
     arbiters.accept(name(&map, "Dome"));
     arbiters.accept(put_map(&map));
     arbiters.now_ms += UNUSED_MAP_KEPT_MS;
     arbiters.archive("demo");
     assert_eq!(arbiters.state.seat_maps().name_of(&map.id()), "Dome");
-    assert_eq!(version(&arbiters.state.to_json()), 13);
 
     arbiters.accept(name(&map, ""));
-    assert_eq!(version(&arbiters.state.to_json()), 6);
     arbiters.accept(put_map(&hall("Circle")));
     assert!(!arbiters.has_map(&map));
 }
@@ -362,22 +357,20 @@ fn all_maps_together_are_bounded_and_unused_ones_make_room() {
 }
 
 #[test]
-fn a_snapshot_has_the_maps_and_a_later_version_until_the_concert_is_archived() {
+fn a_snapshot_has_the_maps_until_the_concert_is_archived() {
     let mut arbiters = SeatArbiters::with(OPENS_MS, &["0-3"]);
     arbiters.accept(grant(2));
     let mut restored = ReplicatedState::default();
     restored.restore(&arbiters.state.snapshot()).unwrap();
     assert_eq!(restored, arbiters.state);
-    assert_eq!(read_version(&restored.snapshot()).unwrap(), 6);
 
     arbiters.archive("demo");
     let snapshot = String::from_utf8(arbiters.state.snapshot()).unwrap();
-    assert_eq!(read_version(snapshot.as_bytes()).unwrap(), 1);
     assert!(!snapshot.contains("\"seat") && !snapshot.contains("Stalls"), "{snapshot}");
 }
 
 #[test]
-fn only_entries_with_seats_have_the_sixth_version() {
+fn entries_with_seats_are_told_from_others() {
     let quota_commands = |seats: Value| {
         let owned = if seats.is_null() { json!({}) } else { json!({"demo/A": seats}) };
         let page = json!({"region": "east", "incarnation": 0, "epoch_as_read": 0,
@@ -395,16 +388,16 @@ fn only_entries_with_seats_have_the_sixth_version() {
             json!({"write_off": {"region": region, "fenced": "x", "sales": sales}}),
         ]
     };
-    let version = |work| read_version(&encoded(0, work)).unwrap();
-    for (seats, expected) in [(Value::Null, 1), (json!("4"), 6)] {
+    let has_seats = |work: Value| serde_json::from_value::<EntryPayload>(work).unwrap().has_seats();
+    for (seats, expected) in [(Value::Null, false), (json!("4"), true)] {
         for command in quota_commands(seats) {
-            let in_batch = version(json!({"quota": ["finish_recovery", command]}));
-            let ordered = version(request(json!({"quota": command})));
+            let in_batch = has_seats(json!({"quota": ["finish_recovery", command]}));
+            let ordered = has_seats(request(json!({"quota": command})));
             assert_eq!([in_batch, ordered], [expected; 2], "{command}");
         }
     }
     for order in [put_map(&hall("Stalls")), put_demo(&["0"]), move_seats("0", None)] {
-        assert_eq!(version(request(order)), 6);
+        assert!(has_seats(request(order)));
     }
 }
 

@@ -16,12 +16,6 @@ impl ReplicatedState {
         &self.seat_maps
     }
 
-    /// Whether only an arbiter that knows seats can read this state. A concert or a pool with seats
-    /// has its map here.
-    pub(super) fn has_seat_data(&self) -> bool {
-        !self.seat_maps.is_empty() || self.issuer.has_staged_seats()
-    }
-
     pub(super) fn put_seat_map(&mut self, map: &SeatMap, now: Timestamp) -> EffectResult {
         let concerts = self.concerts.values().map(|order| &order.definition);
         Ok(match self.seat_maps.put(map, now, concerts)? {

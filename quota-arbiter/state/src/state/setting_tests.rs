@@ -4,6 +4,7 @@
 mod setting_changes;
 
 use arbiter_raft::raft::StateMachine as _;
+use region_api::wire::ConcertDefinition;
 
 use super::{
     ReplicatedState,
@@ -34,7 +35,8 @@ fn every_setting_is_read_again_from_entries_and_snapshots_of_its_format() {
 
 #[test]
 fn the_next_format_also_waits_for_all_servers() {
-    for format in LogFeature::Draw.version()..=VERSION + 1 {
+    assert_eq!(LogFeature::of_format(ConcertDefinition::BASE_FORMAT), None);
+    for format in ConcertDefinition::BASE_FORMAT + 1..=VERSION + 1 {
         let feature = LogFeature::of_format(format).unwrap();
         assert_eq!((feature.version(), feature.reaches_nodes()), (format, true));
     }

@@ -58,11 +58,11 @@ mod tests {
         apply(json!({"quota": [{"add_region": {"region": "east"}}]}));
 
         let steps = [
-            ("west", "redis", true, 1, json!([])),
+            ("west", "redis", true, 14, json!([])),
             ("east", "redis", true, 15, json!(["redis"])),
             ("east", "postgres", true, 15, json!(["postgres", "redis"])),
             ("east", "redis", false, 15, json!(["postgres"])),
-            ("east", "postgres", false, 1, json!([])),
+            ("east", "postgres", false, 14, json!([])),
         ];
         for (id, (region, server, released, version, expected)) in steps.into_iter().enumerate() {
             let standby = json!({"server": server, "released": released});

@@ -42,11 +42,6 @@ impl ReplicatedState {
         &self.shop
     }
 
-    /// Whether a member was ever invited, or the shop's settings were changed.
-    pub fn has_office_data(&self) -> bool {
-        self.team.last_member_id > 0 || self.shop.revision > 0
-    }
-
     pub(super) fn change_team(&mut self, command: &TeamCommand, now: Timestamp) -> EffectResult {
         Arc::make_mut(&mut self.team).apply(command, now)
     }

@@ -31,7 +31,7 @@ impl TestLog {
         let (id, who) = (OperatorRequestId(self.requests), "owner".to_owned());
         let work = EntryPayload::Request(OperatorRequest { id, who, order });
         let (entry, before) = (LogEntry::new(self.now_ms, work), self.state.clone());
-        assert_eq!(entry.version, 13);
+        assert_eq!(entry.version, 14);
         let applied = self.state.apply(&entry.encode().unwrap()).unwrap();
         let EntryOutcome::Request(effect) = applied.outcome else { panic!("{applied:?}") };
         if effect.result().refused.is_none() {
@@ -199,12 +199,11 @@ fn a_removed_member_stays_removed_for_nodes_when_the_name_returns() {
 #[test]
 fn a_snapshot_keeps_sessions_and_invitations_and_a_restore_ends_them() {
     let mut log = TestLog::default();
-    assert_eq!(read_version(&log.state.snapshot()).unwrap(), 1);
     log.join("ann", Finance);
     log.invite("bea", Finance, "link").unwrap();
     let (snapshot, mut follower) = (log.state.snapshot(), ReplicatedState::default());
     follower.restore(&snapshot).unwrap();
-    assert_eq!((&follower, read_version(&snapshot).unwrap()), (&log.state, 13));
+    assert_eq!((&follower, read_version(&snapshot).unwrap()), (&log.state, 14));
 
     log.state = ReplicatedState::restored(&snapshot, Incarnation::default(), 7, vec![]).unwrap();
     assert!(!log.is_open("ann"));
@@ -222,5 +221,5 @@ fn a_change_of_the_shop_is_refused_after_another_one_that_its_sender_has_not_see
     log.order(change("Hall Ltd")).unwrap();
     assert_eq!(log.last_action(), json!({"change_shop": {"name": "Hall Ltd"}}));
     assert_refused(log.order(change("Other Ltd")), "somebody else");
-    assert_eq!(read_version(&log.state.snapshot()).unwrap(), 13);
+    assert_eq!(read_version(&log.state.snapshot()).unwrap(), 14);
 }

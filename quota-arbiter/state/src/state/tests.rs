@@ -6,7 +6,6 @@ use region_api::{Code, Timestamp};
 
 use super::*;
 use crate::{
-    format_version::read_version,
     limits::{ACTIONS_PER_PAGE_MAX_BYTES, REQUESTS_REMEMBERED_MAX},
     log_entry::{
         ClusterBootstrap, EntryPayload, LogEntry, MemberAddress, OperatorCommand, OperatorRequest,
@@ -449,38 +448,4 @@ fn a_logged_change_of_a_mistyped_currency_stays_refused_and_a_correction_is_appl
     assert!(result_of(order(&mut state, 3, correct("EUO", "EUR"))).changed);
     assert!(result_of(order(&mut state, 4, correct("EUR", "USD"))).message.contains("stay EUR"));
     assert!(!result_of(order(&mut state, 5, correct("EUO", "USD"))).changed);
-}
-
-#[test]
-fn only_concerts_that_an_older_arbiter_would_refuse_get_the_second_version() {
-    // Of the log entry, and of the snapshot after it.
-    let versions = |order: OperatorCommand| {
-        let request = OperatorRequest { id: OperatorRequestId(1), who: "ann".to_owned(), order };
-        let entry = LogEntry::new(5, EntryPayload::Request(request));
-        let mut state = ReplicatedState::default();
-        state.apply(&entry.encode().unwrap()).unwrap();
-        [entry.version, read_version(&state.snapshot()).unwrap()]
-    };
-    let OperatorCommand::PutConcert { concert, definition: mut plain } =
-        concert("Demo", &[("A", 10)])
-    else {
-        unreachable!()
-    };
-    plain.concert = Some("demo".parse().unwrap());
-    let (mut zoned, mut long, mut costly) = (plain.clone(), plain.clone(), plain.clone());
-    zoned.time_zone = Some("Asia/Seoul".parse().unwrap());
-    long.title = "é".repeat(101);
-    costly.tiers[0].price.currency = "IDR".parse().unwrap();
-    costly.tiers[0].price.amount = 100_000_000;
-
-    for (definition, version) in [(plain.clone(), 1), (zoned, 2), (long, 2), (costly, 2)] {
-        let definitions = vec![(*definition).clone()];
-        let import = OperatorCommand::ImportConcerts { definitions, replaces: Vec::new() };
-        assert_eq!(versions(import), [version; 2], "{definition:?}");
-        assert_eq!(versions(OperatorCommand::PutConcert { concert, definition }), [version; 2]);
-    }
-    let correction =
-        OperatorCommand::CorrectCurrencies { concert, replaces: plain.clone(), definition: plain };
-    assert_eq!(versions(correction), [2, 1]);
-    assert_eq!(LogEntry::new(5, EntryPayload::KeepBackupRegions {}).version, 2);
 }

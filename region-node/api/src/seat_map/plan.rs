@@ -217,11 +217,6 @@ impl SeatPlan {
         Self::VERSION + u32::from(!self.from_middle.is_empty())
     }
 
-    /// The earliest version of log entries, snapshots and archives that holds this plan.
-    pub fn storage_version(&self) -> u32 {
-        if self.from_middle.is_empty() { 6 } else { 10 }
-    }
-
     /// The numbers of each block's seats.
     pub fn runs(&self) -> impl Iterator<Item = SeatRun> + '_ {
         self.blocks.iter().scan(0u32, |next, block| {

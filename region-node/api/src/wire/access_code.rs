@@ -68,11 +68,6 @@ impl AccessCode {
         Err(InvalidField::new(field, message))
     }
 
-    /// Whether it has a character that formats before 7 refuse.
-    pub(super) fn has_marks(&self) -> bool {
-        self.code.chars().any(|letter| !is_plain(letter) && is_mark_or_separator(letter))
-    }
-
     fn check(&self, field: &str, concert: &ConcertDefinition) -> Result<(), InvalidField> {
         let refuse = |name: &str, message: String| {
             Err(InvalidField::new(format!("{field}.{name}"), message))

@@ -187,7 +187,7 @@ mod tests {
         let pass = festival.product_named("weekend").unwrap();
         assert_eq!(pass.windows, [festival.tiers[0].window().unwrap()]);
         assert_eq!(festival.days_to_refund(&pass), [&festival.tiers[1]]);
-        assert_eq!((pass.body.cancelled_at, festival.format_version()), (None, 12));
+        assert_eq!(pass.body.cancelled_at, None);
 
         assert_eq!(cancel(&mut festival, "fri", 7), Ok(true));
         let pass = festival.product_named("weekend").unwrap();

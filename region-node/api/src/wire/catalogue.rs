@@ -9,7 +9,7 @@ use crate::limits;
 use crate::units::Timestamp;
 
 impl ConcertDefinition {
-    /// Whether it has a field of format 5.
+    /// Whether it has a catalogue setting, codes, or a tier with prices, a fee or `hidden`.
     pub fn uses_catalogue(&self) -> bool {
         self.first_used_setting(|it| it.format == CATALOGUE_FORMAT).is_some()
             || !self.codes.is_empty()

@@ -97,11 +97,6 @@ impl ConcertDefinition {
         pass.into_iter().flat_map(PassDefinition::limits)
     }
 
-    /// Whether a pass counts against two limits. Release 0.1.3 would spoil it at the next change.
-    pub(super) fn has_code_pairs(&self) -> bool {
-        self.passes.iter().any(|pass| pass.limits().count() > 1)
-    }
-
     /// Whether a code has a limit, or had one.
     pub fn has_code_limits(&self) -> bool {
         self.tiers.iter().any(TierDefinition::is_code_limit)

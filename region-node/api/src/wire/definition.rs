@@ -527,49 +527,13 @@ impl ConcertDefinition {
     /// The latest format that this program reads.
     pub const FORMAT_VERSION: u32 = latest_format(15);
 
-    /// The earliest format that holds this definition. Format 1 has no zone, end or opening of the
-    /// doors, texts of at most 200 bytes, and prices of at most [`limits::PRICE_MINOR_MAX`].
-    /// Format 2 has no draw, format 3 no gate, format 4 nothing of [`Self::uses_catalogue`], and
-    /// format 5 no seats.
-    pub fn format_version(&self) -> u32 {
-        let used = CONCERT_SETTINGS.iter().filter(|it| it.format > 1 && it.is_used(self));
-        used.map(|it| it.format).fold(self.format_of_other_fields(), u32::max)
-    }
+    /// The earliest format that this program writes. The previous release reads it.
+    pub const BASE_FORMAT: u32 = 14;
 
-    fn format_of_other_fields(&self) -> u32 {
-        if self.translations.0.values().any(|it| !it.conditions.is_empty()) {
-            return 14;
-        }
-        if self.tiers.iter().any(|tier| tier.cancelled_at.is_some())
-            || self.has_route_of_format_12()
-            || self.has_code_pairs()
-        {
-            return 12;
-        }
-        if self.uses_passes() {
-            return 11;
-        }
-        if !self.personal_codes.is_empty() || self.has_draw_per_code() {
-            return 10;
-        }
-        if self.codes.iter().any(AccessCode::has_marks) {
-            return 7;
-        }
-        if self.seat_map.is_some() {
-            return 6;
-        }
-        if self.uses_catalogue() {
-            return 5;
-        }
-        if self.gate.is_some() {
-            return 4;
-        }
-        if self.draw.is_some() {
-            return 3;
-        }
-        let mut texts = self.tiers.iter().map(|tier| &tier.title).chain([&self.title, &self.venue]);
-        let has_high_price = self.tiers.iter().any(|it| it.price.amount > limits::PRICE_MINOR_MAX);
-        if has_high_price || texts.any(|text| text.len() > 200) { 2 } else { 1 }
+    /// The earliest format that holds this definition, but at least [`Self::BASE_FORMAT`].
+    pub fn format_version(&self) -> u32 {
+        let later = CONCERT_SETTINGS.iter().filter(|it| it.format > Self::BASE_FORMAT);
+        later.filter(|it| it.is_used(self)).map(|it| it.format).fold(Self::BASE_FORMAT, u32::max)
     }
 
     /// A time for operators, in the zone of the venue.

@@ -9,12 +9,6 @@ use crate::limits::PASSES_PER_CONCERT_MAX;
 use std::collections::BTreeMap;
 
 impl ConcertDefinition {
-    /// Whether it has passes, stops, windows or limits of codes, which need format 11.
-    pub(super) fn uses_passes(&self) -> bool {
-        let has_window = self.tiers.iter().any(|it| it.admits_from.or(it.admits_until).is_some());
-        has_window || self.is_train() || !self.passes.is_empty() || self.has_code_limits()
-    }
-
     /// The same concert without tiers, passes and trips.
     #[must_use]
     pub fn without_products(&self) -> Self {

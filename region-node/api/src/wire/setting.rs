@@ -10,7 +10,7 @@ use serde_json::Value;
 use std::sync::LazyLock;
 
 /// The format of the catalogue fields.
-pub const CATALOGUE_FORMAT: u32 = 5;
+pub(super) const CATALOGUE_FORMAT: u32 = 5;
 /// The last format whose settings have columns of their own in a region's database.
 const LAST_COLUMN_FORMAT: u32 = 6;
 

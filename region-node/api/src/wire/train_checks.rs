@@ -7,24 +7,12 @@ use super::prices::check_amount;
 use super::{ConcertDefinition, Products, TrainClass};
 use crate::body::InvalidField;
 use crate::limits::{
-    CLASS_NAME_MAX_CHARS, CLASSES_MAX, FORMAT_11_STOPS_MAX, STOP_MAX_CHARS, STOPS_MAX,
-    TIERS_PER_CONCERT_MAX,
+    CLASS_NAME_MAX_CHARS, CLASSES_MAX, STOP_MAX_CHARS, STOPS_MAX, TIERS_PER_CONCERT_MAX,
 };
 use crate::title::clean_line;
 use common_api::product_numbers::FIRST_TRIP;
 
 impl ConcertDefinition {
-    /// Whether servers that know only format 11 would refuse the train.
-    pub(super) fn has_route_of_format_12(&self) -> bool {
-        let repeats = |(index, stop): (usize, &String)| {
-            self.stops[..index].iter().any(|other| other.trim() == stop.trim())
-        };
-        self.stops_corrected
-            || !self.stop_times.is_empty()
-            || self.stops.len() > FORMAT_11_STOPS_MAX
-            || self.stops.iter().enumerate().any(repeats)
-    }
-
     /// Sets `stops_corrected` if a stop has another name than in `before`, or had one earlier.
     pub fn note_corrected_stops(&mut self, before: &Self) {
         let is_corrected = self.stops.len() == before.stops.len()

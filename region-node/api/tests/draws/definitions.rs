@@ -39,7 +39,7 @@ fn assert_outcome(checked: Result<(), InvalidField>, expected: &str, case: &Valu
 }
 
 #[test]
-fn a_draw_has_the_documented_defaults_and_needs_a_newer_format() {
+fn a_draw_has_the_documented_defaults() {
     let definition = parse(&json!({})).unwrap();
     let settings = definition.draw_settings(&name("may")).unwrap();
     let expected = json!({"name": "may", "entry_opens_at": at("09:00:00"), "per": "user",
@@ -50,7 +50,6 @@ fn a_draw_has_the_documented_defaults_and_needs_a_newer_format() {
     assert_eq!(times.map(|time| settings.takes_entries(at(time))), [false, true, true, false]);
 
     let without = parse(&json!({"draw": null})).unwrap();
-    assert_eq!((definition.format_version(), without.format_version()), (3, 1));
     assert!(json!(without).get("draw").is_none());
 }
 
