@@ -19,8 +19,8 @@ use crate::limits::{FIRST_REPORTS_MS, LEADER_CLOCK_OFFSET_MAX_MS};
 
 /// Silent regions that each have an alarm. More of them share one, so that the page stays short.
 const OWN_ALARMS_MAX: usize = 3;
-/// The format that nodes of release 0.1.4 report. Older nodes must not run beside this release.
-const NODE_FORMAT_MIN: u32 = 14;
+/// The format that the previous release reports. Older nodes must not run beside this release.
+const NODE_FORMAT_MIN: u32 = region_api::wire::ConcertDefinition::BASE_FORMAT;
 
 /// All alarms of the moment, urgent ones first.
 pub(crate) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
