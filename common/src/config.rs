@@ -1,19 +1,18 @@
 //! Configuration of a server: a TOML file, overridden by environment variables.
 //!
 //! `BOXOFFICE_NODE_PUBLIC__LISTEN` overrides the key `listen` of `[public]` for the region node.
-//! Each program has a prefix of its own and ignores all other variables, so that programs can share
-//! an environment. Relative paths are relative to the file. The file holds no secrets, only the
-//! paths of files that do (see [`crate::secrets`]).
+//! Each program has a prefix of its own, so that programs can share an environment. Relative paths
+//! are relative to the file. The file holds no secrets, only the paths of files that do (see
+//! [`crate::secrets`]).
 
 use std::path::{Path, PathBuf};
 
 use common_api::{Checked, InvalidField};
-use figment::Metadata;
 use figment::error::Kind;
-use figment::providers::Env;
+use figment::providers::{Env, Serialized};
+use figment::{Figment, Metadata};
 use serde::de::DeserializeOwned;
 
-use crate::legacy::{self, LegacySettings};
 use crate::logging::LogConfig;
 
 /// Variables with a program's prefix that are not configuration keys: the file itself, and the fail
@@ -49,8 +48,9 @@ pub trait ServerConfig: DeserializeOwned + Checked {
     /// prefix.
     const ENV_PREFIX: &'static str;
 
-    /// The program's keys and variables in release afaddab.
-    const LEGACY: LegacySettings = LegacySettings::NONE;
+    /// A shorter prefix, which looks right but is not read. A variable that has it before one of
+    /// the program's keys is refused, or its setting would be lost silently.
+    const REFUSED_PREFIX: Option<&'static str> = None;
 
     /// All paths in it.
     fn paths(&mut self) -> Vec<&mut PathBuf>;
@@ -64,6 +64,7 @@ pub trait ServerConfig: DeserializeOwned + Checked {
 
 /// Reads and checks a file and the environment variables that override it.
 pub fn load<C: ServerConfig>(file: &Path) -> Result<C, ConfigError> {
+    refuse_short_variables::<C>()?;
     let text = std::fs::read_to_string(file)
         .map_err(|error| ConfigError::in_file("--config", file, error))?;
     parse(&text, file)
@@ -78,7 +79,7 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
         .split("__");
     let table: toml::Table =
         text.parse().map_err(|error| ConfigError::in_file("(top level)", file, error))?;
-    let figment = C::LEGACY.merge(&table, environment, prefix);
+    let figment = Figment::from(Serialized::defaults(&table)).merge(environment);
     let refuse = |key: String, metadata: Option<&Metadata>, problem: String| {
         let variable = metadata.is_some_and(|metadata| metadata.name.contains("environment"));
         let origin = match variable {
@@ -87,7 +88,7 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
         };
         ConfigError {
             key: if key.is_empty() { "(top level)".to_owned() } else { key },
-            origin: metadata.and_then(legacy::old_variable_of).unwrap_or(origin),
+            origin,
             problem,
         }
     };
@@ -115,9 +116,30 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
     })?;
     let folder = file.parent().unwrap_or(Path::new(""));
     for path in config.paths() {
-        *path = C::LEGACY.resolve(&table, folder, path);
+        *path = folder.join(&*path);
     }
     Ok(config)
+}
+
+/// Refuses the variables that [`ServerConfig::REFUSED_PREFIX`] describes.
+fn refuse_short_variables<C: ServerConfig>() -> Result<(), ConfigError> {
+    // Serde lists the top-level keys when it refuses an unknown one.
+    let refusal = figment::util::nest("unknown", true.into()).deserialize::<C>().err();
+    let (Some(prefix), Some(Kind::UnknownField(_, keys))) =
+        (C::REFUSED_PREFIX, refusal.map(|error| error.kind.clone()))
+    else {
+        return Ok(());
+    };
+    for name in std::env::vars_os().filter_map(|(name, _)| name.into_string().ok()) {
+        let Some(rest) = name.strip_prefix(prefix) else { continue };
+        let key = rest.to_lowercase().replace("__", ".");
+        let is_key = keys.iter().any(|&known| key.split('.').next() == Some(known));
+        if is_key && !is_service_variable(&name) {
+            let problem = format!("begin the variable with {}, or unset it", C::ENV_PREFIX);
+            return Err(ConfigError { key, origin: name, problem });
+        }
+    }
+    Ok(())
 }
 
 /// Whether Kubernetes made this variable for a Service with a name such as `boxoffice-node`. It

@@ -59,7 +59,7 @@ fn parse_safeguards(
 /// Arms the fail point that the environment names, out of those that the program has. Returns
 /// whether it names one.
 pub fn arm_from_environment(env_prefix: &str, names: &[&str]) -> Result<bool, ConfigError> {
-    let variable = crate::legacy::crash_variable(format!("{env_prefix}CRASH_AT"));
+    let variable = format!("{env_prefix}CRASH_AT");
     let Ok(text) = std::env::var(&variable) else { return Ok(false) };
     tracing::warn!(fail_point = text, "fail_point.armed");
     let armed = arm(&text, names).map(|()| true);

@@ -14,7 +14,6 @@ pub mod files;
 pub mod http;
 pub mod http_client;
 pub mod http_server;
-pub mod legacy;
 pub mod limits;
 pub mod logging;
 mod metric_names;

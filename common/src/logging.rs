@@ -47,16 +47,12 @@ impl Checked for LogConfig {
 pub fn start(config: &LogConfig) {
     // Below `info` it writes the parameters of SQL statements, among them secrets of payments.
     let no_parameters = "tokio_postgres=info".parse().expect("a valid directive");
-    // A filter of release afaddab cannot name this module, and would hide its own warning.
-    let old_names = "common::legacy=warn".parse().expect("a valid directive");
-    let filter =
-        EnvFilter::new(&config.filter).add_directive(no_parameters).add_directive(old_names);
+    let filter = EnvFilter::new(&config.filter).add_directive(no_parameters);
     let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr);
     match config.format {
         LogFormat::Json => subscriber.json().init(),
         LogFormat::Text => subscriber.with_ansi(std::io::stderr().is_terminal()).init(),
     }
-    crate::legacy::write_deferred_warnings();
 }
 
 #[cfg(test)]

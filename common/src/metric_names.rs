@@ -3,7 +3,6 @@
 //!
 //! Counters end with `_total`, durations with `_seconds`. Metrics of edges and arbiters begin with
 //! `boxoffice_edge_` and `boxoffice_arbiter_`, those of region nodes only with `boxoffice_`.
-//! Some also appear under a former name, which `legacy/metrics.rs` lists.
 
 use metrics::{describe_counter, describe_gauge, describe_histogram};
 

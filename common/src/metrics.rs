@@ -32,7 +32,7 @@ pub fn recorder() -> Option<&'static PrometheusHandle> {
 
 /// All metrics in Prometheus's text format.
 pub fn render() -> String {
-    crate::legacy::with_old_metrics(recorder().map(PrometheusHandle::render).unwrap_or_default())
+    recorder().map(PrometheusHandle::render).unwrap_or_default()
 }
 
 /// Renders only the metrics that `record` sets, and keeps none. For labels that come and go, whose

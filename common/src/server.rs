@@ -24,7 +24,7 @@ pub struct ServerOptions {
 impl ServerOptions {
     /// The configuration file: the option, else the environment variable.
     pub fn config_file<C: ServerConfig>(&self) -> Result<PathBuf, ConfigError> {
-        let variable = C::LEGACY.config_variable(format!("{}CONFIG", C::ENV_PREFIX));
+        let variable = format!("{}CONFIG", C::ENV_PREFIX);
         let named = self.config.clone().or_else(|| std::env::var_os(&variable).map(PathBuf::from));
         let problem = "name the configuration file".to_owned();
         named.ok_or(ConfigError { key: "--config".to_owned(), origin: variable, problem })

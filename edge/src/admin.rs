@@ -241,6 +241,6 @@ async fn metrics_text(State(admin): State<AdminState>) -> Answer {
         let away: f64 = view.handover.iter().map(|(_, share)| share).sum();
         metrics::gauge!("boxoffice_edge_region_spillover_ratio", "region" => view.region).set(away);
     }
-    let text = common::legacy::with_old_metrics(handle.render());
+    let text = handle.render();
     Ok(([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response())
 }

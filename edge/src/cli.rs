@@ -7,7 +7,6 @@ use crate::admin::parse_network;
 use crate::config::EdgeSettings;
 use crate::config::proxy::ProxySettings;
 use crate::haproxy::proxy;
-use crate::legacy::LegacyEdgeTask;
 use crate::server::{RunningEdge, check};
 use anyhow::Context as _;
 use clap::{Parser, Subcommand};
@@ -48,8 +47,6 @@ enum EdgeTask {
         #[arg(long)]
         check: bool,
     },
-    #[command(flatten)]
-    Legacy(LegacyEdgeTask),
 }
 
 /// Threads for TCP, health checks and the admin port. DNS over UDP has threads of its own.
@@ -67,12 +64,10 @@ pub fn main() -> anyhow::Result<()> {
 
 /// Runs the program with these arguments. The first is its name in help and errors.
 pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
-    let _warnings = common::legacy::DeferredWarnings::begin();
     let Arguments { server: options, task } = Arguments::parse_from(args);
     let file = options.config_file::<EdgeSettings>()?;
     match task {
         None => serve(&options, &file),
-        Some(EdgeTask::Legacy(task)) => task.run(&file, || serve(&options, &file)),
         Some(EdgeTask::Proxy { region, check: only_check }) => {
             let config: ProxySettings = options.start()?;
             if only_check || options.check {

@@ -12,7 +12,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use common::config::{self, ConfigError, ServerConfig, check_rules};
-use common::legacy::LegacySettings;
 use common::logging::LogConfig;
 use common::tls::AdminTls;
 use common_api::{Checked, InvalidField};
@@ -460,7 +459,7 @@ fn static_ttl_s() -> u32 {
 
 impl ServerConfig for EdgeSettings {
     const ENV_PREFIX: &'static str = "BOXOFFICE_EDGE_";
-    const LEGACY: LegacySettings = LegacySettings::EDGE;
+    const REFUSED_PREFIX: Option<&'static str> = Some("EDGE_");
 
     fn paths(&mut self) -> Vec<&mut PathBuf> {
         let mut paths = self.haproxy.paths();

@@ -25,7 +25,6 @@ pub mod config_reloader;
 pub mod dns;
 pub mod geo;
 pub mod haproxy;
-mod legacy;
 pub mod limits;
 pub mod name_lookup;
 pub mod net;

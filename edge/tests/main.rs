@@ -9,7 +9,6 @@ mod fuzz;
 mod gdnsd;
 mod haproxy;
 mod haproxy_abuse;
-mod legacy;
 mod proxy;
 mod region_nodes;
 mod reload;

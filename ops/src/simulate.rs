@@ -62,7 +62,7 @@ pub async fn run(context: &CommandContext, args: SimulateArgs) -> Result<()> {
     let Some(simulated) =
         text.lines().last().and_then(|line| serde_json::from_str::<SimulationReport>(line).ok())
     else {
-        // The arguments requested other output, such as `--tell`.
+        // The arguments requested other output, such as `--trace`.
         output::line(text.trim_end());
         return check_exit_status(ended.status, &[]);
     };
@@ -137,7 +137,7 @@ mod tests {
         assert!(refused(&["--regions", "0"]).contains("1..=200"));
         assert!(refused(&["--tickets", "many"]).contains("--tickets"));
         assert!(refused(&["--speed", "9"]).contains("--speed"));
-        assert!(ParsedArgs::try_parse_from(["simulate", "--seeds", "5", "--", "--tell"]).is_ok());
+        assert!(ParsedArgs::try_parse_from(["simulate", "--seeds", "5", "--", "--trace"]).is_ok());
     }
 
     #[test]

@@ -94,10 +94,14 @@ pub fn main() -> anyhow::Result<()> {
 
 /// Runs the program with these arguments. The first is its name in help and errors.
 pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
-    let _warnings = common::legacy::DeferredWarnings::begin();
     let arguments = Arguments::parse_from(args);
-    let config: Config = arguments.server.start()?;
     let file = arguments.server.config_file::<Config>()?;
+    if let Some(ArbiterTask::Upgrade(upgrade)) = &arguments.task
+        && !arguments.server.check
+    {
+        return upgrade.run(&file);
+    }
+    let config: Config = arguments.server.start()?;
     if arguments.server.check {
         arbiter::check(&config)?;
         tracing::info!("config.valid");
@@ -125,7 +129,7 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
             let backup = backup.with_context(|| from.display().to_string())?;
             restore(&config, &backup, above, &regions)
         }
-        Some(ArbiterTask::Upgrade(upgrade)) => upgrade.run(&config.log_file()),
+        Some(ArbiterTask::Upgrade(_)) => unreachable!("runs before the configuration is read"),
     }
 }
 

@@ -11,7 +11,6 @@ use std::{
 use arbiter_api::OperatorRole;
 use common::{
     config::{self, ServerConfig, check_rules},
-    legacy::LegacySettings,
     logging::LogConfig,
 };
 use common_api::{Checked, InvalidField};
@@ -30,6 +29,9 @@ use crate::{
     raft::RaftSettings,
     state::POOL,
 };
+
+/// Name of the log in `data_dir`.
+pub(crate) const LOG_FILE: &str = "raft.redb";
 
 /// The configuration of an arbiter.
 #[derive(Clone, Debug, Deserialize)]
@@ -267,7 +269,7 @@ fn history_size_max_bytes() -> u64 {
 
 impl ServerConfig for Config {
     const ENV_PREFIX: &'static str = "BOXOFFICE_ARBITER_";
-    const LEGACY: LegacySettings = LegacySettings::ARBITER;
+    const REFUSED_PREFIX: Option<&'static str> = Some("BOXOFFICE_");
 
     fn paths(&mut self) -> Vec<&mut PathBuf> {
         let TlsFiles { ca_file, certificate_file, key_file } = &mut self.tls;
@@ -358,7 +360,7 @@ impl Config {
 
     /// File of the log.
     pub fn log_file(&self) -> PathBuf {
-        self.data_dir.join("raft.redb")
+        self.data_dir.join(LOG_FILE)
     }
 
     /// The configuration of the node's thread.

@@ -36,11 +36,7 @@ pub fn main() -> anyhow::Result<()> {
 
 /// Runs the program with these arguments. The first is its name in help and errors.
 pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
-    let _warnings = common::legacy::DeferredWarnings::begin();
-    run(Arguments::parse_from(args)).map_err(common::legacy::advise_upgrade)
-}
-
-fn run(arguments: Arguments) -> anyhow::Result<()> {
+    let arguments = Arguments::parse_from(args);
     let mut config: Config = common::config::load(&arguments.server.config_file::<Config>()?)?;
     logging::start(config.log());
     if let Some(roles) = arguments.roles {

@@ -50,7 +50,6 @@ pub use wallets::{AppleWalletConfig, GoogleWalletConfig, WalletKeys};
 use arbiter_api::OperatorRole;
 use common::config::{self, ServerConfig, check_rules};
 use common::database_tls;
-use common::legacy::LegacySettings;
 use common::logging::LogConfig;
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
@@ -297,7 +296,7 @@ impl Default for IntakeConfig {
 
 impl ServerConfig for Config {
     const ENV_PREFIX: &'static str = "BOXOFFICE_NODE_";
-    const LEGACY: LegacySettings = LegacySettings::NODE;
+    const REFUSED_PREFIX: Option<&'static str> = Some("BOXOFFICE_");
 
     fn paths(&mut self) -> Vec<&mut PathBuf> {
         let Self { state_dir, admin, postgres, redis, keys, payments, mail, arbiter, .. } = self;

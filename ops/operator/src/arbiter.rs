@@ -336,7 +336,6 @@ async fn audit(
         return output::json(&serde_json::json!({
             "orders": orders,
             "first_number": first_number,
-            "first_index": first_number,
             "meta": meta,
         }));
     }
@@ -345,8 +344,7 @@ async fn audit(
         output::line(format_args!("commands before number {first_number} are only in old backups"));
     }
     let mut table = output::table(&["number", "when", "who", "what", "result"]);
-    for listed in orders {
-        let OperatorAction { number, at, who, order, refused, said, .. } = listed.action;
+    for OperatorAction { number, at, who, order, refused, said, .. } in orders {
         let result = if refused { format!("refused: {said}") } else { said };
         table.add_row([number.to_string(), at.to_string(), who, order, result]);
     }

@@ -54,7 +54,6 @@ struct RegionSummary {
     #[serde(skip_serializing_if = "is_single")]
     node_states: BTreeMap<String, String>,
     /// Status of the node, if it answered, with the requested concerts only.
-    #[serde(serialize_with = "region_api::legacy::fields::serialize_status")]
     node: Option<NodeStatus>,
     /// Sum over the listed concerts and all others on sale.
     totals: TicketTotals,

@@ -149,32 +149,6 @@ impl TestSandbox {
 }
 
 #[tokio::test]
-async fn a_client_of_release_afaddab_pays_on_the_page_of_an_intent() {
-    let sandbox = start_sandbox(None).await;
-    let intent = sandbox.open(None).await;
-    let [id, secret, url] =
-        ["id", "client_secret", "checkout_url"].map(|field| intent[field].as_str().unwrap());
-    let page = format!("{}/checkout/{id}", sandbox.url);
-    assert_eq!(sandbox.client.get(url).send().await.unwrap().status(), 200);
-    assert_eq!(sandbox.client.get(&page).send().await.unwrap().status(), 404);
-
-    for (secret, card, expected) in [
-        ("wrong", "pm_card_visa", "no such payment"),
-        (secret, "pm_card_visa_chargeDeclined", "Your card was declined."),
-        (secret, "pm_card_visa", "Paid. Thank you."),
-    ] {
-        let form = [("client_secret", secret), ("payment_method", card)];
-        let response = sandbox.client.post(&page).form(&form).send().await.unwrap();
-        assert!(response.text().await.unwrap().contains(expected), "{expected}");
-    }
-
-    let (_, refund) = sandbox.call("/v1/refunds", &[("payment_intent", id)], None).await;
-    let listed = sandbox.list_payments().await;
-    assert!(listed[0]["succeeded_s"].is_i64());
-    assert_eq!(listed[0]["refunds"], json!([refund["id"]]));
-}
-
-#[tokio::test]
 async fn payments_refunds_and_idempotency_keys_behave_like_stripes() {
     let sandbox = start_sandbox(None).await;
     let intent = sandbox.open(Some("k")).await;

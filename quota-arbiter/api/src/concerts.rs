@@ -266,7 +266,6 @@ pub struct ReplicatedConcerts {
     /// Increases with every change of a concert.
     pub concerts_version: u64,
     /// One page of concerts, sorted by name. It may be short or empty although more follow.
-    #[serde(serialize_with = "legacy::with_closed_at")]
     pub concerts: Vec<ConcertOrder>,
     /// `after` of the request for the next page; `None` at the end of the list.
     #[serde(default)]

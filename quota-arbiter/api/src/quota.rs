@@ -77,9 +77,6 @@ pub struct RegionQuota {
     pub available: Tickets,
     /// Tickets that the region's queue asks for.
     pub queue: Tickets,
-    /// Its share of the unallocated tickets by queue and weight. An estimate that reserves nothing.
-    #[serde(default)]
-    pub earmark: Tickets,
     /// When the present leader received the latest report.
     pub last_report: Option<Timestamp>,
     /// Whether the region has not reported for too long.

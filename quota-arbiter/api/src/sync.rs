@@ -45,9 +45,6 @@ pub struct SyncBody {
     /// [`crate::limits::WAIT_MS_MAX`].
     #[serde(default)]
     pub wait_ms: u64,
-    /// From release afaddab: the leader confirms that it leads, and ignores `wait_ms`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub look: bool,
     /// Calls to the payment provider that wait in the region, because of the provider's limit.
     #[serde(default)]
     pub provider_calls: u64,

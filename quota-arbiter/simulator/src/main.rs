@@ -57,7 +57,7 @@ struct Arguments {
     #[arg(long)]
     json: bool,
     /// Run only the first seed, once, and print what happens on standard error
-    #[arg(long, alias = "tell", conflicts_with = "json")]
+    #[arg(long, conflicts_with = "json")]
     trace: bool,
     /// Instead, sell random trips over so many pools of --tickets each, in three regions and in one
     #[arg(long, value_name = "POOLS", value_parser = value_parser!(u8).range(2..=64))]

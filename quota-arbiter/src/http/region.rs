@@ -128,12 +128,8 @@ pub(super) async fn sync(
         concerts_version: body.concerts_version,
     };
     let report = sync.into_report().map_err(|error| Refusal::invalid("sync", error))?;
-    if body.look {
-        common::legacy::warn_renamed("look", "wait_ms = 0");
-        context.node.read(ReadConsistency::Linearizable, |_| ()).await?;
-    }
     let wait = Duration::from_millis(wait_ms.min(context.heartbeat_ms));
-    let wait_until = (wait_ms > 0 && !body.look).then(|| Instant::now() + wait);
+    let wait_until = (wait_ms > 0).then(|| Instant::now() + wait);
     let heartbeat = RegionHeartbeat {
         region,
         report,

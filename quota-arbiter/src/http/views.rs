@@ -25,7 +25,6 @@ use serde::Deserialize;
 use super::{ApiContext, Refusal};
 use crate::{
     backup::StateBackup,
-    legacy,
     log_entry::MemberAddress,
     node::{KnownLeader, NodeView, ReadConsistency},
 };
@@ -100,14 +99,12 @@ fn tier_quota(view: &NodeView<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
             refunded: row.refunded,
             available: row.available(),
             queue: report.map(|report| report.demand.queued).unwrap_or_default(),
-            earmark: Tickets::ZERO,
             last_report: view.last_report(region),
             silent,
             state: known.state,
         };
         regions.insert(*region, quota);
     }
-    legacy::set_earmarks(view.state(), view.leader().policy(), id, &mut regions);
     TierQuota {
         tier: id.tier,
         total: pool.total,

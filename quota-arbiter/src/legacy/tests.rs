@@ -6,14 +6,14 @@
 
 use std::{fs, os::unix::fs::PermissionsExt as _, path::PathBuf};
 
-use arbiter_api::{CommittedLogItem, QuotaView, ReplicatedConcerts};
+use arbiter_api::CommittedLogItem;
 use flate2::read::GzDecoder;
-use quota_protocol::{Incarnation, PoolId, Tickets, policy::RebalancingPolicy};
+use quota_protocol::Incarnation;
 use raft::eraftpb::Entry;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::{LogUpgradeArgs, log_item, original_entry, set_earmarks};
+use super::{LogUpgradeArgs, log_item, original_entry, upgrade::find_log};
 use crate::{
     backup::StateBackup,
     log_entry::LogEntry,
@@ -31,7 +31,6 @@ use crate::{
 const STORE: &[u8] = include_bytes!("../../tests/afaddab/raft.redb.gz");
 const LOG: &str = include_str!("../../tests/afaddab/log.json");
 const BACKUP: &str = include_str!("../../tests/afaddab/backup.json");
-const QUOTA: &str = include_str!("../../tests/afaddab/quota.json");
 
 const CONVERT: LogUpgradeArgs = LogUpgradeArgs { dry_run: false, finish: false };
 const DRY_RUN: LogUpgradeArgs = LogUpgradeArgs { dry_run: true, finish: false };
@@ -212,19 +211,17 @@ fn a_backup_of_afaddab_is_restored() {
 }
 
 #[test]
-fn answers_have_the_earmarks_and_closing_times_of_afaddab() {
-    let (state, view) = (last_state(), serde_json::from_str::<QuotaView>(QUOTA).unwrap());
-    let mut regions = view.tiers[0].regions.clone();
-    for quota in regions.values_mut() {
-        quota.earmark = Tickets::ZERO;
-    }
-    let pool: PoolId = "far-b/A".parse().unwrap();
-    set_earmarks(&state, &RebalancingPolicy::default(), &pool, &mut regions);
-    assert_eq!(regions, view.tiers[0].regions);
+fn only_the_data_folder_of_an_old_configuration_is_read() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("arbiter.toml");
+    fs::write(&file, "data_dir = 'data'\nmachines = '127.0.0.1:7400'").unwrap();
+    let find = |variable: Option<&str>| find_log(&file, variable.map(PathBuf::from));
+    assert_eq!(find(None).unwrap(), PathBuf::from("data/raft.redb"));
+    assert_eq!(find(Some("/other")).unwrap(), PathBuf::from("/other/raft.redb"));
 
-    let concerts = state.concerts(..).cloned().collect();
-    let list = ReplicatedConcerts { meta: view.meta, concerts_version: 1, concerts, next: None };
-    let text = serde_json::to_string(&list).unwrap();
-    assert_eq!(text.matches("\"closed_at\":").count(), list.concerts.len());
-    assert_eq!(serde_json::from_str::<ReplicatedConcerts>(&text).unwrap(), list);
+    fs::create_dir(folder.path().join("data")).unwrap();
+    assert_eq!(find(None).unwrap(), folder.path().join("data/raft.redb"));
+
+    fs::write(&file, "id = 1").unwrap();
+    assert!(find(None).unwrap_err().to_string().contains("`data_dir`"));
 }

@@ -44,25 +44,6 @@ async fn a_concert_reaches_a_region_and_its_queue_gets_tickets() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_sync_with_look_does_not_wait_and_warns_once() {
-    let cluster = ArbiterCluster::start(1, "[policy]\nheartbeat_ms = 10000").await;
-    let mut east = RegionClient::new(&cluster, "east");
-    east.register(&cluster).await;
-    let mut body = east.sync_body(json!([]));
-    body["wait_ms"] = json!(10_000);
-    body["look"] = json!(true);
-
-    for _ in 0..2 {
-        let since = Instant::now();
-        let (status, heard) = east.post(&cluster, "sync", &body).await;
-        assert!(status == 200 && since.elapsed() < Duration::from_secs(10), "{heard}");
-    }
-    let warnings = || cluster.arbiters[&1].log().matches("wait_ms = 0").count();
-    tests::wait_until("the warning is in the log", async || warnings() > 0).await;
-    assert_eq!(warnings(), 1);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn operators_commands_take_effect_and_are_logged_with_their_names() {
     let cluster = ArbiterCluster::start(1, "").await;
     cluster.put_concert("demo", 100).await;

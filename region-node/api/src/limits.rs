@@ -199,9 +199,6 @@ pub const CLOCK_AHEAD_MAX_MS: u64 = 5 * 60 * 1_000;
 pub const WEBHOOK_MESSAGES_MAX: usize = 100;
 /// Rows of one page of the ledger: a few hundred kilobytes of JSON.
 pub const LEDGER_PAGE_ROWS_MAX: usize = 1_000;
-/// Most pools of a status in which they have the fields of release afaddab. These add 80 bytes to a
-/// pool, and edges refuse a status above 4 MiB.
-pub const LEGACY_STATUS_POOLS_MAX: usize = 4_000;
 
 /// Secrets of the key ring, in bytes: no shorter than the hash's output, no longer than its block.
 pub const SECRET_MIN_BYTES: usize = 32;

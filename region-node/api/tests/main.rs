@@ -12,7 +12,6 @@ mod formats;
 mod gates;
 mod keys;
 mod ledger_pages;
-mod legacy_fields;
 mod legacy_keys;
 mod legacy_tickets;
 mod master_keys;

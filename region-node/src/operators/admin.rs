@@ -18,7 +18,6 @@ use http::header::CONTENT_TYPE;
 use http::{Method, StatusCode};
 use inventory::catalog::concert_view::ConcertView;
 use queue::QueueError;
-use region_api::legacy::fields::{LedgerTableNames, status_json, with_book};
 use region_api::wire::{
     AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, IntakeStatus, LedgerCursor,
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ShardStatus, TierDemand,
@@ -146,7 +145,7 @@ pub(crate) async fn accept_books(
     app.catalog.refresh_now().await;
     Ok(json_response(
         StatusCode::OK,
-        &with_book(serde_json::json!({ "concert": concert, "commit_seq": commit_seq })),
+        &serde_json::json!({ "concert": concert, "commit_seq": commit_seq }),
     ))
 }
 
@@ -158,11 +157,9 @@ pub(crate) struct LedgerQuery {
     after: Option<String>,
     #[serde(default)]
     snapshot: bool,
-    #[serde(default)]
-    kinds: LedgerTableNames,
 }
 
-/// `GET /v1/ledger?concert=&after=&snapshot=&kinds=`
+/// `GET /v1/ledger?concert=&after=&snapshot=`
 pub(crate) async fn get_ledger(
     State(app): State<Arc<AppState>>,
     Extension(role): Extension<RoleSet>,
@@ -170,28 +167,23 @@ pub(crate) async fn get_ledger(
 ) -> Result<Response, Refusal> {
     let Query(page) = page.map_err(|error| Refusal::invalid("query", error.body_text()))?;
     let concert = parse_concert_name(&page.concert)?;
-    let mut kinds = page.kinds;
     if page.snapshot {
         if page.after.is_some() {
             return Err(Refusal::invalid("after", "cannot be combined with `snapshot`"));
-        }
-        if kinds != LedgerTableNames::Current {
-            return Err(Refusal::invalid("kinds", "cannot be combined with `snapshot`"));
         }
         return super::ledger_snapshot::stream_pages(&app, concert, role).await;
     }
     let after = match page.after.as_deref() {
         None | Some("") => LedgerCursor::start(),
-        Some(text) => kinds
-            .parse_cursor(text, common::legacy::warn_renamed)
+        Some(text) => text
+            .parse::<LedgerCursor>()
             .map_err(|error| Refusal::new(Code::InvalidRequest, format!("{error}")))?,
     };
     let most = region_api::limits::LEDGER_PAGE_ROWS_MAX as u32;
     let mut page = ledger::load_page(&app.db, &concert, &after, most).await?;
     page.state.installation = app.keys.load().installation_id();
     role.hide_codes(&mut page.state.definition);
-    let answer = kinds.page_json(&page);
-    Ok(json_response(StatusCode::OK, &answer))
+    Ok(json_response(StatusCode::OK, &page))
 }
 
 /// `POST /v1/drain`
@@ -272,7 +264,7 @@ pub(crate) async fn get_status(
     let roles = app.config.roles.iter().map(|role| format!("{role:?}").to_lowercase()).collect();
     Ok(json_response(
         StatusCode::OK,
-        &status_json(NodeStatus {
+        &NodeStatus {
             region: app.config.region.clone(),
             node: format!("{} pid {}", app.config.public.listen, std::process::id()),
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -294,7 +286,7 @@ pub(crate) async fn get_status(
             concerts,
             other_concerts: app.catalog.tickets_on_sale_except(&views),
             as_of: Timestamp::from_ms(app.catalog.now_ms()),
-        }),
+        },
     ))
 }
 

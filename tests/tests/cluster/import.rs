@@ -206,8 +206,7 @@ async fn the_best_seats_of_the_theatre_are_recalled_for_the_house(test_cluster: 
     })
     .await;
     let best = "seats move theatre --numbers 0-3 --to house --price 0EUR --hidden";
-    let recall = format!("{best} --recall");
-    wait_until("the seats have moved", async || run(&recall).await.status.success()).await;
+    wait_until("the seats have moved", async || run(best).await.status.success()).await;
     let tiers = test_cluster.quota("theatre").await.unwrap().tiers;
     let total = |name| tiers.iter().find(|it| it.tier.as_str() == name).unwrap().total.get();
     assert_eq!((total("A"), total("house")), (106, 4));

@@ -9,8 +9,6 @@ use std::process::Command;
 
 /// The table of all metrics.
 const TABLE: &str = "common/src/metric_names.rs";
-/// The former names of metrics. No program records them, and no alarm or dashboard uses them.
-const FORMER_NAMES: &str = "common/src/legacy/metrics.rs";
 /// Cookies, whose names are written like those of metrics.
 const COOKIES: [&str; 6] = [
     "boxoffice_gate",
@@ -48,7 +46,7 @@ fn one_table_describes_the_metrics_of_all_programs() {
     let names: BTreeSet<&str> = described.iter().map(|(_, name)| name.as_str()).collect();
     let (mut used, mut breaches) = (BTreeSet::new(), Vec::new());
     for (file, text) in texts(".rs") {
-        if is_test(&file) || file == Path::new(TABLE) || file == Path::new(FORMER_NAMES) {
+        if is_test(&file) || file == Path::new(TABLE) {
             continue;
         }
         for (_, [name]) in literal.captures_iter(&text).map(|found| found.extract()) {
@@ -66,18 +64,6 @@ fn one_table_describes_the_metrics_of_all_programs() {
     let unused = names.iter().filter(|name| !used.contains(**name));
     breaches.extend(unused.map(|name| format!("remove {name}, which no program records")));
     no_breaches(&format!("correct {TABLE}:"), &breaches);
-}
-
-#[test]
-fn each_former_name_belongs_to_a_metric_of_the_table() {
-    let row = Regex::new(r#"\(\s*"(boxoffice_[a-z_]+)",\s*"([a-z_]+)""#).expect("a valid pattern");
-    let names: BTreeSet<String> = described_metrics().into_iter().map(|(_, name)| name).collect();
-    let text = read(FORMER_NAMES);
-    assert!(row.is_match(&text), "no former names were found");
-    for (_, [new, old]) in row.captures_iter(&text).map(|found| found.extract()) {
-        assert!(names.contains(new), "keep {new}, from which {old} is copied");
-        assert!(!names.contains(old), "{old} is a former name of {new}; choose another");
-    }
 }
 
 #[test]

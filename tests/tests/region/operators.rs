@@ -23,27 +23,18 @@ async fn operators_can_read_the_status_the_ledger_and_the_metrics() {
         ("?concert=demo&x=1", 400, "invalid_request"),
         ("?concert=demo&after=x", 400, "invalid_request"),
         ("?concert=demo&snapshot=true&after=ticket:", 400, "invalid_request"),
-        ("?concert=demo&snapshot=true&kinds=afaddab", 400, "invalid_request"),
-        ("?concert=demo&kinds=x", 400, "invalid_request"),
+        ("?concert=demo&kinds=afaddab", 400, "invalid_request"),
         ("?concert=none&snapshot=true", 404, "not_found"),
         ("?concert=none", 404, "not_found"),
     ] {
         assert_refused(&get(&format!("/v1/ledger{query}")).await, status, code, query);
     }
-    for (path, old_field, expected) in [
-        ("/v1/status", "/concerts/0/pools/0/unfolded", json!(0)),
-        ("/v1/ledger?concert=demo", "/state/quota/0/registered_as", json!(status.identity)),
-        ("/v1/ledger?concert=demo&kinds=afaddab", "/state/counts/1/kind", json!("fold")),
-        ("/v1/ledger?concert=demo&after=waiting:", "/rows/kind", json!("waiting")),
-        ("/v1/concerts?_=1", "/concerts/0/concert", json!("demo")),
-    ] {
-        assert_eq!(get(path).await.json().pointer(old_field), Some(&expected), "{path}");
-    }
+    assert_eq!(get("/v1/concerts?_=1").await.json()["concerts"][0]["concert"], "demo");
     let metrics = get("/metrics").await.text();
     for line in [
         "# HELP boxoffice_http_requests_total ",
-        "\nboxoffice_http_inflight ",
-        "\nboxoffice_http_passed_on_total 0\n",
+        "\nboxoffice_http_requests_in_progress ",
+        "\nboxoffice_http_forwarded_total 0\n",
         "\nboxoffice_http_refused_total{",
         "boxoffice_queue_estimated_wait_seconds{concert=\"demo\"} 0\n",
         "boxoffice_tickets_held_total{concert=\"demo\"} 0\n",

@@ -1,20 +1,9 @@
-//! `ops arbiter audit` for release afaddab: its commands, which only the arbiters' log has, and its
-//! field `index`.
+//! `ops arbiter audit` for release afaddab: its commands, which only the arbiters' log has.
 
 use anyhow::Result;
 use arbiter_api::audit::OperatorAction;
 use arbiter_api::{CommittedLogItem, CommittedLogPage};
 use cluster::arbiter_client::ArbiterClient;
-use serde::Serialize;
-
-/// An operator's command in the audit.
-#[derive(Serialize)]
-pub(crate) struct IndexedAction {
-    /// The log entry of a command of afaddab; for all others their number.
-    index: u64,
-    #[serde(flatten)]
-    pub(crate) action: OperatorAction,
-}
 
 /// Fills a list up to `last` commands with earlier ones of afaddab. The oldest comes first.
 pub(crate) async fn with_old_commands(
@@ -22,7 +11,7 @@ pub(crate) async fn with_old_commands(
     actions: Vec<OperatorAction>,
     last: usize,
     is_wanted: impl Fn(&OperatorAction) -> bool,
-) -> Result<Vec<IndexedAction>> {
+) -> Result<Vec<OperatorAction>> {
     let mut listed = Vec::new();
     let mut next = (actions.len() < last).then_some(0_u64);
     while let Some(after) = next {
@@ -31,16 +20,16 @@ pub(crate) async fn with_old_commands(
         let more_may_follow = page.entries.iter().all(|item| item.converted);
         next = page.next_after.filter(|next| more_may_follow && *next > after);
         let commands = page.entries.into_iter().filter_map(old_command);
-        listed.extend(commands.filter(|command| is_wanted(&command.action)));
+        listed.extend(commands.filter(&is_wanted));
     }
 
-    listed.extend(actions.into_iter().map(|action| IndexedAction { index: action.number, action }));
+    listed.extend(actions);
     Ok(listed.split_off(listed.len().saturating_sub(last)))
 }
 
-fn old_command(item: CommittedLogItem) -> Option<IndexedAction> {
+fn old_command(item: CommittedLogItem) -> Option<OperatorAction> {
     let CommittedLogItem { index, proposed_at, who, work, converted, .. } = item;
-    let action = OperatorAction {
+    Some(OperatorAction {
         number: 0,
         at: proposed_at,
         who: who.filter(|_| converted)?,
@@ -49,8 +38,7 @@ fn old_command(item: CommittedLogItem) -> Option<IndexedAction> {
         said: format!("entry {index} of release afaddab, which recorded no result"),
         concerts: String::new(),
         concerts_version: 0,
-    };
-    Some(IndexedAction { index, action })
+    })
 }
 
 #[cfg(test)]
@@ -68,7 +56,7 @@ mod tests {
             json!(old_command(serde_json::from_value(item).unwrap()))
         };
         let command = listed(Some("ann"), true);
-        assert_eq!(command["index"], 7);
+        assert_eq!(command["said"], "entry 7 of release afaddab, which recorded no result");
         assert_eq!(command["order"], r#"{"transfer":{"to":2}}"#);
         assert!(listed(Some("ann"), false).is_null() && listed(None, true).is_null());
     }

@@ -145,19 +145,11 @@ impl<'a> OldLocalCluster<'a> {
         self.regions.iter().map(write).collect()
     }
 
-    /// The same for each arbiter. Only `data_dir` is used; the other keys are required.
+    /// The same for each arbiter.
     pub(super) fn write_arbiter_configs(&self, folder: &Path) -> Result<Vec<PathBuf>> {
         let write = |layout: &ArbiterLayout| {
-            let config = json!({
-                "id": layout.id,
-                "data_dir": self.home.subfolder(&layout.name()).join("data").to_string_lossy(),
-                "peer_listen": layout.peer_address(),
-                "operator_listen": layout.operator_address(),
-                "tls": { "ca_file": "unused", "certificate_file": "unused", "key_file": "unused" },
-                "operators": { "token_file": "unused" },
-                "cluster": { "join": true, "members": [], "regions": [] },
-            });
-            write_config(folder, &layout.name(), &config)
+            let data = self.home.subfolder(&layout.name()).join("data");
+            write_config(folder, &layout.name(), &json!({ "data_dir": data.to_string_lossy() }))
         };
         self.arbiters.iter().map(write).collect()
     }

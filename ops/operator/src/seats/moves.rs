@@ -43,9 +43,6 @@ pub(super) struct SeatMoveArgs {
     /// Sell wheelchair spaces in the new tier
     #[arg(long, requires = "price")]
     wheelchair: bool,
-    /// Has no effect: the arbiters always take unsold seats back from the regions
-    #[arg(long = "recall")]
-    _recall: bool,
     /// Show the seats, but move nothing
     #[arg(long)]
     dry_run: bool,

@@ -11,7 +11,7 @@ use super::payment_rules::take_methods;
 use super::saved_cards::EnteredCard;
 use super::state::{DelayedChange, SandboxState, WebhookJob, now_s, random_id};
 use super::stripe_form::{Expansion, ListPosition, StripeForm};
-use super::{bank_page, legacy, stripe_format};
+use super::{bank_page, stripe_format};
 use axum::Json;
 use axum::Router;
 use axum::body::Bytes;
@@ -159,7 +159,7 @@ async fn create(SellerRequest { sandbox, headers, mut form }: SellerRequest) -> 
     let secret = random_id(&format!("{id}_secret_"));
     let created = sandbox.change(|account| account.create_intent(now_s(), id, secret, new))?;
     sandbox.simulate_faults_after(ApiOperation::Create)?;
-    let answer = legacy::intent_json(&sandbox, &created.object, &expand);
+    let answer = stripe_format::intent(&created.object, &expand);
     Ok(idempotent_response(created.repeated, answer))
 }
 
@@ -196,7 +196,7 @@ async fn retrieve(
     sandbox.simulate_faults_before(ApiOperation::Retrieve).await?;
     let intent = sandbox.read(|account| account.intent(&id).cloned())?;
     sandbox.simulate_faults_after(ApiOperation::Retrieve)?;
-    let answer = Json(legacy::intent_json(&sandbox, &intent, &expand));
+    let answer = Json(stripe_format::intent(&intent, &expand));
     Ok(([(ACCESS_CONTROL_ALLOW_ORIGIN, "*")], answer).into_response())
 }
 
@@ -292,7 +292,7 @@ async fn try_confirm(
         return Err(ApiError::declined(&intent));
     }
     sandbox.simulate_faults_after(ApiOperation::Confirm)?;
-    let mut answer = legacy::intent_json(sandbox, &intent, &expand);
+    let mut answer = stripe_format::intent(&intent, &expand);
     if intent.status == IntentStatus::RequiresAction {
         let url = bank_page::url(&sandbox.config.base_url, &intent);
         answer["next_action"] = json!({"type": "redirect_to_url", "redirect_to_url": {"url": url}});

@@ -9,7 +9,6 @@ use super::api::{parse_query, require_token};
 use super::checkout_page;
 use super::errors::ApiError;
 use super::faults::SandboxFaults;
-use super::legacy::LegacyPaymentsPage;
 use super::limits;
 use super::objects::{AccountChange, DisputeStatus, PaymentRefund};
 use super::state::{SandboxState, new_payment_ids, now_s, random_id};
@@ -79,7 +78,7 @@ async fn payments(
     State(sandbox): State<Arc<SandboxState>>,
     Query(paging): Query<PageQuery>,
     headers: HeaderMap,
-) -> Result<Json<LegacyPaymentsPage>, ApiError> {
+) -> Result<Json<ProviderPaymentsPage>, ApiError> {
     require_operator(&sandbox, &headers)?;
     let most = paging.limit.unwrap_or(limits::PAGE_MAX).clamp(1, limits::PAGE_MAX);
     Ok(Json(sandbox.read(|account| {
@@ -102,7 +101,7 @@ async fn payments(
             })
             .collect();
         let next = (payments.len() == most).then_some(paging.after + most);
-        LegacyPaymentsPage::new(account, ProviderPaymentsPage { payments, next })
+        ProviderPaymentsPage { payments, next }
     })))
 }
 

@@ -20,7 +20,6 @@ mod control;
 mod errors;
 pub mod faults;
 mod human_check;
-mod legacy;
 mod limits;
 mod objects;
 pub(crate) mod page;
@@ -170,7 +169,6 @@ pub async fn run(
         .merge(checkout_page::router())
         .merge(bank_page::router())
         .merge(human_check::router())
-        .merge(legacy::router())
         .layer(axum::middleware::from_fn_with_state(sandbox.clone(), seller_calls::handle))
         .with_state(sandbox);
     let app = app

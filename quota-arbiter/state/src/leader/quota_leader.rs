@@ -95,11 +95,6 @@ impl QuotaLeader {
         }
     }
 
-    /// The settings of the rebalancing.
-    pub fn policy(&self) -> &RebalancingPolicy {
-        &self.policy
-    }
-
     /// Forgets all that only a leader knows, because another node leads now.
     pub fn resign(&mut self) {
         let kept_slices = std::mem::take(&mut self.kept_slices);

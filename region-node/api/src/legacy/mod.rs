@@ -4,7 +4,6 @@
 //! conversion lists the existing tickets and reservations, and only those are accepted.
 
 mod converted_data;
-pub mod fields;
 mod guest_tokens;
 mod legacy_keys;
 mod old_key_ring;

@@ -321,7 +321,6 @@ impl<'a> SyncSession<'a> {
             concerts_incarnation: concerts.incarnation,
             concerts_version: concerts.version,
             wait_ms,
-            look: false,
             provider_calls,
             waiting_buyers,
         }

@@ -30,6 +30,7 @@ others, and sends each shard of a queue to the server that has its slot. With `f
   for each dot: `BOXOFFICE_NODE_REDIS__CLUSTER=true`.
 - An unknown key is an error, also in a variable. `--check` checks the configuration and the files
   that it names, then exits.
+- So is a key after too short a prefix, such as `BOXOFFICE_REDIS__CLUSTER` or `EDGE_ADMIN`.
 - Relative paths are relative to the file. The file holds no secrets, only the paths of their files.
 - A required key of an optional table is needed only with that table. `[[table]]` may be repeated.
 "#;

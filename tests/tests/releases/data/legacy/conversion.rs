@@ -7,12 +7,9 @@
 //! The release's `data/` is the home of `ops up --regions 2`, with three arbiters, configurations,
 //! public test keys and dumps, written with the shifted clock. `data/orders.json` has the sessions,
 //! cookies, ids and codes of orders in every state, and codes and ids forged with the old keys.
-//! `answers.txt` has the JSON fields of reading requests, and `metrics.txt` the metrics after the
-//! sale.
 
 use super::buyers::ConvertedSale;
 use super::old_home::{OldHome, PROGRAMS_WITHIN};
-use super::old_names;
 use crate::data::sale::{EAST, WEST};
 use crate::data::stored_cluster::run_shell;
 use std::collections::BTreeSet;
@@ -56,12 +53,10 @@ pub(crate) async fn check() {
 
     home.start_cluster().await;
     let sale = ConvertedSale::open(&home).await;
-    old_names::check(&home, &sale, "answers.txt").await;
     sale.guests_reach_their_orders().await;
     sale.old_keys_forge_nothing().await;
     sale.old_codes_admit_once().await;
     tokio::join!(sale.an_old_order_is_refunded(&home), sale.queues_move_on(), sale.sells_out());
-    old_names::check(&home, &sale, "metrics.txt").await;
 
     only_verified_books_lose_their_old_data(&home).await;
     sale.assert_admits_once("free", 1, EAST).await;
@@ -84,11 +79,13 @@ fn assert_same(before: &BTreeSet<String>, after: &BTreeSet<String>) {
 }
 
 async fn programs_refuse_the_old_data(home: &OldHome) {
-    for line in [
-        "region-node --config east/node/node.toml",
-        "quota-arbiter --config arbiter-1/arbiter.toml",
-        "ops up",
-    ] {
+    // With its old keys, a server would not get as far as the data.
+    let rename = "sed '/^ticket_key_file/d; /^.arbiter/,$d' east/node/node.toml > node.toml
+        sed 's/^machines/peer_listen/; s/^people = .https/operator_url = \"https/
+            s/^people/operator_listen/; s/^address/peer_url/' arbiter-1/*.toml > arbiter.toml";
+    run_shell(home.folder.path(), rename).await;
+    for line in ["region-node --config node.toml", "quota-arbiter --config arbiter.toml", "ops up"]
+    {
         home.assert_refuses(line, "ops upgrade").await;
     }
 }
@@ -101,6 +98,9 @@ async fn an_obstacle_and_a_dry_run_change_nothing(home: &OldHome) {
     old_node.batch_execute("SET application_name = 'test'").await.unwrap();
 
     assert_eq!(home.ops("upgrade --dry-run").await["outcome"], "possible");
+    let with_old_keys = "quota-arbiter --config arbiter-1/arbiter.toml upgrade --dry-run";
+    let ended = home.command(with_old_keys).env("BOXOFFICE_LOG", "info").output().await.unwrap();
+    assert!(ended.stdout.ends_with(b"can be converted\n"), "{ended:?}");
     assert_same(&before, &home.contents().await);
 }
 

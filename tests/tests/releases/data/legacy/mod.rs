@@ -3,6 +3,5 @@
 mod buyers;
 mod conversion;
 mod old_home;
-mod old_names;
 
 pub(super) use conversion::check;
