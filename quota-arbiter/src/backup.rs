@@ -84,7 +84,7 @@ pub enum BackupError {
 }
 
 fn digest(text: impl AsRef<[u8]>) -> String {
-    Sha256::digest(text).iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(Sha256::digest(text))
 }
 
 impl StateBackup {

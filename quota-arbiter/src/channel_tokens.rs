@@ -82,7 +82,7 @@ mod tests {
     use crate::config::{ChannelTokenConfig, OperatorTokenConfig, OperatorsConfig};
 
     fn sha256(token: &str) -> String {
-        Sha256::digest(token).iter().map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(Sha256::digest(token))
     }
 
     fn load(tokens: &[(&str, &str)]) -> anyhow::Result<ChannelTokens> {

@@ -134,8 +134,7 @@ mod tests {
     use super::*;
 
     fn token(name: &str, token: &str) -> OperatorTokenConfig {
-        let token_sha256 =
-            digest(token.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect();
+        let token_sha256 = hex::encode(digest(token.as_bytes()));
         OperatorTokenConfig { name: name.to_owned(), token_sha256, role: OperatorRole::Admin }
     }
 

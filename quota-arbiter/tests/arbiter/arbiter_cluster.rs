@@ -45,7 +45,7 @@ pub(crate) const OPERATORS: [(&str, &str); 2] =
 
 pub(crate) fn sha256(text: &str) -> String {
     use sha2::Digest as _;
-    sha2::Sha256::digest(text).iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(sha2::Sha256::digest(text))
 }
 
 pub(crate) const TOKEN: &str = "the-operators-token-of-a-test";

@@ -32,7 +32,7 @@ pub(crate) fn hash_document(
     DocumentText(number): &DocumentText,
 ) -> String {
     let hash = Sha256::digest(format!("{concert}|{name}|{number}"));
-    hash.iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(hash)
 }
 
 #[cfg(test)]

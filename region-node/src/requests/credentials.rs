@@ -14,7 +14,6 @@ use parking_lot::Mutex;
 use region_api::Code;
 use sha2::{Digest, Sha256};
 use std::collections::HashMap;
-use std::fmt::Write as _;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::Path;
 use std::sync::Arc;
@@ -149,10 +148,7 @@ fn invalid(problem: String) -> ConfigError {
 }
 
 fn digest(token: &str) -> String {
-    Sha256::digest(token).iter().fold(String::with_capacity(64), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
+    hex::encode(Sha256::digest(token))
 }
 
 /// Failed attempts by client network.

@@ -139,7 +139,7 @@ async fn an_order_gets_an_address_and_keeps_the_terms_that_its_buyer_saw() {
     let history = call(node, &token, "GET", &path, &Value::Null).await.json();
     let steps = history["steps"].as_array().unwrap().iter();
     let accepted = steps.filter(|step| step["step"] == "conditions.accepted");
-    let hash = String::from_iter(Sha256::digest(conditions).iter().map(|it| format!("{it:02x}")));
+    let hash = hex::encode(Sha256::digest(conditions));
     let expected = json!(format!("SHA-256 {hash}, language en"));
     assert_eq!(Vec::from_iter(accepted.map(|step| &step["text"])), [&expected]);
 

@@ -20,8 +20,7 @@ fn token(role: &str) -> String {
 /// One operator for each role. That of `admin` has no key `role`.
 fn operators() -> String {
     let operator = |role: &str| {
-        let digest: String =
-            Sha256::digest(token(role)).iter().map(|it| format!("{it:02x}")).collect();
+        let digest = hex::encode(Sha256::digest(token(role)));
         let key = if role == "admin" { String::new() } else { format!("role = \"{role}\"\n") };
         format!("\n[[admin.operators]]\nname = \"{role}\"\ntoken_sha256 = \"{digest}\"\n{key}")
     };

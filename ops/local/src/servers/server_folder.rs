@@ -89,7 +89,7 @@ impl Drop for TemporaryFolder {
 
 fn data_folder_for(requested: &Path) -> PathBuf {
     let digest = Sha256::digest(requested.as_os_str().as_encoded_bytes());
-    let name: String = digest.iter().take(8).map(|byte| format!("{byte:02x}")).collect();
+    let name = hex::encode(&digest[..8]);
     Path::new(DATA_ROOT).join(name)
 }
 

@@ -63,7 +63,7 @@ impl EnteredCard {
     }
 
     fn fingerprint(&self) -> String {
-        Sha256::digest(&self.number).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(&Sha256::digest(&self.number)[..8])
     }
 
     fn last4(&self) -> String {

@@ -12,7 +12,7 @@ pub(super) fn entries(source: &Path) -> BTreeSet<String> {
         .filter(|file| file.path().extension().is_some_and(|ending| ending == "sql"))
         .map(|file| {
             let hash = Sha256::digest(std::fs::read(file.path()).expect("a migration"));
-            let hash: String = hash.iter().map(|byte| format!("{byte:02x}")).collect();
+            let hash = hex::encode(hash);
             format!("{} {hash}", file.file_name().display())
         })
         .collect()

@@ -83,7 +83,7 @@ impl StripeClient {
         };
 
         let hash = Sha256::digest(serde_json::json!(form).to_string());
-        let hash: String = hash.iter().take(8).map(|byte| format!("{byte:02x}")).collect();
+        let hash = hex::encode(&hash[..8]);
         let response = self.call(post(hash)).await?;
         if response.status().is_server_error() {
             return self.call(post(Uuid::new_v4().simple().to_string())).await;
