@@ -39,4 +39,8 @@ trap 'exit 1' HUP INT TERM
 BOXOFFICE_RELEASE=$release BOXOFFICE_RELEASE_SOURCE=$checkout BOXOFFICE_RELEASE_PROGRAMS=$programs \
     cargo test --workspace --test releases -- --ignored ::record_
 trap - EXIT
-echo "recorded $folder: run the tests, then commit it"
+
+# Only the names of the last release are promised.
+find tests/releases -mindepth 2 -maxdepth 2 -name '*.txt' ! -name migrations.txt \
+    ! -path "$folder/*" -delete
+echo "recorded $folder: clear the entries of intended_breaks.txt, run the tests and commit"

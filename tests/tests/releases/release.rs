@@ -38,6 +38,14 @@ impl Release {
         names.into_iter().map(Self::named).collect()
     }
 
+    /// The last release. Only its names are promised, so only its folder has their lists.
+    pub(crate) fn last() -> Self {
+        let mut listed = Self::all();
+        listed.retain(|release| release.folder.join("routes.txt").exists());
+        assert_eq!(listed.len(), 1, "only the last release keeps its lists of names");
+        listed.remove(0)
+    }
+
     /// Writes the list `file`, such as `routes.txt`.
     pub(crate) fn write_list(&self, file: &str, entries: &BTreeSet<String>) {
         assert!(!entries.is_empty(), "nothing was found for {file}");
@@ -99,13 +107,11 @@ impl Recording {
 }
 
 #[test]
-fn every_intended_break_names_an_entry_of_a_release() {
-    let mut releases = Release::all();
-    releases.push(Release::first());
+fn every_intended_break_names_an_entry_of_the_last_release() {
+    let release = Release::last();
     for listed in IntendedBreaks::read().0 {
         let file = &listed.file;
-        let with_list = releases.iter().filter(|it| it.folder.join(file).exists());
-        let mut entries = with_list.flat_map(|release| release.list(file));
-        assert!(entries.any(|it| listed.covers(file, &it)), "no release has `{}`", listed.line);
+        let is_known = release.list(file).iter().any(|entry| listed.covers(file, entry));
+        assert!(is_known, "the last release has no `{}`", listed.line);
     }
 }

@@ -1,6 +1,6 @@
 //! The JSON fields in the answers to `requests.txt`, listed as `REQUEST: PATH` in `answers.txt`.
 //!
-//! Each release keeps its own copy of the requests, like a script that was written against it.
+//! The last release keeps its own copy of the requests, like a script that was written against it.
 
 use super::requests::RequestTargets;
 use crate::intended_breaks::IntendedBreaks;

@@ -28,11 +28,10 @@ fn the_data_of_every_release_opens_and_the_sale_goes_on() {
 }
 
 #[test]
-fn answers_keep_the_json_fields_of_every_release() {
-    let test = "data::answers_keep_the_json_fields_of_every_release";
-    for release in Release::all() {
-        run_at(OPENED_AT_S, test, &release.name, answers::check(&release));
-    }
+fn answers_keep_the_json_fields_of_the_last_release() {
+    let test = "data::answers_keep_the_json_fields_of_the_last_release";
+    let release = Release::last();
+    run_at(OPENED_AT_S, test, &release.name, answers::check(&release));
 }
 
 #[test]

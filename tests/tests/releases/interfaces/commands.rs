@@ -60,20 +60,19 @@ fn released_commands_and_flags_exist() {
     let programs = current_programs();
     let mut today = entries(&programs);
     let breaks = IntendedBreaks::read();
-    for release in Release::all() {
-        for entry in release.list("commands.txt") {
-            match entry.split_once(": ") {
-                _ if today.contains(&entry) => {}
-                // A removed name may stay hidden, for an error that says what to type.
-                _ if breaks.find("commands.txt", &entry).is_some() => {}
-                None => today.extend(entries_below(&programs, &entry)),
-                Some((command, part)) if accepts(&programs, command, part) => today.extend([entry]),
-                Some(_) => {}
-            }
+    let release = Release::last();
+    for entry in release.list("commands.txt") {
+        match entry.split_once(": ") {
+            _ if today.contains(&entry) => {}
+            // A removed name may stay hidden, for an error that says what to type.
+            _ if breaks.find("commands.txt", &entry).is_some() => {}
+            None => today.extend(entries_below(&programs, &entry)),
+            Some((command, part)) if accepts(&programs, command, part) => today.extend([entry]),
+            Some(_) => {}
         }
-        let advice = "Keep these commands and flags, or accept the old names with clap's `alias`.";
-        release.assert_kept("commands.txt", &today, advice);
     }
+    let advice = "Keep these commands and flags, or accept the old names with clap's `alias`.";
+    release.assert_kept("commands.txt", &today, advice);
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Everything that a release offered by name still exists, and the reference pages describe
-//! today's programs. No test here starts a server.
+//! Everything that the last release offered by name still exists, and the reference pages
+//! describe today's programs. No test here starts a server.
 //!
 //! Commands come from the programs' `--help`, all else from the source. The lists hold only public
 //! names, so they stay valid when code moves.
@@ -27,16 +27,14 @@ fn pattern(text: &str) -> Regex {
     Regex::new(text).expect("a valid pattern")
 }
 
-/// Checks a list of every release against what `extract` finds in today's source.
+/// Checks a list of the last release against what `extract` finds in today's source.
 fn assert_source_keeps(list: &str, extract: fn(&SourceTree) -> BTreeSet<String>, advice: &str) {
     let today = extract(&SourceTree::read(&root()));
     let advice = format!(
         "{advice} If they work and are only written differently, extend \
          tests/tests/releases/interfaces/{list}.rs."
     );
-    for release in Release::all() {
-        release.assert_kept(&format!("{list}.txt"), &today, &advice);
-    }
+    Release::last().assert_kept(&format!("{list}.txt"), &today, &advice);
 }
 
 /// Escapes what Markdown would take for HTML or for the end of a table's cell.
