@@ -49,7 +49,7 @@ use queue::Queue;
 use region_api::VenueZone;
 use region_api::gate_pass::GateKey;
 use region_api::wire::InvoiceSeller;
-use region_api::wire::concert_demand::ConcertDemand;
+use region_api::wire::concert_demand::RegionDemand;
 use sale::overload::OverloadLevel;
 use std::fmt;
 use std::sync::Arc;
@@ -180,7 +180,7 @@ pub struct AppState {
     /// Records joins for the count of the demand.
     pub(crate) join_log: Arc<JoinLog>,
     /// The latest counts of the demand, by the id of the concert.
-    pub(crate) demands: RecentReads<i32, ConcertDemand>,
+    pub(crate) demands: RecentReads<i32, RegionDemand>,
     /// Tokens of operators, monitoring and door staff.
     pub credentials: Credentials,
     /// `public.base_url` without a trailing slash.

@@ -1,15 +1,14 @@
 //! Sends one request to all living regions at once, for lists and sums that show what they can get.
 
-use crate::CommandFailure;
-use crate::{living_regions, output};
+use crate::{CommandContext, CommandFailure, living_regions, output};
 use anyhow::Result;
 use cluster::client::{AdminClient, ErrorAnswer};
 use cluster::{ClusterError, ClusterFile, RegionAccess};
 use futures::future::join_all;
-use region_api::RegionName;
+use region_api::{ConcertName, RegionName};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::time::Duration;
 
 /// Time for a region's answer, with two attempts to connect.
@@ -38,6 +37,29 @@ pub(crate) async fn post<T: DeserializeOwned>(
 ) -> Result<RegionAnswers<T>> {
     let body = serde_json::to_value(body)?;
     ask_all(cluster, path, Some(&body)).await
+}
+
+/// Asks for the counts `route` of a concert, and prints their sum. Returns the missing regions.
+pub(crate) async fn print_sum<T: DeserializeOwned, Sum: Serialize>(
+    context: &CommandContext,
+    cluster: &ClusterFile,
+    concert: &ConcertName,
+    route: &str,
+    add: fn(Vec<T>) -> Sum,
+    print: fn(&Sum),
+) -> Result<Vec<RegionName>> {
+    let path = format!("/v1/concerts/{concert}/{route}");
+    let RegionAnswers { answers, missing_regions } = get::<T>(cluster, &path).await?;
+    let sum = add(answers.into_iter().map(|(_, it)| it).collect());
+
+    if context.json {
+        let mut fields = json!(sum);
+        (fields["concert"], fields["missing_regions"]) = (json!(concert), json!(missing_regions));
+        output::json(&fields)?;
+    } else {
+        print(&sum);
+    }
+    Ok(missing_regions)
 }
 
 /// Ends a command with exit code 3 if its result is incomplete. `things` is a plural.

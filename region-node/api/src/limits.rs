@@ -279,3 +279,6 @@ pub const SEAT_RUNS_PER_CONCERT_MAX: usize = 40_000;
 pub const SEATED_DEFINITION_MAX_BYTES: usize = 1 << 20;
 /// An uploaded picture: a photo as a phone saves it.
 pub const PICTURE_UPLOAD_MAX_BYTES: usize = 10 << 20;
+
+/// Requests in a region's sample of the demand: about 400 kB of JSON, which Live reads every 5 s.
+pub(crate) const DEMAND_SAMPLE_MAX: usize = 5_000;

@@ -1,12 +1,10 @@
 //! `ops concert demand`: the people who asked for tickets in all regions, and what became of them.
 
-use crate::all_regions::{self, RegionAnswers};
-use crate::{CommandContext, output};
+use crate::{CommandContext, all_regions, output};
 use anyhow::Result;
 use cluster::ClusterFile;
 use region_api::ConcertName;
 use region_api::wire::concert_demand::ConcertDemand;
-use serde_json::json;
 
 /// Runs the command.
 pub(super) async fn run(
@@ -14,19 +12,9 @@ pub(super) async fn run(
     cluster: &ClusterFile,
     name: &ConcertName,
 ) -> Result<()> {
-    let path = format!("/v1/concerts/{name}/demand");
-    let RegionAnswers { answers, missing_regions } =
-        all_regions::get::<ConcertDemand>(cluster, &path).await?;
-    let mut demand = ConcertDemand::default();
-    answers.iter().for_each(|(_, of_region)| demand.include(of_region));
-
-    if context.json {
-        let mut fields = json!(demand);
-        (fields["concert"], fields["missing_regions"]) = (json!(name), json!(missing_regions));
-        output::json(&fields)?;
-    } else {
-        print_demand(&demand);
-    }
+    let add = ConcertDemand::of_regions;
+    let missing_regions =
+        all_regions::print_sum(context, cluster, name, "demand", add, print_demand).await?;
     all_regions::fail_if_missing(&missing_regions, "buyers")
 }
 

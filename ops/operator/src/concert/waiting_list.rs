@@ -1,9 +1,8 @@
 //! `ops concert waiting-list`: counts, lists and removes the entries of all regions.
 
 use super::save::fetch_stored_definition;
-use crate::all_regions::{self, RegionAnswers};
 use crate::confirmation::Confirmation;
-use crate::{CommandContext, CommandFailure, output};
+use crate::{CommandContext, CommandFailure, all_regions, output};
 use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::client::AdminClient;
@@ -104,23 +103,19 @@ fn describe(entries: &[FoundListEntry]) -> String {
 }
 
 async fn count(context: &CommandContext, cluster: &ClusterFile, name: &ConcertName) -> Result<()> {
-    let path = format!("/v1/concerts/{name}/waiting-list");
-    let RegionAnswers { answers, missing_regions } =
-        all_regions::get::<WaitingListCounts>(cluster, &path).await?;
-    let mut counts = WaitingListCounts::default();
-    answers.iter().for_each(|(_, of_region)| counts.include(of_region));
+    let add = |regions: Vec<WaitingListCounts>| {
+        let mut counts = WaitingListCounts::default();
+        regions.iter().for_each(|of_region| counts.include(of_region));
+        counts
+    };
+    let missing_regions =
+        all_regions::print_sum(context, cluster, name, "waiting-list", add, print_counts).await?;
 
-    if context.json {
-        let mut fields = json!(counts);
-        (fields["concert"], fields["missing_regions"]) = (json!(name), json!(missing_regions));
-        output::json(&fields)?;
-    } else {
-        print_counts(&counts);
-        if let Ok(Some(definition)) = fetch_stored_definition(cluster, None, name).await
-            && definition.waiting_list_hold_ms.is_none()
-        {
-            output::note(format_args!("{name} has no waiting list; --waiting-list 12h starts one"));
-        }
+    if !context.json
+        && let Ok(Some(definition)) = fetch_stored_definition(cluster, None, name).await
+        && definition.waiting_list_hold_ms.is_none()
+    {
+        output::note(format_args!("{name} has no waiting list; --waiting-list 12h starts one"));
     }
     all_regions::fail_if_missing(&missing_regions, "entries")
 }

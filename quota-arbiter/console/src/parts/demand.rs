@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use arbiter_api::ConcertOrder;
-use region_api::wire::concert_demand::ConcertDemand;
+use region_api::wire::concert_demand::{ConcertDemand, RegionDemand};
 
 use crate::{
     contents::demand_table::DemandTable,
@@ -19,13 +19,13 @@ pub(crate) async fn ask_demand(relay: &Relay, order: &ConcertOrder) -> Option<De
         return None;
     }
     let call = RegionCall::get(format!("/v1/concerts/{}/demand", order.concert));
-    let asked = relay.ask_all::<ConcertDemand>(&call).await;
-    let mut demand = ConcertDemand::default();
-    asked.answers.iter().for_each(|(_, of_region)| demand.include(of_region));
+    let asked = relay.ask_all::<RegionDemand>(&call).await;
 
     let mut gaps = asked.notices("buyers");
     let lost = relay.written_off().iter();
     gaps.extend(lost.map(|region| format!("{region} was written off: its buyers are missing.")));
+
+    let demand = ConcertDemand::of_regions(asked.answers.into_iter().map(|(_, it)| it).collect());
     Some(DemandTable::new(order, &demand, gaps))
 }
 

@@ -1,7 +1,7 @@
 //! Counts the demand of one concert in this region, from its recorded joins and its books.
 
-use region_api::wire::concert_demand::{ConcertDemand, PersonWish, RequestOutcome, count_people};
-use region_api::{Entry, unpack_products};
+use region_api::wire::concert_demand::{PersonWish, RegionDemand, RequestOutcome};
+use region_api::{Entry, ProductNo, unpack_products};
 use std::sync::Arc;
 use store::concerts::snapshot::QueueGeneration;
 use store::db::statements::statements;
@@ -29,7 +29,7 @@ FROM reservation WHERE concert_id = $1 ORDER BY entry";
 }
 
 /// Counts on a blocking thread, because a rush can have a million joins.
-pub async fn count_demand(db: &Db, view: Arc<ConcertView>) -> Result<ConcertDemand, DbError> {
+pub async fn count_demand(db: &Db, view: Arc<ConcertView>) -> Result<RegionDemand, DbError> {
     // After the view, and in the order in which an entry moves, so that no read misses it.
     let id = view.concert_id();
     let batches = db.query(RECORDED_JOINS.sql, &[&id, &JOIN_LOG_READ_MAX_BYTES]).await?;
@@ -40,7 +40,7 @@ pub async fn count_demand(db: &Db, view: Arc<ConcertView>) -> Result<ConcertDema
     counted.map_err(|error| DbError::Corrupt(format!("count of the demand: {error}")))?
 }
 
-fn count_rows(view: &ConcertView, batches: &[Row], rows: &[Row]) -> Result<ConcertDemand, DbError> {
+fn count_rows(view: &ConcertView, batches: &[Row], rows: &[Row]) -> Result<RegionDemand, DbError> {
     let mut wishes = Vec::from_iter(rows.iter().map(read_wish));
     let mut entries = rows.iter().map(|row| row.entry()).collect::<Result<Vec<_>, _>>()?;
     entries.sort_unstable_by_key(|entry| entry.to_i64());
@@ -52,7 +52,7 @@ fn count_rows(view: &ConcertView, batches: &[Row], rows: &[Row]) -> Result<Conce
         let waits = without_row.is_some_and(|entry| is_undecided(view, entry, &join));
         recorded.extend(without_row);
         wishes.push(PersonWish {
-            person: join.person,
+            person: u64::from_be_bytes(join.person),
             outcome: if waits { RequestOutcome::Waiting } else { RequestOutcome::Nothing },
             product: unpack_products(&join.tiers).next(),
             tickets: join.quantity.into(),
@@ -71,15 +71,13 @@ fn count_rows(view: &ConcertView, batches: &[Row], rows: &[Row]) -> Result<Conce
     for wish in &mut wishes {
         wish.product = wish.product.map(|it| view.parts().concert.definition.sold_as(it));
     }
-    let (all, by_product) = count_people(wishes);
-    let tiers = by_product.into_iter().filter_map(|(number, outcomes)| {
-        Some((view.products().get(number)?.body.tier.to_string(), outcomes))
-    });
-    let unrecorded_joins = assigned.saturating_sub(known);
-    Ok(ConcertDemand { all, tiers: tiers.collect(), unrecorded_joins })
+    let name = |number: ProductNo| Some(view.products().get(number)?.body.tier.to_string());
+    let mut demand = RegionDemand::count(wishes, name);
+    demand.counts.unrecorded_joins = assigned.saturating_sub(known);
+    Ok(demand)
 }
 
-fn read_wish(row: &Row) -> PersonWish {
+fn read_wish(row: &Row) -> PersonWish<ProductNo> {
     let product = row.get::<_, Option<i16>>("tier").map(i16::unsigned_abs);
     let outcome = match row.get::<_, &str>("state") {
         "sold" | "refunded" => RequestOutcome::Bought,
@@ -89,7 +87,8 @@ fn read_wish(row: &Row) -> PersonWish {
         _ if product.is_some() => RequestOutcome::Unpaid,
         _ => RequestOutcome::Nothing,
     };
-    PersonWish { person: person_key(row.user()), outcome, product, tickets: row.small("quantity") }
+    let person = u64::from_be_bytes(person_key(row.user()));
+    PersonWish { person, outcome, product, tickets: row.small("quantity") }
 }
 
 fn generation_of(view: &ConcertView, entry: Entry) -> Option<&QueueGeneration> {
