@@ -66,7 +66,7 @@ def test_sessions():
     refused(lambda: new_session(expires_at=int(time.time()) + 60), "between 30 minutes")
 
     _, page = submit(session.url)
-    assert "Pay €240.00" in page and "Front &lt;seats&gt;" in page, page
+    assert "Pay €240.00" in page and "Front &#60;seats&#62;" in page, page
     _, page = submit(session.url, payment_method="pm_card_visa_chargeDeclined")
     assert "Your bank refused the payment" in page, page
     bank, page = submit(session.url, payment_method="pm_card_authenticationRequired")

@@ -239,7 +239,8 @@ fn tickets_by_second(region: &RegionSales, seconds: usize) -> Vec<i64> {
 }
 
 fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    let Ok(escaped) = askama::filters::escape(text, askama::filters::Html);
+    escaped.to_string()
 }
 
 #[cfg(test)]
@@ -270,7 +271,7 @@ mod tests {
         assert!(text.starts_with("redis-kill: failed\n"), "{text}");
         assert!(text.contains("in <east>: a join is missing"), "{text}");
         assert!(html.contains("<h1>Drill redis-kill: failed</h1>"), "{html}");
-        assert!(html.contains("in &lt;east&gt;: a join is missing"), "{html}");
+        assert!(html.contains("in &#60;east&#62;: a join is missing"), "{html}");
         let lost = "<tr class=\"failed\"><td>accepted requests lost</td><td>1</td><td>0</td>";
         assert!(html.contains(lost), "{html}");
     }

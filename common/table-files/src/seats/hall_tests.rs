@@ -184,7 +184,7 @@ fn the_picture_numbers_the_blocks_and_marks_an_assumed_stage() {
         let hall = import(&table("1 2 3 / <&>", has_coordinates), None);
         let svg = picture::draw(&hall.map, hall.assumed_stage);
         assert!(svg.contains("<title>1: row A, seat 1 to 3</title>"), "{svg}");
-        assert!(svg.contains("<title>2: row B, seat &lt;&amp;&gt;</title>"), "{svg}");
+        assert!(svg.contains("<title>2: row B, seat &#60;&#38;&#62;</title>"), "{svg}");
         assert_eq!(svg.matches("<circle").count(), 4);
         assert_eq!(svg.contains("Stage (assumed)"), has_coordinates);
     }

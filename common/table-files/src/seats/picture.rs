@@ -124,5 +124,6 @@ fn place_on_grid(blocks: &[SeatBlock], body: &mut String) -> Vec<Vec<MapPoint>> 
 }
 
 fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    let Ok(escaped) = askama::filters::escape(text, askama::filters::Html);
+    escaped.to_string()
 }

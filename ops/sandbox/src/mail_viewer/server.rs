@@ -221,9 +221,9 @@ mod tests {
     #[test]
     fn only_web_addresses_become_links() {
         let text = "<b>Hi</b>\nhttps://a.example/r/1?a&\"b\n javascript:alert(1)";
-        let address = "https://a.example/r/1?a&amp;&quot;b";
+        let address = "https://a.example/r/1?a&#38;&#34;b";
         let expected = format!(
-            "&lt;b&gt;Hi&lt;/b&gt;\n<a href=\"{address}\">{address}</a>\n javascript:alert(1)"
+            "&#60;b&#62;Hi&#60;/b&#62;\n<a href=\"{address}\">{address}</a>\n javascript:alert(1)"
         );
         assert_eq!(text_html(text), expected);
     }

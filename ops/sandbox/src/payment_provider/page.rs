@@ -1,5 +1,6 @@
 //! Layout of the pages of sandboxes: plain HTML without scripts, for phones first.
 
+use askama::filters::{Escaper as _, Html};
 use axum::http::StatusCode;
 use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY};
 use axum::response::{IntoResponse, Response};
@@ -33,13 +34,7 @@ pub(crate) struct Escaped<'a>(pub(crate) &'a str);
 
 impl fmt::Display for Escaped<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.chars().try_for_each(|letter| match letter {
-            '&' => f.write_str("&amp;"),
-            '<' => f.write_str("&lt;"),
-            '>' => f.write_str("&gt;"),
-            '"' => f.write_str("&quot;"),
-            _ => write!(f, "{letter}"),
-        })
+        Html.write_escaped_str(f, self.0)
     }
 }
 
@@ -107,6 +102,6 @@ mod tests {
     #[test]
     fn text_cannot_become_markup() {
         let escaped = super::Escaped("<a href=\"x\">&").to_string();
-        assert_eq!(escaped, "&lt;a href=&quot;x&quot;&gt;&amp;");
+        assert_eq!(escaped, "&#60;a href=&#34;x&#34;&#62;&#38;");
     }
 }

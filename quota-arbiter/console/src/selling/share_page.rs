@@ -37,7 +37,7 @@ pub(crate) async fn show(
 
     // The source of the seller's page must not announce a draft.
     let title = if is_public { head.order.definition.title.as_str() } else { "Tickets" };
-    let title = title.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
+    let Ok(title) = askama::filters::escape(title, askama::filters::Html);
     let snippet = format!(
         "<iframe src=\"{link}/embed\" title=\"{title}\" width=\"600\" height=\"260\" \
          style=\"max-width: 100%; border: 0\" loading=\"lazy\"></iframe>"
