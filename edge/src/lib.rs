@@ -15,8 +15,7 @@
 //! | `haproxy` | HAProxy's file, running HAProxy and keeping it in step | no |
 //! | `net`, `admin`, `server` | DNS sockets, admin port, start and stop | no |
 //!
-//! Invariant: `dns::answer` makes every answer from one `snapshot::AnswerSnapshot`, over UDP and
-//! TCP.
+//! Invariant: `dns::answer` makes every answer from one `AnswerSnapshot`, over UDP and TCP.
 
 pub mod admin;
 pub mod cli;
@@ -33,5 +32,3 @@ pub mod routing;
 pub mod server;
 pub mod wire;
 pub mod zone;
-
-pub use dns::snapshot;

@@ -4,9 +4,9 @@ use std::fmt::Write;
 use std::net::IpAddr;
 
 use crate::common::{all_up, ask, ask_as, config, query, snapshot, subnet, with_opt};
+use edge::dns::snapshot::AnswerSnapshot;
 use edge::dns::{AnswerKind, AnswerMode, DnsTransport, QueryContext, answer};
 use edge::routing::{RegionIndex, SpilloverShares};
-use edge::snapshot::AnswerSnapshot;
 use expect_test::{Expect, expect};
 use hickory_proto::op::Message;
 use hickory_proto::rr::rdata::opt::{EdnsCode, EdnsOption};

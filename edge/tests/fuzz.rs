@@ -5,8 +5,8 @@ use std::net::IpAddr;
 use std::sync::LazyLock;
 
 use crate::common::{config, query, snapshot, subnet, with_opt};
+use edge::dns::snapshot::AnswerSnapshot;
 use edge::dns::{AnswerKind, AnswerMode, DnsTransport, QueryContext, answer};
-use edge::snapshot::AnswerSnapshot;
 use hickory_proto::op::{Message, ResponseCode};
 use hickory_proto::rr::Name;
 use hickory_proto::serialize::binary::BinDecodable;

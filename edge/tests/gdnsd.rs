@@ -14,7 +14,7 @@ use crate::common::reference_servers::{ReferenceServer, ReferenceServerPlan, net
 use crate::common::{ask_as, config, query, snapshot, wire_name};
 use allowed_differences::{ALLOWED, AnswerPair};
 use edge::dns::DnsTransport;
-use edge::snapshot::AnswerSnapshot;
+use edge::dns::snapshot::AnswerSnapshot;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};

@@ -7,8 +7,8 @@ use std::net::IpAddr;
 use crate::common::mmdb::{self, Value};
 use crate::common::{all_up, config, snapshot};
 use edge::config::EdgeSettings;
+use edge::dns::snapshot::AnswerSnapshot;
 use edge::routing::{ClientNetwork, RoutingExplanation, explain_routing};
-use edge::snapshot::AnswerSnapshot;
 use expect_test::{Expect, expect};
 
 fn where_is(snapshot: &AnswerSnapshot, network: &str) -> RoutingExplanation {

@@ -6,9 +6,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use edge::config::EdgeSettings;
+use edge::dns::snapshot::AnswerSnapshot;
 use edge::dns::{AnswerMode, AnswerOutcome, DnsTransport, QueryContext, answer};
 use edge::routing::{RegionAvailability, SpilloverShares};
-use edge::snapshot::AnswerSnapshot;
 use futures::FutureExt as _;
 use hickory_proto::op::Message;
 use hickory_proto::serialize::binary::BinDecodable;

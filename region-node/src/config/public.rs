@@ -30,7 +30,7 @@ pub struct PublicConfig {
     pub trusted_proxies: Vec<IpNet>,
     /// Origins whose pages may send requests with a bearer token, such as
     /// `https://tickets.example`.
-    #[serde(default, deserialize_with = "crate::http::origins")]
+    #[serde(default, deserialize_with = "origins")]
     pub allowed_origins: Vec<HeaderValue>,
     /// Zone of concerts without their own, such as `Europe/Amsterdam`. Default: the machine's.
     #[serde(default = "TimeZone::system", deserialize_with = "time_zone")]
@@ -145,7 +145,7 @@ impl Default for PublicLimits {
 }
 
 /// For `deserialize_with`: parses origins in the form that browsers send.
-pub fn origins<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<HeaderValue>, D::Error> {
+fn origins<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<HeaderValue>, D::Error> {
     let origin = |text: &String| {
         let exact = Url::parse(text)
             .is_ok_and(|url| url.has_host() && url.origin().ascii_serialization() == *text);

@@ -25,14 +25,5 @@ mod public_service;
 mod routes;
 pub(crate) mod tls_port;
 
-pub use crate::app::open_streams::EventStreams;
-pub use crate::app::poll_counter::PollCounter;
-pub use crate::config::public::origins;
-pub use crate::requests::client_address::with_client;
-pub use crate::requests::credentials::Credentials;
-pub use crate::requests::headers::{cors, with_headers};
-pub use crate::requests::identity_provider::IdentityProviderKeys;
-pub use crate::requests::peer_regions::PeerRegions;
-pub use crate::requests::request_admission::RequestAdmission;
 pub use public_service::PublicService;
 pub use routes::{admin_router, router};

@@ -23,5 +23,3 @@ pub(crate) mod server_clock;
 mod title_style;
 pub(crate) mod typed_links;
 pub(crate) mod widget_policy;
-
-pub use crate::app::page_service::PageService;

@@ -37,7 +37,7 @@ impl ConnectionSource {
 }
 
 /// Adds the client's address to the requests of a connection without a proxy.
-pub fn with_client<S, B>(
+pub(crate) fn with_client<S, B>(
     service: S,
     address: IpAddr,
 ) -> MapRequest<S, impl Fn(Request<B>) -> Request<B> + Copy> {

@@ -26,7 +26,7 @@ static HTTPS_ONLY: HeaderValue = HeaderValue::from_static("max-age=31536000");
 const PREFLIGHT_MAX_AGE: Duration = Duration::from_secs(3600);
 
 /// Adds the headers to every response of a port. `https`: whether browsers reach it over HTTPS.
-pub fn with_headers<S>(
+pub(crate) fn with_headers<S>(
     service: S,
     https: bool,
 ) -> MapResponse<S, impl Fn(Response) -> Response + Copy> {
@@ -52,7 +52,7 @@ fn request_id() -> HeaderValue {
 
 /// Allows pages of these origins to send requests with a bearer token, never with cookies. `None`
 /// if there are no origins.
-pub fn cors(origins: &[HeaderValue]) -> Option<CorsLayer> {
+pub(crate) fn cors(origins: &[HeaderValue]) -> Option<CorsLayer> {
     if origins.is_empty() {
         return None;
     }

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use edge::dns::snapshot::AnswerSnapshot;
 use edge::geo::GeoError;
 use edge::routing::{ClientNetwork, rank_regions};
-use edge::snapshot::AnswerSnapshot;
 
 /// The server does not start.
 #[derive(Debug, thiserror::Error)]
