@@ -22,6 +22,7 @@ pub mod named_client;
 pub mod open_files;
 pub mod program_name;
 pub mod program_version;
+pub mod programs;
 pub mod reloaded;
 pub mod routing;
 pub mod secret_versions;

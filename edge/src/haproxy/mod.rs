@@ -39,11 +39,8 @@ pub fn check_with_haproxy(file: &Path) -> Result<(), HaproxyError> {
 
 /// HAProxy's program. Debian has its folder only in the `PATH` of root.
 fn find_haproxy() -> Result<PathBuf, HaproxyError> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let folders = std::env::split_paths(&path).filter(|folder| folder.is_absolute());
-    let folders = folders.chain(["/usr/local/sbin", "/usr/sbin"].map(PathBuf::from));
-    let mut programs = folders.map(|folder| folder.join("haproxy"));
-    programs.find(|program| program.is_file()).ok_or(HaproxyError::NotInstalled)
+    let program = common::programs::find_program("haproxy", &["/usr/local/sbin", "/usr/sbin"]);
+    program.ok_or(HaproxyError::NotInstalled)
 }
 
 fn io_error(path: &Path) -> impl FnOnce(std::io::Error) -> HaproxyError {

@@ -151,9 +151,8 @@ fn copy_name(name: &str) -> String {
 /// Converts a certificate in DER, as Apple delivers it. `None` for other content.
 fn certificate_as_pem(der: &[u8]) -> Option<String> {
     common::certificates::key_fingerprint(der)?;
-    // 48 bytes fill a line of 64 characters (RFC 7468).
-    let lines: String = der.chunks(48).map(|line| STANDARD.encode(line) + "\n").collect();
-    Some(format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n"))
+    let config = pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF);
+    Some(pem::encode_config(&pem::Pem::new("CERTIFICATE", der), config))
 }
 
 fn is_undecodable(letter: char) -> bool {

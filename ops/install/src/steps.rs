@@ -198,8 +198,6 @@ fn quote_path(path: &Path) -> String {
 
 /// One word for a shell.
 fn quote(text: &str) -> String {
-    match text.chars().all(|letter| letter.is_ascii_alphanumeric() || "/:._-".contains(letter)) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
-    }
+    // NUL is the only reason for an error.
+    shlex::Quoter::new().allow_nul(true).quote(text).unwrap_or_default().into_owned()
 }

@@ -2,6 +2,7 @@
 
 use crate::output::{self, ProgressStep};
 use anyhow::{Result, bail};
+use common::programs::find_program;
 use local::servers::{postgres, redis};
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -105,17 +106,15 @@ pub const FOR_CONTINUOUS_BACKUP: [RequiredPackage; 2] = [
 ];
 
 /// The pooler behind which a test runs a node.
-pub const PGBOUNCER: RequiredPackage = RequiredPackage {
-    package: "pgbouncer",
-    present: || is_program("/usr/sbin/pgbouncer".as_ref()),
-};
+pub const PGBOUNCER: RequiredPackage =
+    RequiredPackage { package: "pgbouncer", present: || Path::new("/usr/sbin/pgbouncer").exists() };
 
 /// Linters and type checkers for scripts. Those for Python come from its package index.
 pub const FOR_SCRIPT_CHECKS: [RequiredPackage; 3] = [
     RequiredPackage { package: "shellcheck", present: || on_path("shellcheck") },
     // Not from `PATH`: the versions of other sources need other options.
-    RequiredPackage { package: "eslint", present: || is_program("/usr/bin/eslint".as_ref()) },
-    RequiredPackage { package: "node-typescript", present: || is_program("/usr/bin/tsc".as_ref()) },
+    RequiredPackage { package: "eslint", present: || Path::new("/usr/bin/eslint").exists() },
+    RequiredPackage { package: "node-typescript", present: || Path::new("/usr/bin/tsc").exists() },
 ];
 
 /// Installs the missing packages with apt. If that is impossible, the error names the command to
@@ -174,14 +173,12 @@ pub fn ensure_fonts() {
 
 /// Returns whether a program is in `PATH`.
 pub fn on_path(program: &str) -> bool {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path).any(|folder| is_program(&folder.join(program)))
+    find_program(program, &[]).is_some()
 }
 
 /// Returns whether a program is in `PATH` or in the folders for root's programs.
 fn on_root_path(program: &str) -> bool {
-    on_path(program)
-        || ["/usr/sbin", "/sbin"].iter().any(|folder| is_program(&Path::new(folder).join(program)))
+    find_program(program, &["/usr/sbin", "/sbin"]).is_some()
 }
 
 /// Returns whether Python can create virtual environments.
@@ -197,10 +194,4 @@ fn venv() -> bool {
 fn chromedriver() -> bool {
     let version = Command::new("chromedriver").arg("--version").stdout(Stdio::null()).status();
     version.is_ok_and(|status| status.success())
-}
-
-fn is_program(path: &Path) -> bool {
-    use std::os::unix::fs::PermissionsExt as _;
-    std::fs::metadata(path)
-        .is_ok_and(|facts| facts.is_file() && facts.permissions().mode() & 0o111 != 0)
 }

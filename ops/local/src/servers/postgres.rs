@@ -11,6 +11,7 @@ use super::{LocalServerError, TemporaryFolder, create_server_folder, postgres_pr
 use crate::StateWait;
 use common::tls::{client_config, read_authority};
 use nix::sys::signal::Signal;
+use postgres_protocol::escape::{escape_identifier, escape_literal};
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
@@ -256,8 +257,8 @@ impl LocalPostgres {
         client
             .batch_execute(&format!(
                 "{verb} ROLE {} LOGIN PASSWORD {}",
-                quote_name(role),
-                quote_text(&self.password_to_store(password))
+                escape_identifier(role),
+                escape_literal(&self.password_to_store(password))
             ))
             .await?;
         if client.query("SELECT 1 FROM pg_database WHERE datname = $1", &[&name]).await?.is_empty()
@@ -265,8 +266,8 @@ impl LocalPostgres {
             client
                 .batch_execute(&format!(
                     "CREATE DATABASE {} OWNER {}",
-                    quote_name(name),
-                    quote_name(role)
+                    escape_identifier(name),
+                    escape_identifier(role)
                 ))
                 .await?;
         }
@@ -441,20 +442,7 @@ pub fn program(name: &str) -> Result<PathBuf, LocalServerError> {
     if let Some((_, path)) = newest {
         return Ok(path);
     }
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path)
-        .map(|folder| folder.join(name))
-        .find(|path| path.exists())
-        .ok_or(missing)
-}
-
-/// Quotes an identifier for SQL.
-pub(super) fn quote_name(name: &str) -> String {
-    format!("\"{}\"", name.replace('"', "\"\""))
-}
-
-fn quote_text(text: &str) -> String {
-    format!("'{}'", text.replace('\'', "''"))
+    common::programs::find_program(name, &[]).ok_or(missing)
 }
 
 /// Writes a file that only the servers' account can read.

@@ -255,14 +255,9 @@ pub fn settings(spec: &RedisSpec, folder: &std::path::Path) -> String {
 
 /// Finds `redis-server`, or else `valkey-server`.
 pub fn program() -> Result<PathBuf, LocalServerError> {
-    PROGRAMS.into_iter().find_map(find).ok_or(LocalServerError::Missing {
+    let found = PROGRAMS.into_iter().find_map(|name| common::programs::find_program(name, &[]));
+    found.ok_or(LocalServerError::Missing {
         program: "Redis 7 or later",
         install: "apt-get install redis-server",
     })
-}
-
-/// Finds a program in `PATH`, or without that variable in the usual folders.
-fn find(name: &str) -> Option<PathBuf> {
-    let path = std::env::var_os("PATH").unwrap_or_else(|| "/usr/local/bin:/usr/bin".into());
-    std::env::split_paths(&path).map(|folder| folder.join(name)).find(|path| path.exists())
 }

@@ -13,13 +13,14 @@
 //! Servers end with the test's process, also after a panic or SIGKILL. The next test removes
 //! folders that a killed test left behind.
 
-use super::postgres::{DatabaseAddress, LocalPostgres, PostgresPurpose, PostgresSpec, quote_name};
+use super::postgres::{DatabaseAddress, LocalPostgres, PostgresPurpose, PostgresSpec};
 use super::process::ProcessRecord;
 use super::redis::{LocalRedis, RedisSpec};
 use super::server_folder::{TemporaryFolder, remove_server_folder};
 use super::{LocalServerError, ProcessLifetime, free_port, own_address};
 use cluster::secrets::new_password;
 use nix::sys::signal::Signal;
+use postgres_protocol::escape::escape_identifier;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::future::Future;
@@ -75,8 +76,10 @@ impl TestDatabase {
 impl Drop for TestDatabase {
     fn drop(&mut self) {
         let mut admin = self.superuser.clone();
-        let statement =
-            format!("DROP DATABASE IF EXISTS {} WITH (FORCE)", quote_name(&self.address.database));
+        let statement = format!(
+            "DROP DATABASE IF EXISTS {} WITH (FORCE)",
+            escape_identifier(&self.address.database)
+        );
         admin.database = "postgres".to_owned();
         // A separate thread, because the runtime may be shutting down.
         let dropping = std::thread::spawn(move || {
@@ -228,7 +231,8 @@ async fn create_database(template: &str) -> Result<TestDatabase, LocalServerErro
     let name = format!("test_{}_{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed));
     let admin = shared.superuser("postgres").connect().await?;
     admin.batch_execute(&format!("DROP DATABASE IF EXISTS {name} WITH (FORCE)")).await?;
-    let copy = format!("CREATE DATABASE {name} TEMPLATE {} OWNER {ROLE}", quote_name(template));
+    let copy =
+        format!("CREATE DATABASE {name} TEMPLATE {} OWNER {ROLE}", escape_identifier(template));
     admin.batch_execute(&copy).await?;
     let address = DatabaseAddress {
         host: shared.host,
@@ -257,7 +261,7 @@ where
     if !admin.query(known, &[&template]).await?.is_empty() {
         return Ok(());
     }
-    let name = quote_name(template);
+    let name = escape_identifier(template);
     admin.batch_execute(&format!("DROP DATABASE IF EXISTS {name} WITH (FORCE)")).await?;
     admin.batch_execute(&format!("CREATE DATABASE {name} OWNER {ROLE}")).await?;
     let address = DatabaseAddress {
