@@ -41,9 +41,11 @@ WITH removed AS (
 SELECT count(*) AS entries, ARRAY(SELECT entry FROM entries WHERE is_reserve) AS reserves
 FROM entries";
 
-    /// A hold that gave way would put its buyer back into the ended queue.
+    /// A hold that gave way would put its buyer back into the ended queue. Locks in the order of
+    /// `note_seen`, which would otherwise deadlock with it.
     KEEP_UNSEEN_HOLDS finds ["unseen_hold_pkey(concert_id)"] = "
-DELETE FROM unseen_hold WHERE concert_id = $1";
+DELETE FROM unseen_hold WHERE ctid = ANY (ARRAY(
+    SELECT ctid FROM unseen_hold WHERE concert_id = $1 ORDER BY entry FOR UPDATE))";
 }
 
 /// A new version makes allocators and the readers of the progress document look again.

@@ -46,6 +46,30 @@ async fn region_with_waitlist() -> (SaleRegion, Vec<QueuedRequest>) {
 }
 
 #[tokio::test]
+async fn the_end_locks_unseen_holds_in_the_order_of_a_batch_of_polls() {
+    let (region, _) = region_with_waitlist().await;
+    let insert = "INSERT INTO unseen_hold
+        SELECT concert_id, n, 1, false, '{0}' FROM concert, generate_series(2, 1, -1) n";
+    region.exec(insert).await;
+    let mut client = region.services.db.client().await.unwrap();
+    let polls = client.transaction().await.unwrap();
+    let first = "SET LOCAL idle_in_transaction_session_timeout = 0;
+                 SELECT FROM unseen_hold WHERE entry = 1 FOR UPDATE";
+    polls.batch_execute(first).await.unwrap();
+
+    let see_second = async {
+        let waiting = "SELECT count(*) FROM pg_stat_activity
+                       WHERE datname = current_database() AND wait_event_type = 'Lock'";
+        wait_until("the end waits", async || region.count(waiting).await > 0).await;
+        let second = "SELECT FROM unseen_hold WHERE entry = 2 FOR UPDATE NOWAIT";
+        polls.batch_execute(second).await.unwrap();
+        polls.rollback().await.unwrap();
+    };
+    assert!(tokio::join!(region.end_queue(Uuid::new_v4()), see_second).0);
+    assert_eq!(region.count("SELECT count(*) FROM unseen_hold").await, 0);
+}
+
+#[tokio::test]
 async fn the_end_turns_all_who_wait_away_once_and_the_sale_goes_on() {
     let (region, mut joined) = region_with_waitlist().await;
     let (db, name) = (&region.services.db, &region.concert.concert);
