@@ -6,7 +6,12 @@
 use std::collections::BTreeMap;
 
 use arbiter_api::ReplyMeta;
+use arbiter_raft::{raft::StateMachine as _, store::StoredRaftState};
 use arbiter_state::read_version;
+use arbiter_state::{
+    log_entry::{MemberAddress, UnreadableEntry},
+    state::{ReplicatedState, RestoreRefused, SnapshotError},
+};
 use quota_protocol::{ChannelId, Incarnation, RegionId};
 use raft::eraftpb::EntryType;
 use region_api::Timestamp;
@@ -15,13 +20,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use thiserror::Error;
 
-use crate::{
-    backup_signature::{BackupSignature, SignatureRefused},
-    log_entry::{MemberAddress, UnreadableEntry},
-    raft::StateMachine as _,
-    state::{ReplicatedState, RestoreRefused, SnapshotError},
-    store::StoredRaftState,
-};
+use crate::backup_signature::{BackupSignature, SignatureRefused};
 
 /// Version of the file format. Version 1 had no signature.
 const VERSION: u32 = 2;

@@ -5,18 +5,15 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use crate::{
-    backup::StateBackup,
-    config::Config,
-    failpoints,
-    legacy::LogUpgradeArgs,
-    limits::PEER_SNAPSHOT_TIMEOUT,
-    raft::StateMachine as _,
-    server as arbiter,
-    state::ReplicatedState,
-    store::{DiskStore, LogStore as _},
-    tls::TlsIdentity,
+    backup::StateBackup, config::Config, failpoints, legacy::LogUpgradeArgs,
+    limits::PEER_SNAPSHOT_TIMEOUT, server as arbiter, tls::TlsIdentity,
 };
 use anyhow::{Context as _, bail};
+use arbiter_raft::{
+    raft::StateMachine as _,
+    store::{DiskStore, LogStore as _},
+};
+use arbiter_state::state::ReplicatedState;
 use clap::{Parser, Subcommand};
 use common::{
     config::ServerConfig as _,

@@ -9,6 +9,11 @@ use std::{
 };
 
 use arbiter_api::OperatorRole;
+use arbiter_raft::raft::RaftSettings;
+use arbiter_state::{
+    log_entry::{ClusterBootstrap, MemberAddress},
+    state::POOL,
+};
 use common::{
     config::{self, ServerConfig, check_rules},
     logging::LogConfig,
@@ -22,13 +27,7 @@ use url::Url;
 
 pub use common::config::ConfigError;
 
-use crate::{
-    limits::HISTORY_SIZE_DEFAULT_BYTES,
-    log_entry::{ClusterBootstrap, MemberAddress},
-    node::ArbiterNodeConfig,
-    raft::RaftSettings,
-    state::POOL,
-};
+use crate::{limits::HISTORY_SIZE_DEFAULT_BYTES, node::ArbiterNodeConfig};
 
 /// Name of the log in `data_dir`.
 pub(crate) const LOG_FILE: &str = "raft.redb";

@@ -2,10 +2,10 @@
 //! machines.
 //!
 //! Layers, each usable without the next:
-//! - [`state`]: the replicated state, and how a committed log entry changes it.
-//! - [`leader`]: what the leader derives from the regions' reports.
-//! - [`raft`]: a pure driver around raft-rs, without disk, network or clock.
-//! - [`store`]: the durable log.
+//! - [`arbiter_state::state`]: the replicated state, and how a committed log entry changes it.
+//! - [`arbiter_state::leader`]: what the leader derives from the regions' reports.
+//! - [`arbiter_raft::raft`]: a pure driver around raft-rs, without disk, network or clock.
+//! - [`arbiter_raft::store`]: the durable log.
 //! - [`node`]: the thread that owns one of each.
 //! - [`http`], [`https_port`], [`tls`] and [`transport`]: the network. It serves the console too.
 //! - [`server`]: starts and stops all of it.
@@ -27,7 +27,3 @@ pub mod operator_tokens;
 pub mod server;
 pub mod tls;
 pub mod transport;
-
-pub use arbiter_common::sales_history;
-pub use arbiter_raft::{raft, store};
-pub use arbiter_state::{leader, log_entry, state};

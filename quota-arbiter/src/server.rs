@@ -8,6 +8,11 @@ use std::{
 };
 
 use anyhow::Context as _;
+use arbiter_raft::{
+    raft::StateMachine as _,
+    store::{DiskStore, LogStore as _, StoredRaftState},
+};
+use arbiter_state::state::ReplicatedState;
 use tokio::{net::TcpListener, task::JoinSet};
 use tokio_util::sync::CancellationToken;
 
@@ -20,9 +25,6 @@ use crate::{
     limits::{LEADERSHIP_TRANSFER_TIMEOUT, OPEN_FILES_MIN},
     node::{self, NodeHandle, RunningNode},
     operator_tokens::OperatorTokens,
-    raft::StateMachine as _,
-    state::ReplicatedState,
-    store::{DiskStore, LogStore as _, StoredRaftState},
     tls::TlsIdentity,
     transport::PeerTransport,
 };

@@ -11,6 +11,8 @@ use std::{
     time::Duration,
 };
 
+use arbiter_raft::raft::Message;
+use arbiter_state::log_entry::{self, MemberAddress};
 use common::reloaded::Reloaded;
 use parking_lot::Mutex;
 use prost::Message as _;
@@ -21,9 +23,7 @@ use crate::{
         PEER_BATCH_MAX_BYTES, PEER_BYTES_PER_MS, PEER_QUEUE_MAX, PEER_RETRY_PAUSE,
         PEER_SNAPSHOT_TIMEOUT, PEER_TIMEOUT,
     },
-    log_entry::{self, MemberAddress},
     node::{MessageSender, NodeHandle},
-    raft::Message,
     tls::TlsIdentity,
 };
 

@@ -2,11 +2,13 @@
 //! 100 pools) that must take less time than the election timeout of its followers, even in a test
 //! on a slow machine.
 
-use quota_arbiter::{
-    log_entry::{EntryPayload, LogEntry},
+use arbiter_raft::{
     raft::{RaftSettings, StateMachine as _},
-    state::ReplicatedState,
     store::{DiskStore, LogStore as _, StoredRaftState, WriteBatch},
+};
+use arbiter_state::{
+    log_entry::{EntryPayload, LogEntry},
+    state::ReplicatedState,
 };
 use quota_protocol::{
     DatabaseIdentity, DatabaseRegistration, Epoch, PoolId, QuotaCommand, RegionId, SliceCounters,

@@ -15,6 +15,10 @@ use arbiter_common::{
     body::{self, PathSegments},
     commands::new_id,
 };
+use arbiter_state::{
+    log_entry::{EntryPayload, OperatorCommand, OperatorRequest},
+    state::{CommandEffect, EntryOutcome, OperatorCommandRefused},
+};
 use axum::{
     Extension, Json,
     body::Body,
@@ -32,9 +36,7 @@ use super::{
 };
 use crate::{
     limits::CHANNEL_RETRY_AFTER,
-    log_entry::{EntryPayload, OperatorCommand, OperatorRequest},
     node::{NodeView, ReadConsistency},
-    state::{CommandEffect, EntryOutcome, OperatorCommandRefused},
 };
 
 type ChannelResponse = Result<Json<ChannelReply>, Refusal>;

@@ -8,6 +8,10 @@ use arbiter_common::{
     commands::{new_id, parse_id},
 };
 use arbiter_state::team::TeamCommand;
+use arbiter_state::{
+    log_entry::{OperatorCommand, OperatorRequest, OperatorRequestId},
+    state::{CommandResult, EntryOutcome},
+};
 use axum::{
     Extension, Json, RequestPartsExt as _,
     body::Body,
@@ -24,11 +28,7 @@ use super::{
     ApiContext, Refusal, auth::AuthenticatedRole, draw_rules, lowered_limits, region::meta,
     seat_recall, server_support::wait_for_support, team_rules,
 };
-use crate::{
-    limits::LOGGED_SEATS_COMMAND_MAX_CHARS,
-    log_entry::{OperatorCommand, OperatorRequest, OperatorRequestId},
-    state::{CommandResult, EntryOutcome},
-};
+use crate::limits::LOGGED_SEATS_COMMAND_MAX_CHARS;
 
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 

@@ -7,6 +7,7 @@ use arbiter_api::{
     limits::CONCERTS_LISTED_MAX, pools::page_admits,
 };
 use arbiter_common::body::PathSegments;
+use arbiter_state::log_entry::OperatorCommand;
 use axum::{
     Extension, Json,
     extract::{Query, State, rejection::QueryRejection},
@@ -17,7 +18,6 @@ use region_api::{Code, SearchText, wire::warnings::WarnedAnswer};
 use super::{ApiContext, Refusal, command_request::CommandRequest, draw_rules};
 use crate::{
     limits::CONCERTS_SEARCHED_MAX,
-    log_entry::OperatorCommand,
     node::{NodeView, ReadConsistency},
 };
 

@@ -10,6 +10,10 @@ use std::{
 
 use arbiter_api::{CommandReply, ConcertOrder, ReplyMeta, deletion::ConcertUsage};
 use arbiter_common::{commands::new_id, view::living_regions};
+use arbiter_state::{
+    log_entry::OperatorCommand,
+    state::{ReplicatedState, draw_of},
+};
 use axum::Json;
 use quota_protocol::{ConcertId, RegionId};
 use region_api::{
@@ -24,9 +28,7 @@ use super::{
 };
 use crate::{
     limits::{CONCERT_CHANGE_POLL, DELETION_STEP_TIMEOUT},
-    log_entry::OperatorCommand,
     node::{NodeView, ReadConsistency},
-    state::{ReplicatedState, draw_of},
 };
 
 /// The arbiters' knowledge of a concert that they would let go.

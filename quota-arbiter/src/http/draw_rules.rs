@@ -6,16 +6,16 @@ use std::collections::BTreeMap;
 
 use arbiter_api::{ImportSummary, RefusedDefinition};
 use arbiter_common::node_reports::RegionVitals;
+use arbiter_state::{
+    log_entry::{OperatorCommand, OperatorRequest},
+    state::{DefinitionChanges, draw_of},
+};
 use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::{Code, InvalidField, wire::ConcertDefinition};
 use tokio::sync::MutexGuard;
 
 use super::{ApiContext, Refusal};
-use crate::{
-    log_entry::{OperatorCommand, OperatorRequest},
-    node::{NodeView, ReadConsistency},
-    state::{DefinitionChanges, draw_of},
-};
+use crate::node::{NodeView, ReadConsistency};
 
 pub(super) type VitalsByRegion = BTreeMap<RegionId, RegionVitals>;
 

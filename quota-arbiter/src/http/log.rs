@@ -6,6 +6,11 @@
 use std::sync::Arc;
 
 use arbiter_api::{CommittedLogItem, CommittedLogPage, LogBaseState, limits::LOG_PAGE_MAX};
+use arbiter_raft::store::LogStoreError;
+use arbiter_state::{
+    log_entry::{EntryPayload, LogEntry, UnreadableEntry},
+    state::snapshot_json,
+};
 use axum::{
     Json,
     extract::{Query, State, rejection::QueryRejection},
@@ -15,13 +20,7 @@ use region_api::{Code, Timestamp};
 use serde::Deserialize;
 
 use super::{ApiContext, Refusal};
-use crate::{
-    legacy,
-    log_entry::{EntryPayload, LogEntry, UnreadableEntry},
-    node::ReadConsistency,
-    state::snapshot_json,
-    store::LogStoreError,
-};
+use crate::{legacy, node::ReadConsistency};
 
 /// The query of `GET /v1/log`.
 #[derive(Deserialize)]

@@ -5,13 +5,13 @@
 
 use std::time::Instant;
 
+use arbiter_state::log_entry::{OperatorCommand, OperatorRequest};
 use quota_protocol::{ConcertId, PoolId, Tickets};
 use region_api::{Code, wire::ConcertDefinition};
 
 use super::{ApiContext, Refusal};
 use crate::{
     limits::{LOWER_LIMIT_PAUSE, LOWER_LIMIT_WAIT, RETRY_AFTER},
-    log_entry::{OperatorCommand, OperatorRequest},
     node::{NodeView, ReadConsistency},
 };
 

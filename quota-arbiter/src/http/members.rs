@@ -2,6 +2,8 @@
 //! caught up. Only an operator removes one.
 
 use arbiter_api::{AddMemberRequest, CommandReply, TransferRequest};
+use arbiter_raft::raft::{MembershipChange, MembershipRefused};
+use arbiter_state::log_entry::{MemberAddress, OperatorCommand};
 use axum::Json;
 use region_api::Code;
 
@@ -9,11 +11,7 @@ use super::{
     Refusal,
     command_request::{CommandRequest, CommandResponse},
 };
-use crate::{
-    log_entry::{MemberAddress, OperatorCommand},
-    node::{ChangeMembersError, NodeView, ReadConsistency},
-    raft::{MembershipChange, MembershipRefused},
-};
+use crate::node::{ChangeMembersError, NodeView, ReadConsistency};
 
 impl From<ChangeMembersError> for Refusal {
     fn from(error: ChangeMembersError) -> Self {

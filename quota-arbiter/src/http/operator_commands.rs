@@ -5,6 +5,7 @@ use arbiter_api::{
     continuation::ContinueRequest, limits::REGION_BODY_MAX_BYTES,
 };
 use arbiter_common::commands::change_command;
+use arbiter_state::{log_entry::OperatorCommand, state::POOL};
 use axum::Json;
 use quota_protocol::{ConcertId, QuotaCommand, RegionId};
 use region_api::{
@@ -18,9 +19,7 @@ use super::{
 };
 use crate::{
     limits::{WRITE_OFF_SEAT_SIZE_BYTES, WRITE_OFF_TIER_SIZE_BYTES},
-    log_entry::OperatorCommand,
     node::ReadConsistency,
-    state::POOL,
 };
 
 type WarnedResponse = Result<Json<WarnedAnswer<CommandReply>>, Refusal>;

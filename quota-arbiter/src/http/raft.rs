@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use arbiter_api::CertificateRole;
 use arbiter_common::body;
+use arbiter_raft::{raft::Message, store::DiskId};
 use axum::{Extension, body::Body, extract::State};
 use bytes::Buf as _;
 use http::{HeaderMap, StatusCode};
@@ -17,8 +18,6 @@ use super::{ApiContext, Refusal, auth::AuthenticatedRole, server_support::note_l
 use crate::{
     limits::RAFT_MESSAGES_PER_REQUEST_MAX,
     node::PeerMessages,
-    raft::Message,
-    store::DiskId,
     transport::{FROM_DISK, TO_DISK},
 };
 

@@ -15,6 +15,11 @@ use arbiter_common::{
     body::{self, PathSegments},
     seat_reads::read_free_seats,
 };
+use arbiter_raft::raft::LogPosition;
+use arbiter_state::{
+    log_entry::EntryPayload,
+    state::{EntryOutcome, POOL},
+};
 use axum::{Extension, Json, body::Body, extract::State};
 use quota_protocol::{
     ConcertId, RegionId, SeatSet,
@@ -26,10 +31,7 @@ use serde::Deserialize;
 use super::{ApiContext, Refusal, auth::AuthenticatedRole};
 use crate::{
     limits::HELD_SEATS_WAIT,
-    log_entry::EntryPayload,
     node::{ReadConsistency, RegionHeartbeat, RegionKnowledge},
-    raft::LogPosition,
-    state::{EntryOutcome, POOL},
 };
 
 #[derive(Deserialize)]

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arbiter_api::{RevokeKeyRequest, RevokedKeysView};
+use arbiter_state::log_entry::OperatorCommand;
 use axum::{Json, extract::State};
 
 use super::{
@@ -10,7 +11,6 @@ use super::{
     command_request::{CommandRequest, CommandResponse},
     views::{ReadQueryResult, consistency},
 };
-use crate::log_entry::OperatorCommand;
 
 /// `PUT /v1/revoked-keys/{fingerprint}`
 pub(super) async fn revoke(mut request: CommandRequest) -> CommandResponse {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arbiter_console::ConsoleContext;
+use arbiter_raft::store::LogHistory;
 use axum::{
     Json, Router,
     extract::State,
@@ -27,7 +28,7 @@ use super::{
 };
 use crate::{
     channel_tokens::ChannelTokens, node::NodeHandle, operator_tokens::OperatorTokens,
-    store::LogHistory, tls::TlsIdentity,
+    tls::TlsIdentity,
 };
 
 /// Shared by all handlers.

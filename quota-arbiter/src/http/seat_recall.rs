@@ -5,6 +5,7 @@
 
 use std::{collections::BTreeSet, time::Instant};
 
+use arbiter_state::log_entry::{OperatorCommand, OperatorRequest};
 use quota_protocol::{ConcertId, RegionId, SeatSet, issuer::RegionState};
 use region_api::{Code, SeatMap, wire::SeatMove};
 use table_files::seats::seat_names::short_names;
@@ -12,7 +13,6 @@ use table_files::seats::seat_names::short_names;
 use super::{ApiContext, Refusal};
 use crate::{
     limits::{SEAT_RECALL_PAUSE, SEAT_RECALL_WAIT, TAKEN_SEATS_WAIT},
-    log_entry::{OperatorCommand, OperatorRequest},
     node::{NodeView, ReadConsistency},
 };
 

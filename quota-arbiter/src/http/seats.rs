@@ -6,6 +6,7 @@ use arbiter_common::{
     body::PathSegments,
     seat_reads::{list_maps, naming_command, read_map},
 };
+use arbiter_state::log_entry::OperatorCommand;
 use axum::{
     Json,
     extract::State,
@@ -22,7 +23,6 @@ use super::{
     ApiContext, Refusal,
     command_request::{CommandRequest, CommandResponse},
 };
-use crate::log_entry::OperatorCommand;
 
 /// `PUT /v1/seat-maps/{sha256}`
 pub(super) async fn put_map(mut request: CommandRequest) -> Result<Json<SeatMapSummary>, Refusal> {

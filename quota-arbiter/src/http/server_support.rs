@@ -6,6 +6,7 @@
 use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Instant};
 
 use arbiter_common::node_reports::RegionVitals;
+use arbiter_state::log_entry::LogFeature;
 use http::HeaderMap;
 use parking_lot::Mutex;
 use quota_protocol::RegionId;
@@ -14,7 +15,6 @@ use region_api::Code;
 use super::{ApiContext, Refusal};
 use crate::{
     limits::{NODES_FIND_LEADER_MS, SUPPORT_POLL, SUPPORT_WAIT},
-    log_entry::LogFeature,
     node::{NodeView, ReadConsistency},
     transport::LOG_VERSION,
 };

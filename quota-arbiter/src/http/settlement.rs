@@ -1,6 +1,11 @@
 //! The routes that settle and archive concerts.
 
 use arbiter_common::commands::new_id;
+use arbiter_raft::raft::StateMachine as _;
+use arbiter_state::{
+    log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest},
+    state::ReplicatedState,
+};
 use axum::Json;
 use region_api::{
     Code, ConcertName, Timestamp,
@@ -11,13 +16,7 @@ use region_api::{
 };
 
 use super::{ApiContext, Refusal, command_request::CommandRequest, views};
-use crate::{
-    backup::StateBackup,
-    log_entry::{EntryPayload, LogEntry, OperatorCommand, OperatorRequest},
-    node::ReadConsistency,
-    raft::StateMachine as _,
-    state::ReplicatedState,
-};
+use crate::{backup::StateBackup, node::ReadConsistency};
 
 type SettlementResponse = Result<Json<SettlementAnswer>, Refusal>;
 

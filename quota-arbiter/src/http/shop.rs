@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use arbiter_state::log_entry::OperatorCommand;
 use axum::{Json, extract::State};
 use region_api::{limits::SHOP_CHANGE_MAX_BYTES, shop::ShopDocument};
 
@@ -10,7 +11,6 @@ use super::{
     command_request::{CommandRequest, CommandResponse},
     views::{ReadQueryResult, consistency},
 };
-use crate::log_entry::OperatorCommand;
 
 /// `GET /v1/shop`
 pub(super) async fn show(

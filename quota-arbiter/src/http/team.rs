@@ -7,6 +7,7 @@ use arbiter_api::{
     team::{InvitationReply, RolesRequest, TeamView},
 };
 use arbiter_common::commands::{invitation_link, new_secret};
+use arbiter_state::log_entry::OperatorCommand;
 use arbiter_state::team::{SecretDigest, TeamCommand};
 use axum::{Json, extract::State};
 use region_api::Code;
@@ -16,7 +17,6 @@ use super::{
     command_request::{CommandRequest, CommandResponse},
     views::{ReadQueryResult, consistency},
 };
-use crate::log_entry::OperatorCommand;
 
 /// `GET /v1/team`
 pub(super) async fn list(

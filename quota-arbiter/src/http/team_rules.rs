@@ -2,14 +2,12 @@
 //! state cannot make them.
 
 use arbiter_common::view::wall_ms;
+use arbiter_state::log_entry::{OperatorCommand, OperatorRequest};
 use arbiter_state::team::{Team, TeamCommand};
 use region_api::{Code, Timestamp};
 
 use super::{ApiContext, Refusal};
-use crate::{
-    log_entry::{OperatorCommand, OperatorRequest},
-    node::ReadConsistency,
-};
+use crate::node::ReadConsistency;
 
 /// Also refuses what the state would refuse, so that no failed sign-in enters the log.
 pub(super) async fn check_request(

@@ -10,6 +10,7 @@ use arbiter_api::{
     server_findings::{CertificateReserve, judge_disk},
 };
 use arbiter_common::{body::PathSegments, view::unsold};
+use arbiter_state::log_entry::MemberAddress;
 use axum::{
     Json,
     extract::{Query, State, rejection::QueryRejection},
@@ -25,7 +26,6 @@ use serde::Deserialize;
 use super::{ApiContext, Refusal};
 use crate::{
     backup::StateBackup,
-    log_entry::MemberAddress,
     node::{KnownLeader, NodeView, ReadConsistency},
 };
 

@@ -9,6 +9,7 @@ use arbiter_api::{
     WriteOffRequest,
     copied_sales::{PoolCopies, check_count},
 };
+use arbiter_state::log_entry::{EntryPayload, OperatorCommand};
 use axum::extract::{Query, rejection::QueryRejection};
 use quota_protocol::{Issuer, PoolId, QuotaCommand, RegionId, SeatSet, command::CountedSales};
 use region_api::{Code, RegionName, wire::ticket_copies::CopiedSales};
@@ -19,11 +20,7 @@ use super::{
     command_request::{CommandRequest, CommandResponse},
     operator_commands::size_with_all_tiers,
 };
-use crate::{
-    limits::COPIES_WAIT,
-    log_entry::{EntryPayload, OperatorCommand},
-    node::ReadConsistency,
-};
+use crate::{limits::COPIES_WAIT, node::ReadConsistency};
 
 /// Not part of the body, where arbiters of earlier releases would refuse it.
 #[derive(Deserialize)]

@@ -1,11 +1,10 @@
 //! Converted entries in `/v1/log`.
 
 use arbiter_api::CommittedLogItem;
+use arbiter_state::log_entry::UnreadableEntry;
+use arbiter_state::state::legacy::OriginalEntry;
 use raft::eraftpb::Entry;
 use region_api::Timestamp;
-
-use crate::log_entry::UnreadableEntry;
-use crate::state::legacy::OriginalEntry;
 
 /// A converted entry, with the content that afaddab showed.
 pub(crate) fn log_item(

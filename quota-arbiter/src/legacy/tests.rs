@@ -7,6 +7,20 @@
 use std::{fs, os::unix::fs::PermissionsExt as _, path::PathBuf};
 
 use arbiter_api::CommittedLogItem;
+use arbiter_raft::{
+    raft::{RaftDriver, RaftSettings, StateMachine as _},
+    store::{
+        DiskStore, LogStore as _, StoredRaftState,
+        legacy::{ContentConverters, LogConversionError, convert_store, kept_file},
+    },
+};
+use arbiter_state::{
+    log_entry::LogEntry,
+    state::{
+        ReplicatedState,
+        legacy::{convert_entry, convert_snapshot},
+    },
+};
 use flate2::read::GzDecoder;
 use quota_protocol::Incarnation;
 use raft::eraftpb::Entry;
@@ -14,19 +28,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::{LogUpgradeArgs, log_item, original_entry, upgrade::find_log};
-use crate::{
-    backup::StateBackup,
-    log_entry::LogEntry,
-    raft::{RaftDriver, RaftSettings, StateMachine as _},
-    state::{
-        ReplicatedState,
-        legacy::{convert_entry, convert_snapshot},
-    },
-    store::{
-        DiskStore, LogStore as _, StoredRaftState,
-        legacy::{ContentConverters, LogConversionError, convert_store, kept_file},
-    },
-};
+use crate::backup::StateBackup;
 
 const STORE: &[u8] = include_bytes!("../../tests/afaddab/raft.redb.gz");
 const LOG: &str = include_str!("../../tests/afaddab/log.json");

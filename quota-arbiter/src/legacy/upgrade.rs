@@ -4,12 +4,12 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
-
-use crate::config::LOG_FILE;
-use crate::state::legacy::{convert_entry, convert_snapshot};
-use crate::store::legacy::{
+use arbiter_raft::store::legacy::{
     ContentConverters, LogConversionError, convert_store, kept_file, remove_kept_file,
 };
+use arbiter_state::state::legacy::{convert_entry, convert_snapshot};
+
+use crate::config::LOG_FILE;
 
 /// Arguments of `quota-arbiter upgrade`.
 #[derive(clap::Args)]

@@ -14,6 +14,17 @@ use arbiter_common::{
     sales_history::SalesHistory,
     view::{self, ReadCallback},
 };
+use arbiter_raft::{
+    raft::{
+        CommittedEntry, DriverOutput, LogPosition, Message, ProposalId, ProposalRefused, RaftDriver,
+    },
+    store::{LogStore, StoredRaftState},
+};
+use arbiter_state::{
+    leader::QuotaLeader,
+    log_entry::{EntryPayload, LogEntry, MemberAddress},
+    state::{AppliedEntry, EntryOutcome, ReplicatedState},
+};
 use parking_lot::RwLock;
 use quota_protocol::RegionId;
 
@@ -28,14 +39,7 @@ use super::{
 };
 use crate::{
     failpoints::fail_point,
-    leader::QuotaLeader,
     limits::{REQUESTS_PER_TURN_MAX, TICKS_CAUGHT_UP_MAX},
-    log_entry::{EntryPayload, LogEntry, MemberAddress},
-    raft::{
-        CommittedEntry, DriverOutput, LogPosition, Message, ProposalId, ProposalRefused, RaftDriver,
-    },
-    state::{AppliedEntry, EntryOutcome, ReplicatedState},
-    store::{LogStore, StoredRaftState},
 };
 
 pub(super) struct EventLoop {

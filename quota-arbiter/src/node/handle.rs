@@ -9,6 +9,16 @@ use arbiter_common::{
     problem::NodeUnavailable,
     view::{ArbiterNodeStatus, NodeView, ReadCallback, ReadConsistency},
 };
+use arbiter_raft::{
+    raft::{
+        DriverFailure, LogPosition, MembershipChange, MembershipRefused, Message, RaftSettings,
+    },
+    store::{LogStore, LogStoreError, StoredRaftState},
+};
+use arbiter_state::{
+    log_entry::{ClusterBootstrap, EntryPayload, MemberAddress, OperatorRequest},
+    state::AppliedEntry,
+};
 use parking_lot::RwLock;
 use quota_protocol::{ConcertId, PoolId, RegionId, SeatSet, Tickets, policy::RebalancingPolicy};
 use thiserror::Error;
@@ -19,15 +29,7 @@ use super::{
     member_disks::PeerMessages,
     request::{HeartbeatReply, NodeRequest, RegionHeartbeat},
 };
-use crate::{
-    limits::REQUESTS_WAITING_MAX,
-    log_entry::{ClusterBootstrap, EntryPayload, MemberAddress, OperatorRequest},
-    raft::{
-        DriverFailure, LogPosition, MembershipChange, MembershipRefused, Message, RaftSettings,
-    },
-    state::AppliedEntry,
-    store::{LogStore, LogStoreError, StoredRaftState},
-};
+use crate::limits::REQUESTS_WAITING_MAX;
 
 /// Sends raft messages to other arbiters. Messages may be lost. The sender reports each snapshot
 /// with [`NodeHandle::report_snapshot`] and unreachable arbiters with

@@ -4,13 +4,13 @@ use std::time::Instant;
 
 use arbiter_api::{ProviderCalls, SpanOrder};
 use arbiter_common::view;
+use arbiter_state::state::ConcertChangesPage;
 use quota_protocol::RegionId;
 
 use super::{
     HeartbeatReply, RegionHeartbeat, RegionKnowledge, event_loop::EventLoop, long_polls::LongPoll,
     request::ReplySender,
 };
-use crate::state::ConcertChangesPage;
 
 impl EventLoop {
     pub(super) fn handle_heartbeat(

@@ -4,18 +4,18 @@ use std::collections::BTreeSet;
 
 use arbiter_api::TicketPlace;
 use arbiter_common::view;
+use arbiter_raft::raft::MembershipChange;
+use arbiter_state::{
+    log_entry::{EntryPayload, OperatorCommand},
+    state::{AppliedEntry, CommandEffect, EntryOutcome},
+};
 use quota_protocol::{
     CommandOutcome, PoolId, QuotaCommand, Tickets, command::CommandRefused, issuer::RecoveryRefused,
 };
 use region_api::Timestamp;
 
 use super::{event_loop::EventLoop, proposals::ProposalWaiter};
-use crate::{
-    limits::{BACKGROUND_ENTRIES_MAX, FINISH_RECOVERY_RETRY_MS, ROUND_MIN_MS},
-    log_entry::{EntryPayload, OperatorCommand},
-    raft::MembershipChange,
-    state::{AppliedEntry, CommandEffect, EntryOutcome},
-};
+use crate::limits::{BACKGROUND_ENTRIES_MAX, FINISH_RECOVERY_RETRY_MS, ROUND_MIN_MS};
 
 impl EventLoop {
     /// Runs at every tick, and earlier when a region has run out of tickets.
@@ -114,7 +114,7 @@ impl EventLoop {
         }
     }
 
-    /// See [`crate::leader::QuotaLeader::claim_tickets`].
+    /// See [`arbiter_state::leader::QuotaLeader::claim_tickets`].
     pub(super) fn claim_tickets(&mut self, pool: PoolId, wanted: Tickets) -> Tickets {
         let (state, now_ms) = (self.driver.machine(), view::now_ms(self.started));
         let spare = self.leader.claim_tickets(state, now_ms, pool, wanted);

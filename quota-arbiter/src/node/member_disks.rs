@@ -7,10 +7,11 @@
 
 use std::{collections::BTreeMap, time::Instant};
 
+use arbiter_raft::{raft::Message, store::DiskId};
+use arbiter_state::log_entry::EntryPayload;
 use raft::eraftpb::MessageType;
 
 use super::event_loop::EventLoop;
-use crate::{log_entry::EntryPayload, raft::Message, store::DiskId};
 
 /// Raft messages from one arbiter to another.
 #[derive(Clone, Debug)]

@@ -6,10 +6,10 @@ use std::{
 };
 
 use super::{NodeUnavailable, request::ReplySender};
-use crate::{
-    limits::PROPOSAL_WAIT_MAX_MS,
+use crate::limits::PROPOSAL_WAIT_MAX_MS;
+use arbiter_raft::raft::{LogPosition, MembershipRefused, ProposalId, ProposalOutcome};
+use arbiter_state::{
     log_entry::{EntryPayload, OperatorCommand, OperatorRequest},
-    raft::{LogPosition, MembershipRefused, ProposalId, ProposalOutcome},
     state::AppliedEntry,
 };
 

@@ -5,12 +5,10 @@
 use std::time::{Duration, Instant};
 
 use arbiter_common::view::ReadCallback;
+use arbiter_raft::raft::ProposalId;
 
 use super::NodeUnavailable;
-use crate::{
-    limits::{READ_RETRY_MS, READ_WAIT_MAX_MS},
-    raft::ProposalId,
-};
+use crate::limits::{READ_RETRY_MS, READ_WAIT_MAX_MS};
 
 struct PendingRead {
     /// One for each attempt; an answer to any of them is valid.

@@ -4,18 +4,14 @@ use std::{collections::BTreeMap, time::Instant};
 
 use arbiter_api::{ChangeCursor, ChangeSpan, ConcertOrder, ProviderCalls, ReplyMeta};
 use arbiter_common::view::ReadCallback;
+use arbiter_raft::raft::{LogPosition, MembershipChange, MembershipRefused};
+use arbiter_state::{leader::ChangedPools, log_entry::EntryPayload, state::AppliedEntry};
 use quota_protocol::{
     ConcertId, DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId, RegionReport, Tickets,
 };
 use tokio::sync::oneshot;
 
 use super::{NodeUnavailable, PeerMessages, ReadConsistency};
-use crate::{
-    leader::ChangedPools,
-    log_entry::EntryPayload,
-    raft::{LogPosition, MembershipChange, MembershipRefused},
-    state::AppliedEntry,
-};
 
 pub(super) type ReplySender<T> = oneshot::Sender<Result<T, NodeUnavailable>>;
 pub(super) enum NodeRequest {

@@ -6,6 +6,17 @@ use std::{
     time::{Duration, Instant},
 };
 
+use arbiter_raft::{
+    raft::{Message, RaftSettings, StateMachine as _},
+    store::{DiskId, DiskStore, LogStore, LogStoreError, StoredRaftState, WriteBatch},
+};
+use arbiter_state::{
+    log_entry::{
+        ClusterBootstrap, EntryPayload, MemberAddress, OperatorCommand, OperatorRequest,
+        OperatorRequestId,
+    },
+    state::{EntryOutcome, ReplicatedState},
+};
 use parking_lot::Mutex;
 use quota_protocol::{
     CommandOutcome, DatabaseIdentity, DatabaseRegistration, Epoch, QuotaCommand, RegionReport,
@@ -15,15 +26,6 @@ use quota_protocol::{
 };
 
 use super::*;
-use crate::{
-    log_entry::{
-        ClusterBootstrap, EntryPayload, MemberAddress, OperatorCommand, OperatorRequest,
-        OperatorRequestId,
-    },
-    raft::{Message, RaftSettings, StateMachine as _},
-    state::{EntryOutcome, ReplicatedState},
-    store::{DiskId, DiskStore, LogStore, LogStoreError, StoredRaftState, WriteBatch},
-};
 
 #[derive(Clone, Default)]
 struct Wire {
