@@ -1,7 +1,5 @@
 //! The command line of `cargo ops`: the commands of [`operator::cli`], and those for developers.
 
-pub use operator::{CommandContext, CommandFailure};
-
 use clap::{Parser, Subcommand};
 use operator::cli::{OperatorCommand, block_on, finish};
 use starter::cli::GlobalOptions;

@@ -15,15 +15,3 @@ pub mod package;
 pub mod simulate;
 pub mod test;
 pub mod test_sale;
-
-pub use operator::{
-    arbiter, backup, cargo, certificate, concert, confirmation, dashboard, down, edge,
-    excess_orders, failover, keys, mail_viewer, output, people, quota, refund, region, sandbox,
-    settlement, status, ticket, ticket_refund, trace, up, webhook,
-};
-
-/// The audit together with its command.
-pub mod verify {
-    pub use ::verify::*;
-    pub use operator::verify_command as command;
-}

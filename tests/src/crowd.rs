@@ -3,8 +3,8 @@
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale;
-use ops::verify::AuditVerdict;
 use std::time::Duration;
+use verify::AuditVerdict;
 
 /// Number of buyers in tests of lost regions and cancelled concerts: `BOXOFFICE_TEST_BUYERS`, by
 /// default what a few seconds are enough for.

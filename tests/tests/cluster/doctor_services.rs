@@ -131,7 +131,7 @@ async fn the_money_path_passes_at_the_sandbox_and_leaves_no_alarm() {
     assert!(steps["failed refund"].to_string().contains("expired_or_canceled_card"), "{saved}");
 
     expect(&profile, &["--no-purchase"], &[("ok node", "")]).await;
-    let audit = ops::verify::command::audit_cluster(&profile, None, Vec::new()).await.unwrap();
+    let audit = operator::verify_command::audit_cluster(&profile, None, Vec::new()).await.unwrap();
     assert!(audit.ok, "{:?}", audit.problems);
 }
 

@@ -4,7 +4,7 @@
 use crate::support::{concert_definition, hold, read_counter, start_cluster};
 use arbiter_api::limits::{CONCERTS_PER_PAGE_MAX, IMPORT_CONCERTS_MAX, POOLS_PER_PAGE_MAX};
 use harness::{StateWait, TestCluster, TestClusterSpec};
-use ops::verify::command::audit_cluster;
+use operator::verify_command::audit_cluster;
 use quota_protocol::limits::POOLS_PER_MESSAGE_MAX;
 use region_api::ConcertName;
 use serde_json::{Value, json};

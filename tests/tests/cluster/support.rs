@@ -4,9 +4,8 @@ use harness::cluster::read_secret;
 use harness::{RegionNodeProcess, TestCluster, TestClusterSpec, program};
 use load::LoadOptions;
 use load::crowd_tally::{BuyerOutcome, CrowdReport};
+use operator::verify_command::audit_cluster;
 use ops::test_sale::TestSale as _;
-use ops::verify::AuditVerdict;
-use ops::verify::command::audit_cluster;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::process::{Command, Output, Stdio};
@@ -15,6 +14,7 @@ use tests::buyer::{Buyer, reservation};
 pub(crate) use tests::crowd::crowd_size;
 pub(crate) use tests::wait_until_stocked;
 use uuid::Uuid;
+use verify::AuditVerdict;
 
 /// Starts a cluster.
 pub(crate) async fn start_cluster(spec: TestClusterSpec) -> TestCluster {

@@ -6,7 +6,7 @@ use harness::cluster::home::ClusterHome;
 use harness::cluster::{ClusterFile, SandboxAccess};
 use harness::local::{TemporaryFolder, own_addresses, testing};
 use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec, program};
-use ops::edge::EdgeRegionStatus;
+use operator::edge::EdgeRegionStatus;
 use region_api::RegionName;
 use serde_json::{Value, json};
 use std::net::{IpAddr, SocketAddr};

@@ -244,6 +244,8 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "store",
             "harness",
             "load",
+            "verify",
+            "operator",
             "ops",
         ],
     ),

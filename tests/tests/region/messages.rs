@@ -4,11 +4,11 @@ use harness::cluster::client::AdminClient;
 use harness::mail_server::MailServer;
 use harness::{TestRegion, TestRegionSpec};
 use ops::test_sale::TestSale as _;
-use ops::verify::account::ConcertRecords;
 use region_api::Timestamp;
 use serde_json::{Value, json};
 use tests::buyer::Buyer;
 use tests::wait_until;
+use verify::account::ConcertRecords;
 
 use super::fixtures::*;
 use super::list_ends::enter_for;

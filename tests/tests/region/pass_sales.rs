@@ -2,9 +2,6 @@
 
 use harness::{TestRegion, TestRegionSpec};
 use ops::test_sale::TestSale as _;
-use ops::verify::account::ConcertRecords;
-use ops::verify::ledger::invariant_state_is_in_the_ledger;
-use ops::verify::problems::ProblemList;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::buyer::{Buyer, reservation};
@@ -12,6 +9,9 @@ use tests::crowd::verify_books;
 use tests::raw_http::assert_refused;
 use tests::wait_until;
 use uuid::Uuid;
+use verify::account::ConcertRecords;
+use verify::ledger::invariant_state_is_in_the_ledger;
+use verify::problems::ProblemList;
 
 use super::export::{assert_revenue_equals, cells, export};
 use super::fixtures::*;

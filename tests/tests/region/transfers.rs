@@ -6,7 +6,6 @@ use futures::future::join_all;
 use harness::mail_server::MailServer;
 use harness::{TestRegion, TestRegionSpec};
 use ops::test_sale::TestSale as _;
-use ops::verify::account::ConcertRecords;
 use region_api::TicketCode;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -16,6 +15,7 @@ use tests::crowd::verify_books;
 use tests::raw_http::{RawAnswer, ask, assert_refused, call};
 use tests::wait_until;
 use uuid::Uuid;
+use verify::account::ConcertRecords;
 
 use super::copied_tickets::{assert_used, codes, decided};
 use super::doors::{door_steps, undo};

@@ -5,10 +5,10 @@ use harness::cluster::client;
 use harness::{TestRegion, TestRegionSpec};
 use load::LoadOptions;
 use ops::test_sale::TestSale as _;
-use ops::verify::{AuditEvidence, AuditSources, audit, audit_until_settled};
 use region_api::wire::ledger::ReservationRowState;
 use std::time::Duration;
 use tests::crowd::{crowd, verify_books};
+use verify::{AuditEvidence, AuditSources, audit, audit_until_settled};
 
 async fn region_with_concert() -> TestRegion {
     let test_region = start(TestRegionSpec::default()).await;

@@ -5,12 +5,12 @@ use load::crowd_plan::ArrivalCurve;
 use load::crowd_tally::{BuyerOutcome, CrowdReport};
 use load::{LoadOptions, LoadResult};
 use ops::test_sale::TestSale as _;
-use ops::verify::AuditVerdict;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::crowd::verify_books;
 use tests::unpaid_holds::LONG_HOLD_MS;
 use tokio::task::JoinHandle;
+use verify::AuditVerdict;
 
 pub(crate) fn crowd(concert: &str, users: u64, over: Duration) -> LoadOptions {
     LoadOptions { curve: ArrivalCurve::Spike, ..tests::crowd::crowd(concert, users, over) }

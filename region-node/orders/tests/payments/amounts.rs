@@ -3,12 +3,12 @@
 use super::money_property::read_books;
 use super::payment_region::{PRICE, PaymentRegion};
 use documents::order_state::RefundPayout::Sent;
-use ops::verify::payments::invariant_payments;
-use ops::verify::problems::ProblemList;
 use orders::history::order_state;
 use orders::payments::refunds::sql::amount_refund::AmountRefundError::{
     OtherRequest, Refunded, RefundedOutside, TooMuch, UnknownTicket,
 };
+use verify::payments::invariant_payments;
+use verify::problems::ProblemList;
 
 #[tokio::test]
 async fn an_amount_goes_back_once_and_later_refunds_give_only_the_rest() {

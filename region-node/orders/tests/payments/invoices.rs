@@ -3,9 +3,6 @@
 use super::money_property::read_books;
 use super::payment_region::{PRICE, PaymentRegion};
 use futures::future::join_all;
-use ops::verify::concert_books::ConcertBooks;
-use ops::verify::invoices::{invariant_invoice_numbers, invariant_invoices};
-use ops::verify::problems::ProblemList;
 use orders::invoices::billing_address;
 use orders::invoices::numbering::issue_batch;
 use region_api::wire::InvoiceSeller;
@@ -13,6 +10,9 @@ use serde_json::{Value, json};
 use store::concerts::concert_lock::{self, FencingSource, FencingToken, NoFencing};
 use store::db::DbError;
 use tests::wait_until;
+use verify::concert_books::ConcertBooks;
+use verify::invoices::{invariant_invoice_numbers, invariant_invoices};
+use verify::problems::ProblemList;
 
 /// A node that knows this from outside the database.
 struct NodeWith(FencingToken);

@@ -7,11 +7,6 @@ use super::invoices::audit_invoices;
 use super::paid_order::PaidOrder;
 use super::payment_region::{PRICE, PaymentRegion};
 use super::prices::CATEGORIES;
-use ops::settlement::account::ConcertRecords;
-use ops::verify::concert_books::ConcertBooks;
-use ops::verify::order_lines::invariant_lines;
-use ops::verify::payments::{invariant_payments, invariant_provider};
-use ops::verify::problems::ProblemList;
 use orders::invoices::correction::CorrectionError::{FullyCredited, NoInvoice};
 use orders::payments::refunds::sql::amount_refund::AmountRefundError::{
     NotSold, Refunded, RefundedOutside, TooMuch,
@@ -24,6 +19,11 @@ use region_api::wire::reversal::{PaymentReversal, ReversalSums};
 use serde_json::json;
 use std::cell::RefCell;
 use store::ledger::load_page;
+use verify::account::ConcertRecords;
+use verify::concert_books::ConcertBooks;
+use verify::order_lines::invariant_lines;
+use verify::payments::{invariant_payments, invariant_provider};
+use verify::problems::ProblemList;
 
 const ROUNDS: usize = 6;
 const ORDERS_PER_ROUND: usize = 3;
