@@ -64,6 +64,7 @@ struct CheckedBatch {
     check: BuyerCheck,
     /// Requests to decide at most.
     size_max: usize,
+    only_waitlists: bool,
 }
 
 /// Result of [`BatchDecider::decide_batch`].
@@ -117,7 +118,11 @@ impl BatchDecider {
         state.merged_queue.refill(&self.services.queue).await?;
         let mut taken = state.merged_queue.take(BATCH_MAX);
         state.merged_queue.put_back(taken.split_off(taken.partition_point(is_old)));
-        let check = CheckedBatch { check: BuyerCheck::for_waitlisting(), size_max: BATCH_MAX };
+        let check = CheckedBatch {
+            check: BuyerCheck::of_nobody(),
+            size_max: BATCH_MAX,
+            only_waitlists: true,
+        };
         self.decide_taken(state, PreparedBatch::of(taken), check, slot).await.map(drop)
     }
 
@@ -207,10 +212,10 @@ impl BatchDecider {
         &self,
         state: &mut AllocatedConcert,
         PreparedBatch { taken, requests, prefetched }: PreparedBatch,
-        CheckedBatch { check, size_max }: CheckedBatch,
+        CheckedBatch { check, size_max, only_waitlists }: CheckedBatch,
         slot: &mut TurnSlot<'_>,
     ) -> Result<BatchProgress, RegionServicesError> {
-        let full = taken.len() >= BATCH_MAX / 2 && !check.only_waitlists;
+        let full = taken.len() >= BATCH_MAX / 2 && !only_waitlists;
         let (concert, products) = (state.concert.clone(), state.products.clone());
         let waitlist_limit =
             WaitlistLimit { taken: state.bound.taken.clone(), extra_max: self.waitlist_max };
@@ -222,6 +227,7 @@ impl BatchDecider {
             prefetched,
             waitlist_limit,
             size_max,
+            only_waitlists,
         });
         let written = self.write_batch(state, &input, full, slot).await;
         if !written.as_ref().is_ok_and(|(batch, _)| batch.is_committed) {
@@ -275,7 +281,11 @@ impl BatchDecider {
         slot: &mut TurnSlot<'_>,
     ) -> Result<CheckedBatch, RegionServicesError> {
         let Some(announcer) = &self.announcer else {
-            return Ok(CheckedBatch { check: BuyerCheck::default(), size_max });
+            return Ok(CheckedBatch {
+                check: BuyerCheck::default(),
+                size_max,
+                only_waitlists: false,
+            });
         };
         let id = state.concert.concert_id;
         let connection = self.connections.take().await?;
@@ -300,7 +310,7 @@ impl BatchDecider {
         let check = check_buyers(announcer, slot, busy, &state.concert, &servable).await?;
         batch.requests.truncate(decided_now);
         state.merged_queue.put_back(batch.taken.split_off(decided_now));
-        Ok(CheckedBatch { check, size_max })
+        Ok(CheckedBatch { check, size_max, only_waitlists: false })
     }
 
     /// Writes one batch: together with others if it is small and they wait too, otherwise alone.

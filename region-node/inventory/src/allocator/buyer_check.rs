@@ -30,14 +30,12 @@ pub(crate) struct BuyerCheck {
     answers: RegionAnswers,
     /// The announcement to withdraw.
     batch: Option<Uuid>,
-    /// The batch holds nothing, and only moves requests from the queue to the waitlist.
-    pub(super) only_waitlists: bool,
 }
 
 impl BuyerCheck {
-    /// For a batch that only moves requests to the waitlist. No other region is asked.
-    pub(super) fn for_waitlisting() -> Self {
-        Self { asked: Some(HashSet::default()), only_waitlists: true, ..Self::default() }
+    /// No other region was asked, so no buyer may get a hold.
+    pub(super) fn of_nobody() -> Self {
+        Self { asked: Some(HashSet::default()), ..Self::default() }
     }
 
     pub(super) fn hold_intent(&self) -> Option<HoldIntent> {
@@ -137,7 +135,7 @@ pub(super) async fn check_buyers(
     let identities: HashSet<Uuid> = identities.map(|identity| identity.to_uuid()).collect();
     let asked: HashSet<Uuid> = users.iter().chain(&identities).copied().collect();
     if asked.is_empty() {
-        return Ok(BuyerCheck { asked: Some(asked), ..BuyerCheck::default() });
+        return Ok(BuyerCheck::of_nobody());
     }
     let request = BuyerTicketsRequest {
         concert: concert.concert.clone(),
@@ -150,7 +148,7 @@ pub(super) async fn check_buyers(
         false => announcer.announce_alone(request).await?,
     };
     busy.note(&asked, &answers);
-    Ok(BuyerCheck { asked: Some(asked), answers, batch: Some(batch), only_waitlists: false })
+    Ok(BuyerCheck { asked: Some(asked), answers, batch: Some(batch) })
 }
 
 /// Withdraws the announcement of a batch that was not committed. If that fails, it expires.
@@ -287,7 +285,7 @@ mod tests {
         let terms = HoldTerms { definition: &definition, products, jitter: 0.0 };
         for from_waitlist in [0, 2] {
             let places = &mut WaitlistPlaces::new(&definition, &products.table, &snapshot.stock, 9);
-            let batch = decide(terms, &snapshot, &check, &requests, from_waitlist, places);
+            let batch = decide(terms, &snapshot, &check, &requests, from_waitlist, false, places);
             let held = batch.decided.holds.iter().map(|hold| hold.request_index);
             assert_eq!(held.collect::<Vec<_>>(), [1], "{from_waitlist} from the waitlist");
         }

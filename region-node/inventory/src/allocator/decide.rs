@@ -50,6 +50,7 @@ pub(crate) fn decide(
     check: &BuyerCheck,
     requests: &[QueuedRequest],
     from_waitlist: usize,
+    only_waitlists: bool,
     places: &mut WaitlistPlaces,
 ) -> DecidedBatch {
     let reservations_by_user = ReservationsByUser::of(&snapshot.reservations);
@@ -130,7 +131,7 @@ pub(crate) fn decide(
                     Some(decision) => decision,
                     // Stays on the waitlist.
                     None if !may_hold && n < from_waitlist => AllocationDecision::Wait,
-                    None if check.only_waitlists => AllocationDecision::Wait,
+                    None if only_waitlists => AllocationDecision::Wait,
                     None => break,
                 };
                 let is_postponed = !may_hold && decision.held().is_some();
@@ -176,10 +177,10 @@ pub(crate) fn decide(
                     }
                     (AllocationDecision::Wait, None) => {
                         let request = &requests[n];
-                        let is_owed_place = is_postponed && !check.only_waitlists;
+                        let is_owed_place = is_postponed && !only_waitlists;
                         if places.take(&request.tiers, request.min_quantity(), 1) || is_owed_place {
                             decided.waitlisted.push(n);
-                        } else if check.only_waitlists {
+                        } else if only_waitlists {
                             break;
                         } else {
                             decided.add_non_hold(n, NonHoldOutcome::RejectedWaitlistFull);

@@ -43,6 +43,8 @@ pub(super) struct BatchInput {
     pub(super) waitlist_limit: WaitlistLimit,
     /// Requests to decide at most, from the waitlist and the queue together.
     pub(super) size_max: usize,
+    /// The batch holds nothing, and only moves requests from the queue to the waitlist.
+    pub(super) only_waitlists: bool,
 }
 
 /// Result of one batch.
@@ -191,7 +193,7 @@ impl BatchInput {
             };
             return PendingBatch { snapshot, requests, decided: BatchDecision::default(), result };
         }
-        if check.only_waitlists {
+        if self.only_waitlists {
             requests.clear();
         } else if self.size_max < BATCH_MAX {
             requests.truncate(self.size_max);
@@ -210,6 +212,7 @@ impl BatchInput {
             check,
             &requests,
             from_waitlist,
+            self.only_waitlists,
             &mut places,
         );
         let held = decided.holds.iter().map(|hold| hold.request_index);

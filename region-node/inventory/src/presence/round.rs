@@ -19,6 +19,7 @@ use store::db::DbError;
 use store::db::background::{BackgroundTask, NextRound};
 use store::db::due_work::WorkKind;
 use store::db::statements::statements;
+use tokio::sync::OnceCell;
 use tokio_util::sync::CancellationToken;
 
 statements! {
@@ -98,8 +99,9 @@ impl PresenceRounds {
         let db = &services.db;
         let ids = Vec::from_iter(db.query(CONCERTS.sql, &[]).await?.iter().map(|row| row.get(0)));
         self.concerts.retain(|id, _| ids.contains(id));
+        let has_listened = !ids.is_empty() && poll_clock::has_listened(db).await?;
         for concert in concerts::load_these(db, &ids).await? {
-            if let Err(error) = self.serve(services, peers, &concert).await {
+            if let Err(error) = self.serve(services, peers, &concert, has_listened).await {
                 waiting_list::log_failure(&concert, &error);
             }
         }
@@ -111,6 +113,7 @@ impl PresenceRounds {
         services: &RegionServices,
         peers: &[PeerClient],
         concert: &ConcertRow,
+        has_listened: bool,
     ) -> Result<(), RegionServicesError> {
         let (db, id) = (&services.db, concert.concert_id);
         let memory = self.concerts.entry(id).or_default();
@@ -125,9 +128,10 @@ impl PresenceRounds {
         }
 
         let products = &SaleProducts::new(&concert.definition);
-        let sale = ConcertRound { services, peers, away: AwayBuyers { db, concert, products } };
+        let away = AwayBuyers { db, concert, products };
+        let sale = ConcertRound { services, peers, away, awaited: OnceCell::new() };
         let has_run = memory.stopped_at.is_none_or(|at| at.elapsed() >= TIME_AFTER_SILENCE);
-        if has_run && poll_clock::has_listened(db).await? {
+        if has_run && has_listened {
             services.check_not_rolled_back(concert).await?;
             sale.away.mark().await?;
             sale.release_unseen_holds().await?;
@@ -149,6 +153,8 @@ struct ConcertRound<'a> {
     services: &'a RegionServices,
     peers: &'a [PeerClient],
     away: AwayBuyers<'a>,
+    /// Asked for at most once, and only if a step needs it.
+    awaited: OnceCell<AwaitedPools>,
 }
 
 impl ConcertRound<'_> {
@@ -170,7 +176,7 @@ impl ConcertRound<'_> {
             return Ok(());
         }
 
-        let awaited = self.find_awaited().await?;
+        let awaited = *self.awaited.get_or_try_init(|| self.find_awaited()).await?;
         let is_awaited = |no| products.table.get(no).is_some_and(|it| awaited.has_any(&it.pools));
         let entries = overdue.iter().filter(|(_, product)| is_awaited(*product)).map(|it| it.0);
         let entries = Vec::from_iter(entries);
@@ -182,7 +188,7 @@ impl ConcertRound<'_> {
         if unwanted.iter().all(|&tickets| tickets == 0) {
             return Ok(());
         }
-        let awaited = self.find_awaited().await?;
+        let awaited = *self.awaited.get_or_try_init(|| self.find_awaited()).await?;
         for (tickets, tier) in unwanted.iter_mut().zip(0_u8..) {
             *tickets = if awaited.has_any(&[tier]) { 0 } else { *tickets };
         }
