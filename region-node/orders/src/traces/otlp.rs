@@ -4,6 +4,10 @@
 //! After `429`, `502`, `503`, `504` or no answer, a node tries four more times and follows
 //! `Retry-After`. It keeps at most 2,000 spans. Those rejected by `partialSuccess` count as
 //! dropped.
+//!
+//! The crate opentelemetry-otlp hides the number of rejected spans and the cause of a network
+//! error, and its retries would hold up the next round. Working around that takes as much code as
+//! this file has, and 14 more crates.
 
 use axum::body::{Body, to_bytes};
 use common::errors::root_cause;
