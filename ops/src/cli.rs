@@ -1,8 +1,9 @@
 //! The command line of `cargo ops`: the commands of [`operator::cli`], and those for developers.
 
 use clap::{Parser, Subcommand};
-use operator::cli::{OperatorCommand, block_on, finish};
-use starter::cli::GlobalOptions;
+use operator::cli::OperatorCommand;
+use starter::CommandContext;
+use starter::cli::{GlobalOptions, block_on, finish};
 use std::process::ExitCode;
 
 /// Start, load, measure and verify Boxoffice clusters.

@@ -3,8 +3,8 @@
 //! The simulation is a separate program, `simulate-quota`, so that this one builds without raft.
 
 use anyhow::{Context as _, Result};
-use operator::{CommandContext, CommandFailure, output, packages};
 use serde::{Deserialize, Serialize};
+use starter::{CommandContext, CommandFailure, output, packages};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
@@ -43,7 +43,7 @@ struct SimulationReport {
 /// Builds and runs the simulator. A failed seed is exit code 1.
 pub async fn run(context: &CommandContext, args: SimulateArgs) -> Result<()> {
     packages::ensure(&[packages::PROTOC])?;
-    let programs = operator::up::build(&["simulate-quota"])?;
+    let programs = starter::up::build(&["simulate-quota"])?;
     let program = programs.first().context("cargo did not build simulate-quota")?;
     let mut command = Command::new(program);
     let numbers = [("--seeds", Some(args.seeds)), ("--first-seed", Some(args.first_seed))];

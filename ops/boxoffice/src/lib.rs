@@ -12,7 +12,7 @@ use clap_complete::Shell;
 use cluster::home::ClusterHome;
 use common::program_name;
 use operator::cli::{OperatorCommand, block_on, finish};
-use operator::{CommandContext, output};
+use starter::{CommandContext, output};
 use std::path::PathBuf;
 use std::process::ExitCode;
 

@@ -24,13 +24,14 @@ use crate::test_order::TestOrder;
 use anyhow::{Context as _, Result, bail, ensure};
 use cluster::ClusterFile;
 use futures::future::join_all;
-use operator::{output, verify_command};
+use operator::verify_command;
 use region_api::ConcertName;
 use region_api::wire::ReservationStatus;
 use region_api::wire::reversal::OpenRefundList;
 use region_api::wire::trials::{ProviderAnswer, TrialRequest};
 use reqwest::Method;
 use serde_json::{Value, json};
+use starter::output;
 use std::time::Duration;
 use uuid::Uuid;
 

@@ -12,8 +12,8 @@ use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
 use cluster::secrets::write_if_changed;
 use operator::backup::BackupPlan;
-use operator::{CommandContext, output};
 use serde::Serialize;
+use starter::{CommandContext, output};
 use std::path::{Path, PathBuf};
 
 pub(crate) const EXAMPLE: &str = include_str!("../templates/example.toml");

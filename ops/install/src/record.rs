@@ -4,9 +4,9 @@ use crate::description::{BundleTarget, InstallationFile, PortPurpose, SiteDescri
 use anyhow::{Context as _, Result, bail};
 use cluster::ArbiterAccess;
 use cluster::home::ClusterHome;
-use operator::CommandFailure;
 use region_api::RegionName;
 use serde::{Deserialize, Serialize};
+use starter::CommandFailure;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 

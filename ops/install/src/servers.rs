@@ -20,8 +20,8 @@ use cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSectio
 use cluster::read_secret;
 use common::database_tls::{self, SYSTEM_AUTHORITY_FILE};
 use ipnet::IpNet;
-use operator::sandbox::SandboxBeacon;
 use serde_json::{Value, json};
+use starter::sandbox::SandboxBeacon;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};

@@ -14,9 +14,9 @@ use futures::future::LocalBoxFuture;
 #[command(about = None, long_about = None)]
 pub enum OperatorCommand {
     /// Start a local cluster, or the parts of it that are not running
-    Up(crate::up::UpArgs),
+    Up(starter::up::UpArgs),
     /// Stop the local cluster
-    Down(crate::down::DownArgs),
+    Down(starter::down::DownArgs),
     /// Show the state of all servers, and the tickets sold and available
     Status(crate::status::StatusArgs),
     /// Watch the sale on one screen, as in the console
@@ -62,9 +62,9 @@ pub enum OperatorCommand {
     /// Show which region buyers are sent to, and drain regions
     Edge(crate::edge::EdgeArgs),
     /// Run a payment provider that moves no money
-    Sandbox(crate::sandbox::SandboxArgs),
+    Sandbox(starter::sandbox::SandboxArgs),
     /// Run a mail server that delivers nothing and shows its mails in a browser
-    MailViewer(crate::mail_viewer::MailViewerArgs),
+    MailViewer(starter::mail_viewer::MailViewerArgs),
     /// Show one buyer's way from the click to the ticket, with times
     Trace(crate::trace::TraceArgs),
     /// Find orders, send their tickets again, and change their address
@@ -94,8 +94,8 @@ impl OperatorCommand {
 
     async fn dispatch(self, context: &CommandContext) -> anyhow::Result<()> {
         match self {
-            Self::Up(args) => crate::up::run(context, args).await,
-            Self::Down(args) => crate::down::run(context, args).await,
+            Self::Up(args) => starter::up::run(context, args).await,
+            Self::Down(args) => starter::down::run(context, args).await,
             Self::Status(args) => crate::status::run(context, args).await,
             Self::Dashboard(args) => crate::dashboard::run(context, args).await,
             Self::Alerts(args) => crate::alerts::run(context, args).await,
@@ -120,8 +120,8 @@ impl OperatorCommand {
             Self::Load(options) => crate::load_command::run(context, options).await,
             Self::Verify(args) => crate::verify_command::run(context, args).await,
             Self::Edge(args) => crate::edge::run(context, args).await,
-            Self::Sandbox(args) => crate::sandbox::run(context, args).await,
-            Self::MailViewer(args) => crate::mail_viewer::run(context, args).await,
+            Self::Sandbox(args) => starter::sandbox::run(context, args).await,
+            Self::MailViewer(args) => starter::mail_viewer::run(context, args).await,
             Self::Refund(args) => crate::refund::run(context, args).await,
             Self::Order(args) => crate::order::run(context, args).await,
             Self::Ticket(args) => crate::ticket::run(context, args).await,

@@ -55,9 +55,7 @@ pub mod trace;
 pub mod verify_command;
 pub mod webhook;
 
-pub use starter::living_regions;
-pub use starter::{
-    CommandContext, CommandFailure, build_profile, cargo, clock, down, mail_viewer, output,
-    packages, sandbox, up,
+use starter::{
+    CommandContext, CommandFailure, clock, living_regions, local_schema, output, seat_maps,
+    server_programs,
 };
-use starter::{local_schema, seat_maps, server_programs};

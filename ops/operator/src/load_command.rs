@@ -1,6 +1,5 @@
 //! The subcommand `load`: simulates buyers on the running cluster, then audits the sale.
 
-use crate::build_profile::{BuildProfile, continue_in_release_build};
 use crate::{CommandContext, CommandFailure, output, verify_command};
 use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
@@ -13,6 +12,7 @@ use load::sell_out::SellOutMinutes;
 use load::{LoadOptions, LoadTarget};
 use region_api::ConcertName;
 use serde::Serialize;
+use starter::build_profile::{BuildProfile, continue_in_release_build};
 use verify::AuditVerdict;
 
 /// The output with `--json`.

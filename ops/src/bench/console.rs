@@ -18,8 +18,9 @@ use http::header::{COOKIE, ORIGIN, SET_COOKIE};
 use local::cluster_plan::ClusterPlan;
 use local::servers::testing;
 use local::{ClusterArbiter, free_address};
-use operator::{concert, output};
+use operator::concert;
 use region_api::RegionName;
+use starter::output;
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 

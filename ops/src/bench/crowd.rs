@@ -24,7 +24,7 @@ use load::opening::{
     Opening, OpeningResult, TICKETS_PER_GUEST, TimedOpening, run_opening, run_timed_opening,
 };
 use load::opening_visits::{find_holders, run_polls, run_purchases};
-use operator::output::note;
+use starter::output::note;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 

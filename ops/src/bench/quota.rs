@@ -8,8 +8,8 @@ use super::BenchOptions;
 use super::report::{BenchResult, run_measuring_program};
 use anyhow::{Result, bail};
 use local::servers::testing;
-use operator::packages;
-use operator::up::build;
+use starter::packages;
+use starter::up::build;
 
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {

@@ -9,9 +9,9 @@ use crate::full_cluster::docker_cli::{check_service, docker, run_step};
 use crate::package::copy_stripped;
 use anyhow::{Context as _, Result};
 use cluster::home::{ClusterHome, source_root};
-use operator::build_profile::continue_in_release_build;
-use operator::packages;
-use operator::up::build;
+use starter::build_profile::continue_in_release_build;
+use starter::packages;
+use starter::up::build;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 

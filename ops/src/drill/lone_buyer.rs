@@ -15,7 +15,7 @@ use cluster::ClusterFile;
 use cluster::home::ClusterHome;
 use load::buyer_client::{BuyerClient, CallError, RequestPlaces};
 use load::dns_routing::{DnsRouting, DnsTargets};
-use operator::output;
+use starter::output;
 use std::process::Stdio;
 use std::time::Duration;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, BufReader, Lines};

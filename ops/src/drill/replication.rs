@@ -17,7 +17,7 @@ use nix::unistd::Pid;
 use operator::failover::postgres_server::PostgresServer;
 use operator::failover::redis_server::RedisServer;
 use operator::failover::{PairRole, PairedServer, ServerPair};
-use operator::packages;
+use starter::packages;
 
 /// Length of the stall: many sales, but shorter than Patroni and Sentinel need to react to it.
 const STALL_S: u64 = 3;

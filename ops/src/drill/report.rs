@@ -5,7 +5,7 @@ use super::record::{DoorResult, RegionSales};
 use super::timeline::TimelineEvent;
 use super::verdict::DrillVerdict;
 use crate::full_cluster::RunMode;
-use operator::output;
+use starter::output;
 use std::fmt::Write as _;
 
 /// Size of the picture's plot area, in pixels.

@@ -4,8 +4,8 @@
 use crate::full_cluster::configuration;
 use anyhow::{Context as _, Result, bail};
 use cluster::home::{ClusterHome, source_root};
-use operator::CommandFailure;
-use operator::output::{self, ProgressStep};
+use starter::CommandFailure;
+use starter::output::{self, ProgressStep};
 use std::ffi::OsStr;
 use std::io::Read;
 use std::process::{Command, Stdio};

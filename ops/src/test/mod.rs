@@ -15,9 +15,9 @@ use local::servers::python_program::{CARGO_DENY, CARGO_NEXTEST};
 use local::servers::test_logs::TestRunLogs;
 use local::servers::testing::stop_shared_if_unused;
 use nextest::NextestOutcome;
-use operator::cargo::{cargo, cargo_plugin};
-use operator::{CommandContext, CommandFailure, output, packages};
 use report::TestRunReport;
+use starter::cargo::{cargo, cargo_plugin};
+use starter::{CommandContext, CommandFailure, output, packages};
 use std::path::Path;
 use std::time::Instant;
 

@@ -2,9 +2,9 @@
 
 use anyhow::{Context as _, Result};
 use local::servers::test_logs::TestRunLogs;
-use operator::cargo::cargo_plugin;
-use operator::output;
 use serde::Serialize;
+use starter::cargo::cargo_plugin;
+use starter::output;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::Stdio;

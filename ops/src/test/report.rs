@@ -3,8 +3,8 @@
 use super::nextest::{FinishedTest, TestCounts};
 use anyhow::Result;
 use local::servers::test_logs::TestRunLogs;
-use operator::{CommandContext, CommandFailure, output};
 use serde::Serialize;
+use starter::{CommandContext, CommandFailure, output};
 use std::path::PathBuf;
 use std::time::Duration;
 

@@ -1,6 +1,6 @@
 //! The options of `ops test`, and what each selection builds and runs.
 
-use operator::build_profile::BuildProfile;
+use starter::build_profile::BuildProfile;
 
 /// The crate whose tests start programs of other crates.
 const SYSTEM_TESTS: &str = "tests";

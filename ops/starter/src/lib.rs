@@ -1,7 +1,7 @@
 //! `up` and `down` for a cluster on this machine, with its demo, sandbox and mail viewer.
 //!
 //! A first `cargo ops up` builds this crate and the servers, so it holds only what `up` needs. The
-//! crate `operator` has the other commands, and exports these under their released paths.
+//! crate `operator` has the other commands.
 
 pub mod build_profile;
 pub mod cargo;

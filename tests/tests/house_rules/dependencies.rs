@@ -162,7 +162,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("cluster", &["common", "region-api", "arbiter-api"]),
     ("sandbox", &["common", "region-api", "cluster"]),
     ("local", &["common", "region-api", "arbiter-api", "cluster", "sandbox"]),
-    ("install", &["common", "region-api", "arbiter-api", "cluster", "operator"]),
+    ("install", &["common", "region-api", "arbiter-api", "cluster", "starter", "operator"]),
     ("load", &["common", "region-api", "cluster", "sandbox", "table-files"]),
     ("verify", &["region-api", "quota-protocol", "arbiter-api", "cluster", "load"]),
     (
@@ -221,6 +221,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         &[
             "common",
             "cluster",
+            "starter",
             "operator",
             "install",
             "doctor",
@@ -229,7 +230,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "region-node",
         ],
     ),
-    ("doctor", &["common", "region-api", "arbiter-api", "cluster", "operator"]),
+    ("doctor", &["common", "region-api", "arbiter-api", "cluster", "starter", "operator"]),
     ("harness", &["cluster", "sandbox", "local"]),
     (
         "tests",

@@ -27,7 +27,7 @@ pub use limits::BACKUP_AGE_MAX;
 pub use plan::BackupPlan;
 pub use protection::ProtectionGap;
 
-use crate::{CommandContext, CommandFailure, living_regions, output, packages};
+use crate::{CommandContext, CommandFailure, living_regions, output};
 use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::checks::OperatorCheck;
 use cluster::ClusterFile;
@@ -35,6 +35,7 @@ use common::files::sync_folder_of;
 use local::servers::postgres_programs;
 use region_api::RegionName;
 use serde_json::json;
+use starter::packages;
 use std::fs::{DirBuilder, File};
 use std::io::IsTerminal as _;
 use std::os::unix::fs::DirBuilderExt as _;

@@ -2,13 +2,13 @@
 //! its configuration file.
 
 use super::server_pair::{ANSWER_WITHIN, CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
-use crate::packages::on_path;
 use anyhow::{Context as _, Result, ensure};
 use cluster::{RegionAccess, read_secret};
 use redis::{
     AsyncConnectionConfig, Client, FromRedisValue, IntoConnectionInfo as _, TlsCertificates,
 };
 use region_api::redis_replication::{PROMOTIONS_KEY, REPLICA_RELEASED_KEY, ReplicationInfo};
+use starter::packages::on_path;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;

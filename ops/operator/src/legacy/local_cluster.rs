@@ -4,7 +4,7 @@
 //! moved or copied. Certificates, passwords, the state of nodes and edges and the records of the
 //! sandbox and of `load` need no change.
 
-use crate::{down, local_schema, packages};
+use crate::local_schema;
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
 use cluster::layout::{ArbiterLayout, REGIONS, RegionLayout};
@@ -16,6 +16,7 @@ use local::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
 };
 use serde_json::{Value, json};
+use starter::{down, packages};
 use std::path::{Path, PathBuf};
 
 const OLD_RING: &str = "key-ring.json";

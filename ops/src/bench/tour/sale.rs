@@ -14,7 +14,7 @@ use anyhow::{Context as _, Result, ensure};
 use load::tour::{TourCrowd, TourDate, TourMailbox, TourProgress, TourSpec};
 use local::TestCluster;
 use local::server_start::{check_url, repeat_check};
-use operator::output;
+use starter::output;
 use std::ops::Range;
 use std::sync::LazyLock;
 use std::time::Duration;

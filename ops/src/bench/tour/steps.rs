@@ -13,7 +13,7 @@ use cluster::home::source_root;
 use futures::future::LocalBoxFuture;
 use load::tour::TourMailbox;
 use local::{TestCluster, TestClusterSpec, free_address};
-use operator::output;
+use starter::output;
 use std::path::Path;
 use std::time::Instant;
 

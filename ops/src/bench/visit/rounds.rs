@@ -25,7 +25,7 @@ use futures::future::try_join_all;
 use load::visit::VisitStep::{Arrive, Join, Leave, Wait};
 use load::visit::{VisitCrowd, VisitPlan};
 use local::servers::testing;
-use operator::output::note;
+use starter::output::note;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;

@@ -12,7 +12,7 @@ use local::servers::{
     create_server_folder, free_port, new_password, own_address, testing,
 };
 use nix::sys::signal::Signal;
-use operator::packages;
+use starter::packages;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
