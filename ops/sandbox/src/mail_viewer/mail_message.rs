@@ -122,8 +122,8 @@ mod tests {
     fn malformed_mails_are_shown_as_they_are() {
         let mail = MailMessage::parse("Subject: a =?utf-8?b?!\n\n100% = all");
         assert_eq!((mail.subject.as_str(), mail.text.as_str()), ("a =?utf-8?b?!", "100% = all"));
-        let encoded = "Content-Transfer-Encoding: quoted-printable\n\n1=2=é=";
-        assert_eq!(MailMessage::parse(encoded).text, "1=2=é=");
+        let encoded = "Content-Transfer-Encoding: quoted-printable\n\n1=2=é=?.";
+        assert_eq!(MailMessage::parse(encoded).text, "1=2=é=?.");
         assert_eq!(MailMessage::parse(""), MailMessage::default());
     }
 }
