@@ -11,7 +11,7 @@ pub struct RegionDemand {
     #[serde(flatten)]
     pub counts: ConcertDemand,
     /// The counted requests of each `person` that is a multiple of `sample_one_in`.
-    pub sample: Vec<PersonWish<String>>,
+    pub sample: Vec<DemandWish<String>>,
     /// A power of two, so that a smaller sample is a part of each larger one.
     pub sample_one_in: u64,
 }
@@ -58,7 +58,7 @@ pub struct PeopleAndTickets {
 impl RegionDemand {
     /// Counts the requests of a region. `name` gives the name of a product.
     pub fn count<Product: Ord + Clone>(
-        wishes: Vec<PersonWish<Product>>,
+        wishes: Vec<DemandWish<Product>>,
         name: impl Fn(Product) -> Option<String>,
     ) -> Self {
         let mut wishes = keep_counted(wishes);
@@ -71,8 +71,8 @@ impl RegionDemand {
             sample_one_in *= 2;
             wishes.retain(|it| it.person.is_multiple_of(sample_one_in));
         }
-        let sample = wishes.into_iter().map(|PersonWish { person, outcome, product, tickets }| {
-            PersonWish { person, outcome, product: product.and_then(&name), tickets }
+        let sample = wishes.into_iter().map(|DemandWish { person, outcome, product, tickets }| {
+            DemandWish { person, outcome, product: product.and_then(&name), tickets }
         });
         Self { counts, sample: sample.collect(), sample_one_in }
     }
@@ -164,7 +164,7 @@ pub enum RequestOutcome {
 
 /// One request of a person.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct PersonWish<Product> {
+pub struct DemandWish<Product> {
     /// The first half of the user's keyed hash, which is the same in all regions.
     pub person: u64,
     /// Its result.
@@ -180,7 +180,7 @@ type PeopleCounts<Product> = (DemandOutcomes, BTreeMap<Product, DemandOutcomes>)
 
 /// Sorts by person. Buyers count with all their orders, and others with one request: the earliest
 /// of those with their best outcome.
-fn keep_counted<Product>(mut wishes: Vec<PersonWish<Product>>) -> Vec<PersonWish<Product>> {
+fn keep_counted<Product>(mut wishes: Vec<DemandWish<Product>>) -> Vec<DemandWish<Product>> {
     wishes.sort_by_key(|it| (it.person, it.outcome, it.product.is_none()));
     wishes.dedup_by(|later, kept| {
         later.person == kept.person && later.outcome != RequestOutcome::Bought
@@ -189,7 +189,7 @@ fn keep_counted<Product>(mut wishes: Vec<PersonWish<Product>>) -> Vec<PersonWish
 }
 
 /// `wishes` come from [`keep_counted`].
-fn count_people<Product: Ord + Clone>(wishes: &mut [PersonWish<Product>]) -> PeopleCounts<Product> {
+fn count_people<Product: Ord + Clone>(wishes: &mut [DemandWish<Product>]) -> PeopleCounts<Product> {
     let (mut all, mut by_product) = (DemandOutcomes::default(), BTreeMap::new());
     for of_person in wishes.chunk_by_mut(|a, b| a.person == b.person) {
         add_person(&mut all, of_person);
@@ -205,7 +205,7 @@ fn count_people<Product: Ord + Clone>(wishes: &mut [PersonWish<Product>]) -> Peo
 }
 
 /// `wishes` are of one person, and have the same outcome.
-fn add_person<Product>(outcomes: &mut DemandOutcomes, wishes: &[PersonWish<Product>]) {
+fn add_person<Product>(outcomes: &mut DemandOutcomes, wishes: &[DemandWish<Product>]) {
     let tickets = wishes.iter().map(|it| u64::from(it.tickets)).sum();
     let person = PeopleAndTickets { people: 1, tickets };
     outcomes.came.include(person, 1);
@@ -229,7 +229,7 @@ mod tests {
 
     /// The answer of a region, after its way through JSON.
     fn region(wishes: &[TestWish]) -> RegionDemand {
-        let wishes = wishes.iter().map(|&(person, outcome, product, tickets)| PersonWish {
+        let wishes = wishes.iter().map(|&(person, outcome, product, tickets)| DemandWish {
             person,
             outcome,
             product,

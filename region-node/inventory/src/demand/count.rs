@@ -1,6 +1,6 @@
 //! Counts the demand of one concert in this region, from its recorded joins and its books.
 
-use region_api::wire::concert_demand::{PersonWish, RegionDemand, RequestOutcome};
+use region_api::wire::concert_demand::{DemandWish, RegionDemand, RequestOutcome};
 use region_api::{Entry, ProductNo, unpack_products};
 use std::sync::Arc;
 use store::concerts::snapshot::QueueGeneration;
@@ -51,7 +51,7 @@ fn count_rows(view: &ConcertView, batches: &[Row], rows: &[Row]) -> Result<Regio
         let without_row = join.entry.filter(|entry| has_row(*entry).is_err());
         let waits = without_row.is_some_and(|entry| is_undecided(view, entry, &join));
         recorded.extend(without_row);
-        wishes.push(PersonWish {
+        wishes.push(DemandWish {
             person: u64::from_be_bytes(join.person),
             outcome: if waits { RequestOutcome::Waiting } else { RequestOutcome::Nothing },
             product: unpack_products(&join.tiers).next(),
@@ -77,7 +77,7 @@ fn count_rows(view: &ConcertView, batches: &[Row], rows: &[Row]) -> Result<Regio
     Ok(demand)
 }
 
-fn read_wish(row: &Row) -> PersonWish<ProductNo> {
+fn read_wish(row: &Row) -> DemandWish<ProductNo> {
     let product = row.get::<_, Option<i16>>("tier").map(i16::unsigned_abs);
     let outcome = match row.get::<_, &str>("state") {
         "sold" | "refunded" => RequestOutcome::Bought,
@@ -88,7 +88,7 @@ fn read_wish(row: &Row) -> PersonWish<ProductNo> {
         _ => RequestOutcome::Nothing,
     };
     let person = u64::from_be_bytes(person_key(row.user()));
-    PersonWish { person, outcome, product, tickets: row.small("quantity") }
+    DemandWish { person, outcome, product, tickets: row.small("quantity") }
 }
 
 fn generation_of(view: &ConcertView, entry: Entry) -> Option<&QueueGeneration> {
