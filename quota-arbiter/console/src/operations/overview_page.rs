@@ -177,12 +177,14 @@ impl<'a> OverviewPage<'a> {
             true => format!("{} visitors", grouped(overview.stock.held)),
             false => format!("{} a second", rate_text(overview.sold_per_s)),
         };
+        let is_queue_over =
+            overview.activity == SalesActivity::SoldOut && overview.buyers.waiting == 0;
         Self {
             overview,
             head: None,
             role: ConsoleRole::of(OperatorRole::Admin),
             is_updating,
-            controls,
+            controls: controls.map(|it| ConcertControls { is_queue_over, ..it }),
             title: format!("{warning}{rate} – {}", overview.subject),
             sales_class: match overview.activity {
                 SalesActivity::Selling | SalesActivity::SoldOut => "",

@@ -214,6 +214,14 @@ fn a_sale_that_does_not_move_is_an_alarm_and_a_finished_or_future_one_is_none() 
         (region.sold, region.held, region.unsold) = (4_000, 0, 0);
     }
     check(&overview, &["Sold out", "Nothing to do"], &[]);
+    let order = super::readiness_tests::order("ferries", "2020-01-01T00:00:00Z");
+    for waiting in [0, 1] {
+        let mut shown = describe(&overview, None);
+        shown.buyers.waiting = waiting;
+        let controls = crate::parts::controls::ConcertControls::new(&order, overview.meta.as_of);
+        let page = OverviewPage::new(&shown, Some(controls), true).render().unwrap();
+        assert_eq!(page.contains(r#"id="end-queue" data-live hidden"#), waiting == 0, "{page}");
+    }
     (overview.on_sale, overview.selected, overview.total) = (0, 0, 0);
     let (concert, title) = ("tidal".parse().unwrap(), "Tidal Songs".to_owned());
     let at = "2027-01-16T09:00:00Z".parse().unwrap();

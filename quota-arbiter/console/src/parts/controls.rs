@@ -26,6 +26,8 @@ pub(crate) struct ConcertControls {
     pub(crate) concert: ConcertId,
     pub(crate) is_gate: bool,
     pub(crate) has_waiting_list: bool,
+    /// Sold out, and nobody waits. Only "Live" knows that.
+    pub(crate) is_queue_over: bool,
     pub(crate) is_paused: bool,
     pub(crate) has_ended: bool,
     pub(crate) is_cancelled: bool,
@@ -45,6 +47,7 @@ impl ConcertControls {
             concert: order.concert,
             is_gate: order.definition.gate.is_some(),
             has_waiting_list: order.definition.waiting_list_hold_ms.is_some(),
+            is_queue_over: false,
             is_paused: order.paused,
             has_ended: order.has_ended(now),
             is_cancelled: order.cancelled_at.is_some(),

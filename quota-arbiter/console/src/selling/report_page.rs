@@ -209,9 +209,10 @@ impl ReportPage {
             let (first_ms, last_ms) = (series.first_sale_ms(), series.last_sale_ms());
             // The history may begin in the middle of the sale.
             let is_whole = series.tickets() == self.all.sold + self.all.refunded;
-            let first_ms = is_whole.then_some(first_ms);
-            let first = first_ms.map(|ms| ("First ticket", second_text(Timestamp::from_ms(ms))));
-            self.facts.extend(first.into_iter().chain(selling_time(order, first_ms, last_ms)));
+            if is_whole {
+                self.facts.push(("First ticket", second_text(Timestamp::from_ms(first_ms))));
+            }
+            self.facts.push(selling_time(order, last_ms));
             self.facts.push(("Last ticket", second_text(Timestamp::from_ms(last_ms))));
             let step_ms = series.curve(last_ms + 1_000).step_ms;
             self.chart = SalesChart::new(&series.curve(last_ms + 2 * step_ms));
@@ -249,18 +250,15 @@ fn openings(order: &ConcertOrder, now: Timestamp) -> Vec<(&'static str, String)>
     presale.into_iter().chain([sale]).collect()
 }
 
-/// The time until the last ticket: from the end of a presale, or else from the first ticket.
-fn selling_time(
-    order: &ConcertOrder,
-    first_ms: Option<u64>,
-    last_ms: u64,
-) -> Option<(&'static str, String)> {
-    let (name, start_ms) = match order.definition.public_opens_at {
-        Some(public) if public.ms() <= last_ms => ("Selling took", public.ms()),
-        Some(_) => ("Selling in the presale took", first_ms?),
-        None => ("Selling took", first_ms?),
+/// The time from the opening until the last ticket. A presale counts only if it sold that ticket.
+fn selling_time(order: &ConcertOrder, last_ms: u64) -> (&'static str, String) {
+    let definition = &order.definition;
+    let (name, start) = match definition.public_opens_at {
+        Some(public) if public.ms() <= last_ms => ("Selling took", public),
+        Some(_) => ("Selling in the presale took", definition.sale_opens_at),
+        None => ("Selling took", definition.sale_opens_at),
     };
-    Some((name, duration_text(last_ms.saturating_sub(start_ms))))
+    (name, duration_text(last_ms.saturating_sub(start.ms())))
 }
 
 /// `GET /console/concerts/{concert}/report`
@@ -320,9 +318,13 @@ mod tests {
         let expected = [dated("Presale opened", presale), dated("Sale opens", public)];
         assert_eq!(openings(&order, presale), expected);
 
-        let took = |last: Timestamp| selling_time(&order, Some(presale.ms()), last.ms()).unwrap();
+        let took = |last: Timestamp| selling_time(&order, last.ms());
         assert_eq!(took(public.plus_ms(240_000)), ("Selling took", "4 min".to_owned()));
         assert_eq!(took(presale.plus_ms(9_000)), ("Selling in the presale took", "9 s".to_owned()));
+
+        order.definition.public_opens_at = None;
+        let without_presale = selling_time(&order, presale.ms() + 25 * 60_000);
+        assert_eq!(without_presale, ("Selling took", "25 min".to_owned()));
     }
 
     #[test]
