@@ -139,6 +139,7 @@ fn new_facts<'a>(concert: &'a Concert, reservation: &'a Reservation) -> Reservat
         may_change_seats: false,
         has_final_seats: false,
         price_notice: None,
+        list_status: None,
         other_concerts: Vec::new(),
         now: now(),
     }

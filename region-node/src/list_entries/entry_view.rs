@@ -148,7 +148,8 @@ impl ListEntryFacts<'_> {
             why: language.say(why),
             reason: reason.map(|reason| language.say(&reason.text_id())),
             position: position.filter(|_| is_served).map(|position| {
-                language.fill("list-position", [("position", (&language.number(position)).into())])
+                let id = if position == 1 { "list-position-first" } else { "list-position" };
+                language.fill(id, [("position", (&language.number(position)).into())])
             }),
             wish,
             confirm_address: (stage == ListEntryStage::ToConfirm).then(|| address("confirm")),

@@ -53,7 +53,12 @@ fn list_and_page_of_a_concert_say_until_when_all_tickets_are_on_hold() {
     let status = |concert: &Concert| concert_row(&request, concert).status.to_plain_text();
     assert_eq!(status(&concert), "All on hold until about 18:15 JST");
     headings("/", |request| render_in(&concert, &request.language().tag));
-    let parts = ["All tickets are sold or on hold", "18:15 JST", "/waiting-list?"];
+    let parts = [
+        "All tickets are sold or on hold",
+        "18:15 JST",
+        "Cannot get the tickets",
+        "/waiting-list?",
+    ];
     assert_in_order(&render_in(&concert, "en"), &parts);
 
     concert.tiers[0].on_hold_until = Some("2027-01-15T15:05:00Z".parse().unwrap());
@@ -99,6 +104,33 @@ fn a_loser_gets_the_list_first_and_chooses_again_only_among_free_tickets() {
     let html = render_loser(&concert, false);
     assert_in_order(&html, &["<h1", "Sorry, no tickets are left", LIST_FORM]);
     assert!(!html.contains(JOIN_AGAIN), "{html}");
+}
+
+#[test]
+fn a_buyer_on_the_list_is_led_to_the_entry_and_not_asked_to_join() {
+    use region_api::wire::WaitingListStatus::{Ended, Waiting};
+    let (concert, zone) = (all_on_hold(), TimeZone::UTC);
+    let (chance, reason) = (Some(Chance::Slight), Some(ReservationReason::SoldOut));
+    let queued = Reservation { chance, ..reservation(ReservationStatus::Queued) };
+    let rejected = Reservation { reason, ..reservation(ReservationStatus::Rejected) };
+    for (shown, status) in [(&queued, Waiting), (&rejected, Waiting), (&rejected, Ended)] {
+        let facts = ReservationFacts {
+            wished: vec![wished(&concert.tiers[0])],
+            list_status: Some(status),
+            ..new_facts(&concert, shown)
+        };
+        let request = PageRequest::for_tests("en", "/r/abc", &zone);
+        let html = render_reservation(&request, facts).unwrap();
+        assert_eq!(html.contains("You are on the waiting list"), status == Waiting, "{html}");
+        assert_eq!(html.contains("Join the waiting list"), status == Ended, "{html}");
+    }
+}
+
+#[test]
+fn fewer_tickets_are_no_choice_with_a_limit_of_one() {
+    let single = Concert { max_per_order: 1, ..concert() };
+    assert!(render_in(&concert(), "en").contains("Fewer tickets are fine"));
+    assert!(!render_in(&single, "en").contains("Fewer tickets are fine"));
 }
 
 #[test]

@@ -16,7 +16,9 @@ use region_api::{ReservationId, Timestamp};
 use super::card_view::CardPart;
 use super::draw_result::{DrawValues, explain_result};
 use super::order_terms::OrderTerms;
-use super::reservation_view::{RequestedTierRow, ReservationFacts, poll_ms, requested_tiers};
+use super::reservation_view::{
+    ListEntryLink, RequestedTierRow, ReservationFacts, poll_ms, requested_tiers,
+};
 use crate::concerts::concert_view::{ConcertFacts, Countdown, ListRow, is_sold_out};
 use crate::concerts::draw_notice::{DrawTime, draw_times};
 use crate::concerts::list_form::hold_time;
@@ -130,6 +132,7 @@ struct DrawEntryPage<'a> {
     names: Option<&'a NameFields>,
     can_rank: bool,
     list: Option<String>,
+    list_entry: Option<ListEntryLink>,
     is_waiting: bool,
     can_join_again: bool,
     values: Option<DrawValues>,
@@ -156,6 +159,7 @@ pub(crate) fn render_entry(
     let values = entry.status.filter(|_| stage.is_in_draw()).map(DrawValues::new);
     render(&DrawEntryPage {
         list: facts.list_form(request, &page)?,
+        list_entry: facts.list_entry(request),
         page: if is_waiting { page.refreshing(poll_ms(facts.reservation), false) } else { page },
         concert: ConcertFacts::new(request, concert),
         stage,

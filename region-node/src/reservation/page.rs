@@ -13,8 +13,11 @@ use http::{HeaderValue, StatusCode};
 use orders::history::order_state;
 use orders::notifications::sql::ticket_mail;
 use orders::order_access::ContactKey;
-use region_api::wire::{Concert, Reservation, ReservationStatus, Ticket};
+use region_api::wire::{
+    Chance, Concert, Reservation, ReservationReason, ReservationStatus, Ticket, WaitingListStatus,
+};
 use region_api::{Code, ReservationId, Timestamp, unpack_products};
+use sale::overload::OverloadLevel;
 use std::sync::Arc;
 
 use super::copied_reservations::CopiedReservation;
@@ -29,6 +32,7 @@ use super::{
     offered_hold, reservation_lookup,
 };
 use crate::app::AppState;
+use crate::concerts::list_form::takes_list_entries;
 use crate::concerts::page::offers;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, key_in, private_page, query_value, redirect};
@@ -244,6 +248,10 @@ async fn show(
             price_notice: parts.extensions.get().or(of_offer.as_ref()),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
             visit_step: VisitStep::named(query_value(parts, "visit").as_deref()),
+            list_status: match is_buyer && takes_list_entries(&page, &concert) {
+                true => Box::pin(find_list_status(app, owned, &reservation)).await,
+                false => None,
+            },
             other_concerts: match reservation.status.is_final() {
                 true => Box::pin(offers(app, &page, &concert)).await,
                 false => Vec::new(),
@@ -286,6 +294,21 @@ async fn show(
         render_tickets(&page, &order, now)?
     };
     Ok(order_page(app, parts, html, !reservation.seats.is_empty()))
+}
+
+/// The state of the buyer's entry, if the page would offer the waiting list. Under overload and
+/// after a failure the page offers it anyway, which does no harm.
+async fn find_list_status(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+    reservation: &Reservation,
+) -> Option<WaitingListStatus> {
+    let is_offered = reservation.reason == Some(ReservationReason::SoldOut)
+        || matches!(reservation.chance, Some(Chance::Unlikely | Chance::Slight));
+    if !is_offered || app.admission.overload_level() != OverloadLevel::Normal {
+        return None;
+    }
+    Some(app.list_writer.find_of_user(view.concert_id(), id.user).await.ok()??.status)
 }
 
 /// Renders a join for a concert with a draw, in a state that other concerts do not have.

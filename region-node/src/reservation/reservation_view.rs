@@ -10,7 +10,7 @@ use documents::texts::HtmlText;
 use inventory::catalog::status::CardChargeState;
 use region_api::wire::{
     Concert, ConcertState, ConcertTier, DrawState, ProgressLink, Reservation, ReservationReason,
-    ReservationStatus, TierAvailability,
+    ReservationStatus, TierAvailability, WaitingListStatus,
 };
 use region_api::{ReservationId, Timestamp};
 
@@ -71,13 +71,32 @@ pub(crate) struct ReservationFacts<'a> {
     pub(crate) names: Option<NameFields>,
     /// The answer to the prices that the buyer has just sent.
     pub(crate) price_notice: Option<&'a PriceNotice>,
+    /// The buyer's entry of the waiting list, if the page would offer that list.
+    pub(crate) list_status: Option<WaitingListStatus>,
     /// Other concerts on sale, for reservations that ended without tickets.
     pub(crate) other_concerts: Vec<ListRow>,
     /// The database's clock.
     pub(crate) now: Timestamp,
 }
 
+/// Replaces the offer of the waiting list for a buyer who is on it.
+pub(super) struct ListEntryLink {
+    pub(super) address: String,
+    pub(super) state: HtmlText,
+}
+
 impl ReservationFacts<'_> {
+    pub(super) fn list_entry(&self, request: &PageRequest<'_>) -> Option<ListEntryLink> {
+        let id = match self.list_status? {
+            WaitingListStatus::Unconfirmed => "list-to-confirm",
+            WaitingListStatus::Waiting => "list-waiting",
+            WaitingListStatus::Offered => "list-offered",
+            WaitingListStatus::Ended => return None,
+        };
+        let address = request.link(&list_path(self.concert));
+        Some(ListEntryLink { address, state: request.language().say(id) })
+    }
+
     /// The requested tiers in which the buyer needs several adjacent seats.
     pub(super) fn tiers_for_a_group(&self) -> impl Iterator<Item = &ConcertTier> {
         let tiers = self.wished.iter().map(|wished| wished.tier);
@@ -90,7 +109,8 @@ impl ReservationFacts<'_> {
         request: &PageRequest<'_>,
         page: &PageFrame<'_>,
     ) -> Result<Option<String>, Refusal> {
-        if self.reservation.reason != Some(ReservationReason::SoldOut) || !page.takes_contact() {
+        let is_loser = self.reservation.reason == Some(ReservationReason::SoldOut);
+        if !is_loser || !page.takes_contact() || self.list_entry(request).is_some() {
             return Ok(None);
         }
         let form = JoinForm {
@@ -192,6 +212,7 @@ struct EndedPage<'a> {
     /// The seller's message, as HTML.
     notice: Option<String>,
     list: Option<String>,
+    list_entry: Option<ListEntryLink>,
     /// The list is the buyer's best next step, so it comes before all else.
     is_list_first: bool,
     can_join_again: bool,
@@ -271,6 +292,7 @@ fn render_ended(request: &PageRequest<'_>, facts: ReservationFacts<'_>) -> Resul
         notice: concert.notice.clone().filter(|_| is_rejected),
         is_list_first: list.is_some() && !facts.can_be_served(),
         list,
+        list_entry: facts.list_entry(request),
         page,
         concert,
         explanation,
