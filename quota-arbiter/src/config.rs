@@ -25,7 +25,7 @@ use region_api::payment_provider::default_endpoint_calls_per_s;
 use serde::Deserialize;
 use url::Url;
 
-pub use common::config::ConfigError;
+use common::config::ConfigError;
 
 use crate::{limits::HISTORY_SIZE_DEFAULT_BYTES, node::ArbiterNodeConfig};
 

@@ -37,7 +37,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tokio_util::sync::CancellationToken;
 
-pub use arbiter_common::connection::ClientConnection;
+use arbiter_common::connection::ClientConnection;
 
 pub use crate::http::router::ApiPort;
 use crate::{

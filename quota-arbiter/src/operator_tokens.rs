@@ -5,7 +5,7 @@
 
 use anyhow::{Context as _, ensure};
 use arbiter_api::{CertificateRole, OperatorRole};
-pub use arbiter_common::route_roles::TokenOwner;
+use arbiter_common::route_roles::TokenOwner;
 use common::secrets::read_secret;
 use sha2::{Digest, Sha256};
 use subtle::{ConditionallySelectable as _, ConstantTimeEq as _};

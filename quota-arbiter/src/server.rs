@@ -8,6 +8,7 @@ use std::{
 };
 
 use anyhow::Context as _;
+use arbiter_console::ConsoleSessions;
 use arbiter_raft::{
     raft::StateMachine as _,
     store::{DiskStore, LogStore as _, StoredRaftState},
@@ -20,7 +21,7 @@ use crate::{
     channel_tokens::ChannelTokens,
     config::{Config, ConsoleConfig},
     console_port::ConsolePort,
-    http::{ApiContext, ConsoleInbox, ConsoleSessions},
+    http::{ApiContext, ConsoleInbox},
     https_port::{ApiPort, serve},
     limits::{LEADERSHIP_TRANSFER_TIMEOUT, OPEN_FILES_MIN},
     node::{self, NodeHandle, RunningNode},

@@ -11,7 +11,8 @@ use clap::{Command, CommandFactory as _, FromArgMatches as _, Parser, Subcommand
 use clap_complete::Shell;
 use cluster::home::ClusterHome;
 use common::program_name;
-use operator::cli::{OperatorCommand, block_on, finish};
+use operator::cli::OperatorCommand;
+use starter::cli::{block_on, finish};
 use starter::{CommandContext, output};
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -3,8 +3,6 @@
 //! Exit codes: 0 done, 1 a check or anything else failed, 2 wrong usage, 3 the cluster cannot be
 //! reached, 4 the machine was too slow for a drill.
 
-pub use starter::cli::{block_on, finish};
-
 use crate::CommandContext;
 use clap::Subcommand;
 use futures::future::LocalBoxFuture;

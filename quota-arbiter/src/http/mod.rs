@@ -35,7 +35,6 @@ mod views;
 mod vitals;
 mod write_off;
 
-pub use arbiter_console::ConsoleSessions;
 pub(crate) use common::http::{Refusal, identify_requests};
 pub use inbox::ConsoleInbox;
 pub use router::{ApiContext, router};

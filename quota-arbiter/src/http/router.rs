@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arbiter_console::ConsoleContext;
+use arbiter_console::ConsoleSessions;
 use arbiter_raft::store::LogHistory;
 use axum::{
     Json, Router,
@@ -19,7 +20,7 @@ use region_api::{
 };
 
 use super::{
-    ConsoleInbox, ConsoleSessions, Refusal, auth, channels, concerts,
+    ConsoleInbox, Refusal, auth, channels, concerts,
     console_relay::{self, ConsoleRelay},
     deletion,
     leader_redirect::redirect_to_leader,

@@ -22,8 +22,9 @@ use subtle::ConstantTimeEq;
 use tokio::sync::Semaphore;
 
 use super::client_address::client_network;
-use crate::config::{AdminConfig, ConfigError};
+use crate::config::AdminConfig;
 use crate::limits;
+use common::config::ConfigError;
 
 /// Operator name recorded for the shared token of `admin.operator_token_file`.
 const SHARED_OPERATOR: &str = "operator";

@@ -3,6 +3,5 @@
 mod format;
 mod parse;
 
-pub use crate::units::{Currency, Money};
 pub use format::amount_text;
 pub use parse::MoneyError;

@@ -24,7 +24,6 @@ pub mod testing;
 pub mod user;
 
 pub use address::{free_port, own_address, own_addresses};
-pub use cluster::secrets::new_password;
 pub use postgres::{LocalPostgres, PostgresPurpose, PostgresSpec};
 pub use process::ProcessLifetime;
 pub use redis::{LocalRedis, RedisSpec};

@@ -92,7 +92,7 @@ fn migrations_state() -> std::io::Result<u64> {
 }
 
 async fn migrate(server: &LocalPostgres) -> anyhow::Result<()> {
-    let database = server.ensure_database(ROLE, &super::new_password(), ROLE).await?;
+    let database = server.ensure_database(ROLE, &cluster::secrets::new_password(), ROLE).await?;
     let migrations = load_sql_migrations(source_root().join("migrations"))?;
     Runner::new(&migrations).run_async(&mut database.connect().await?).await?;
     Ok(())

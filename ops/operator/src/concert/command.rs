@@ -7,7 +7,6 @@ use super::create::{self, CreateArgs};
 use super::dates::{instant_of, usage};
 use super::demand;
 use super::drafts;
-use super::ensure_demo;
 use super::export::{self, ExportArgs};
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
@@ -31,6 +30,7 @@ use cluster::{ClusterFile, RegionAccess};
 use region_api::wire::{Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest};
 use region_api::{ConcertName, RegionName, Timestamp, TypedTime};
 use serde_json::{Value, json};
+use starter::concert::ensure_demo;
 
 /// Arguments of `ops concert`.
 #[derive(Debug, clap::Args)]

@@ -7,7 +7,6 @@
 use super::catalogue_fields::without_fields;
 use super::differences::differences;
 use super::import_file::{self, FileMistake, ImportedFile, StoredDefinitions};
-use super::list::fetch_orders;
 use crate::confirmation::Confirmation;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result, anyhow};
@@ -19,6 +18,7 @@ use indicatif::ProgressBar;
 use region_api::ConcertName;
 use region_api::wire::ConcertDefinition;
 use region_api::wire::setting::ConcertSetting;
+use starter::concert::fetch_orders;
 use std::collections::HashMap;
 use std::fmt::Display;
 use std::io::Read as _;

@@ -48,5 +48,4 @@ mod waiting_list;
 mod warnings;
 
 pub use command::{ConcertArgs, run};
-pub use starter::concert::ensure_demo;
 pub(crate) use starter::concert::save;

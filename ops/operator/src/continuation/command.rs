@@ -5,7 +5,6 @@
 //! command can begin again after any interruption.
 
 use super::{later_payments, losses, paused_sales, seat_history};
-use crate::concert::list::fetch_orders;
 use crate::confirmation::Confirmation;
 use crate::ticket_copies::{admin_of, fetch_copies, import};
 use crate::{CommandContext, CommandFailure, accept_books, lost_orders, output};
@@ -27,6 +26,7 @@ use region_api::wire::invoice_copies::{InvoiceCopy, SeriesPosition};
 use region_api::wire::{NodeStatus, SoldTicket, TicketChangesAnswer, TicketStatus};
 use serde::de::DeserializeOwned;
 use serde_json::json;
+use starter::concert::fetch_orders;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use verify::lost_time::{self, LostTime, RestoredRegionFacts};

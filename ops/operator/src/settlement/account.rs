@@ -5,7 +5,7 @@ use region_api::ConcertName;
 use region_api::money::amount_text;
 use std::collections::BTreeMap;
 
-pub use verify::account::{ConcertAccount, ConcertRecords, MoneyAccount};
+use verify::account::ConcertAccount;
 
 /// One row for each concert and currency.
 pub fn account_table(accounts: &BTreeMap<ConcertName, ConcertAccount>) -> TextTable {

@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use verify::{AuditEvidence, AuditSources, AuditVerdict};
 
-pub use verify::StageSource;
+use verify::StageSource;
 
 /// Pause between two questions whether work has ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);

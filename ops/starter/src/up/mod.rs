@@ -10,7 +10,7 @@ mod hints;
 mod mail_viewer;
 mod servers;
 
-pub use crate::packages;
+use crate::packages;
 
 use crate::build_profile::BuildProfile;
 use crate::{CommandContext, CommandFailure, concert, local_schema, output, server_programs};
