@@ -3,6 +3,8 @@
 //!
 //! Checks that need several keys or other files are in `AnswerSnapshot::build`.
 
+#![warn(missing_docs)]
+
 pub(crate) mod haproxy;
 pub(crate) mod proxy;
 

@@ -1,6 +1,8 @@
 //! An arbiter's configuration: a TOML file, overridden by `BOXOFFICE_ARBITER_…` variables (see
 //! [`common::config`]).
 
+#![warn(missing_docs)]
+
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::SocketAddr,

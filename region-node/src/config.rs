@@ -1,6 +1,8 @@
 //! Configuration of a region node: a TOML file, overridden by `BOXOFFICE_NODE_…` variables (see
 //! [`common::config`]).
 
+#![warn(missing_docs)]
+
 #[cfg(test)]
 mod colour_tests;
 mod gate;

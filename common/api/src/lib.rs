@@ -2,6 +2,8 @@
 //!
 //! Pure: no I/O, no clock, no randomness.
 
+#![warn(missing_docs)]
+
 pub mod body;
 pub mod clock_times;
 pub mod limits;

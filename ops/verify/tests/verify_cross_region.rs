@@ -1,7 +1,7 @@
 //! Tests the checks across regions and arbiters. Damages the records of a correct sale in two
 //! regions, and expects the right invariant to report each damage.
 
-#![allow(missing_docs, clippy::unwrap_used)]
+#![allow(clippy::unwrap_used)]
 
 use arbiter_api::{CommittedLogItem, QuotaView};
 use operator::excess_orders::find_excess_orders;

@@ -1,7 +1,7 @@
 //! Tests the checks of draws. Damages the books of a correct draw, and expects each damage to be
 //! reported.
 
-#![allow(missing_docs, clippy::unwrap_used)]
+#![allow(clippy::unwrap_used)]
 
 use region_api::draw::{merkle, time_of_round};
 use serde_json::{Value, json};

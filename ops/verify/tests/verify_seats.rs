@@ -1,7 +1,7 @@
 //! Tests the checks of seats. Damages the records of a correct sale in two regions without changing
 //! a counter, and expects the right invariant to report each damage.
 
-#![allow(missing_docs, clippy::unwrap_used)]
+#![allow(clippy::unwrap_used)]
 
 use region_api::seat_map::{SeatBlock, SeatPlan};
 use region_api::{SeatMap, SeatSet};

@@ -3,7 +3,7 @@
 //!
 //! Each test starts a whole cluster, so only two run at a time; see `.config/nextest.toml`.
 
-#![allow(missing_docs, clippy::unwrap_used)]
+#![allow(clippy::unwrap_used)]
 
 mod arbiter_faults;
 mod arbiter_recovery;
