@@ -140,14 +140,7 @@ impl BuyerMailer {
         Self { keys: Some(keys), ..self }
     }
 
-    /// Names this seller, with logo and colour, in every mail and on the attached tickets.
-    #[must_use]
-    pub fn with_brand(self, brand: MailBrand) -> Self {
-        let from = self.frame.load().from.clone();
-        Self { frame: Reloaded::fixed(MailFrame { from, brand }), ..self }
-    }
-
-    /// Like [`Self::with_brand`], also for the clones of this mailer.
+    /// Names this seller, with logo and colour, in all mails and tickets, also those of clones.
     pub fn change_brand(&self, brand: MailBrand) {
         let from = self.frame.load().from.clone();
         self.frame.replace(MailFrame { from, brand });

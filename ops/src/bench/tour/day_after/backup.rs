@@ -5,11 +5,12 @@ use crate::bench::tour::command::run_ops;
 use crate::bench::tour::report::TourReport;
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
+use cluster::secrets::new_password;
 use cluster::secrets::write_once;
 use local::servers::user::ServerUser;
 use local::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
-    create_server_folder, free_port, new_password, own_address, testing,
+    create_server_folder, free_port, own_address, testing,
 };
 use nix::sys::signal::Signal;
 use starter::packages;
