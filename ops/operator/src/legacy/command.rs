@@ -331,7 +331,7 @@ fn summarize(
         (UpgradeOutcome::Converted, None) if report.regions.is_empty() => "converted".to_owned(),
         (UpgradeOutcome::Converted, None) => format!(
             "converted. Keep a copy of {}, and give each node its REGION-key-ring.json and both \
-             legacy-*.json from there; see docs/operations/upgrades.md. With the same options, \
+             legacy-*.json from there; see docs/operations/conversion.md. With the same options, \
              {finish}",
             home.secrets().display()
         ),

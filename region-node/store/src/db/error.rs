@@ -42,7 +42,7 @@ pub enum DbError {
     /// Release afaddab created the schema.
     #[error(
         "this database is from release afaddab and was not changed: stop all servers and convert \
-         it with `cargo ops upgrade` (see docs/operations/upgrades.md)"
+         it with `cargo ops upgrade` (see docs/operations/conversion.md)"
     )]
     UnconvertedSchema,
     /// The database belongs to another region.
