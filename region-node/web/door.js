@@ -46,7 +46,7 @@ async function isSigned(message, signature, signers) {
 }
 
 /**
- * @param {string} code of release afaddab (region-node/api/src/legacy/tickets.rs)
+ * @param {string} code of release afaddab (api/region/src/legacy/tickets.rs)
  * @returns {Promise<boolean>} whether it was issued for the concert of the list
  */
 async function isListed(code) {
@@ -56,7 +56,7 @@ async function isListed(code) {
   return !!list.legacy_digests?.includes(digest.replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, ''));
 }
 
-// Reads a ticket code (region-node/api/src/ticket_code.rs). Returns nothing unless the region that it names signed it.
+// Reads a ticket code (api/region/src/ticket_code.rs). Returns nothing unless the region that it names signed it.
 // A code of release afaddab names no region. If the list lacks it, it is unproven: only a region can accept it.
 async function readTicket(code) {
   let bytes;
@@ -147,7 +147,7 @@ function remember(ticket, admission) {
 }
 
 /**
- * Applies the rule of region-node/api/src/wire/admission_days.rs with the phone's clock.
+ * Applies the rule of api/region/src/wire/admission_days.rs with the phone's clock.
  * @param {string} tier
  * @returns {{ isOpen: boolean, isToday: (at?: string) => boolean }}
  */

@@ -144,8 +144,8 @@ fn findings_advise_only_commands_that_a_test_runs() {
         "ops/doctor/src",
         "ops/operator/src/alarms.rs",
         "ops/operator/src/status.rs",
-        "quota-arbiter/api/src/findings.rs",
-        "quota-arbiter/api/src/server_findings.rs",
+        "api/arbiter/src/findings.rs",
+        "api/arbiter/src/server_findings.rs",
         "quota-arbiter/common/src/node_reports.rs",
         "quota-arbiter/console/src/contents",
     ];
@@ -163,19 +163,15 @@ fn findings_advise_only_commands_that_a_test_runs() {
             }
         }
     }
-    no_breaches("take the command from quota-arbiter/api/src/advice.rs:", &breaches);
+    no_breaches("take the command from api/arbiter/src/advice.rs:", &breaches);
 }
 
 #[test]
 fn pure_crates_take_time_and_randomness_as_arguments() {
     let mut breaches = Vec::new();
     for (file, text) in product_sources() {
-        let pure = [
-            "common/api/src",
-            "region-node/sale/src",
-            "region-node/api/src",
-            "quota-arbiter/protocol/src",
-        ];
+        let pure =
+            ["api/basics/src", "region-node/sale/src", "api/region/src", "api/quota-protocol/src"];
         if !pure.iter().any(|folder| file.starts_with(folder)) {
             continue;
         }

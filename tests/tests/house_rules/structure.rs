@@ -248,8 +248,8 @@ fn a_server_is_found_behind_other_packages_and_as_a_dev_dependency() {
         ("tests", "edge", Some("dev")),
         ("tests/harness", "ops", None),
         ("ops", "region-node/orders", None),
-        ("tests/model", "region-node/api", None),
-        ("region-node/api", "region-node", Some("dev")),
+        ("tests/model", "api/region", None),
+        ("api/region", "region-node", Some("dev")),
         ("tests/features", "edge", None),
     ]);
     let expected = ["tests -> edge", "tests/harness -> ops -> region-node/orders"];

@@ -1,7 +1,7 @@
 //! Each row of the table of settings in `create`, `change` and `import`, and in the wait for the
 //! regions.
 
-#[path = "../../../../region-node/api/tests/setting_changes.rs"]
+#[path = "../../../../api/region/tests/setting_changes.rs"]
 mod setting_changes;
 
 use super::catalogue_tests::{TestCommand, run_in_hall};

@@ -1,6 +1,6 @@
 //! Each row of the table of settings in a region's database.
 
-#[path = "../../../api/tests/setting_changes.rs"]
+#[path = "../../../../api/region/tests/setting_changes.rs"]
 mod setting_changes;
 
 use arbiter_api::ConcertOrder;

@@ -83,7 +83,7 @@ pub(super) fn entries(tree: &SourceTree) -> BTreeSet<String> {
 
 /// The body of all refusals. A macro defines its codes.
 fn refusal_entries(tree: &SourceTree) -> BTreeSet<String> {
-    let file = tree.file_with("common", "\ncodes! {");
+    let file = tree.file_with("", "\ncodes! {");
     let reader = ShapeReader { tree, file, direction: Direction::Output };
     let mut paths = reader.named(&split_path("Problem")).paths("");
     let codes = pattern(r"(?s)\ncodes! \{.*?\n\}").find(&file.text).expect("the codes").as_str();

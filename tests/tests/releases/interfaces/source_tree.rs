@@ -7,6 +7,14 @@ use std::path::{Path, PathBuf};
 use syn::visit::Visit;
 use syn::{Item, ItemFn, UseTree};
 
+/// The libraries in `api/`, and their folders.
+const API_CRATES: [(&str, &str); 4] = [
+    ("arbiter_api", "api/arbiter"),
+    ("common_api", "api/basics"),
+    ("quota_protocol", "api/quota-protocol"),
+    ("region_api", "api/region"),
+];
+
 pub(super) struct SourceFile {
     /// Relative to the checkout.
     pub path: PathBuf,
@@ -25,9 +33,10 @@ impl SourceFile {
         &self.syntax.get_or_init(parse).items
     }
 
-    /// Whether the file, or a folder above it, has this name.
+    /// Whether the file, a folder above it, or its crate in `api/` has this name.
     pub(super) fn is_in(&self, module: &str) -> bool {
         self.path.with_extension("").iter().any(|part| part == module)
+            || API_CRATES.iter().any(|(name, path)| *name == module && self.path.starts_with(path))
     }
 
     /// The modules in the `use` line that imports `name`.
@@ -59,7 +68,9 @@ pub(super) struct SourceTree {
 impl SourceTree {
     pub(super) fn read(checkout: &Path) -> Self {
         let mut files = Vec::new();
-        for folder in ["common", "edge", "ops", "quota-arbiter", "region-node", "tests/harness"] {
+        for folder in
+            ["api", "common", "edge", "ops", "quota-arbiter", "region-node", "tests/harness"]
+        {
             read_folder(checkout, Path::new(folder), &mut files);
         }
         files.sort_by(|a, b| a.path.cmp(&b.path));

@@ -1,6 +1,6 @@
 //! Each row of the table of settings in the form.
 
-#[path = "../../../../../region-node/api/tests/setting_changes.rs"]
+#[path = "../../../../../api/region/tests/setting_changes.rs"]
 mod setting_changes;
 
 use askama::Template as _;
