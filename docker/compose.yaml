@@ -6,7 +6,7 @@
 #
 # PostgreSQL and Redis are only in their region's private network. The network `wide-area` joins the
 # regions, and only ports for buyers are published, on loopback. Addresses are fixed, because the
-# configuration names them (ops/src/full_cluster/layout.rs).
+# configuration names them (ops/lab/src/full_cluster/layout.rs).
 #
 # The labels contain checksums of the configuration, so that `up` replaces containers when only
 # their configuration has changed. The image `boxoffice` changes together with the configuration.

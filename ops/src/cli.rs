@@ -26,17 +26,17 @@ enum OpsCommand {
     #[command(flatten)]
     Operator(Box<OperatorCommand>),
     /// Run three regions in containers
-    Docker(crate::docker::DockerArgs),
+    Docker(lab::docker::DockerArgs),
     /// Build Debian packages of `boxoffice` and of each server
-    Package(crate::package::PackageArgs),
+    Package(lab::package::PackageArgs),
     /// Check formatting, lints and dependencies, and run all tests
     Test(crate::test::TestArgs),
     /// Measure performance, each value beside a baseline from the same run
-    Bench(crate::bench::BenchArgs),
+    Bench(lab::bench::BenchArgs),
     /// Break a server or a network during a sale, and judge what buyers noticed
-    Drill(crate::drill::DrillArgs),
+    Drill(lab::drill::DrillArgs),
     /// Simulate arbiters, regions and buyers under faults, in virtual time
-    Simulate(crate::simulate::SimulateArgs),
+    Simulate(lab::simulate::SimulateArgs),
 }
 
 /// Returns the names of all subcommands.
@@ -61,12 +61,12 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Init(args) => install::run(context, args, None).await,
         OpsCommand::Doctor(args) => doctor::run(context, args).await,
         OpsCommand::Operator(command) => command.run(context).await,
-        OpsCommand::Docker(args) => crate::docker::run(context, args).await,
-        OpsCommand::Package(args) => crate::package::run(context, args),
+        OpsCommand::Docker(args) => lab::docker::run(context, args).await,
+        OpsCommand::Package(args) => lab::package::run(context, args),
         OpsCommand::Test(args) => crate::test::run(context, args).await,
-        OpsCommand::Simulate(args) => crate::simulate::run(context, args).await,
-        OpsCommand::Bench(args) => crate::bench::run_command(context, args).await,
-        OpsCommand::Drill(args) => crate::drill::run(context, args).await,
+        OpsCommand::Simulate(args) => lab::simulate::run(context, args).await,
+        OpsCommand::Bench(args) => lab::bench::run_command(context, args).await,
+        OpsCommand::Drill(args) => lab::drill::run(context, args).await,
     }
 }
 

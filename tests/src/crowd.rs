@@ -1,8 +1,8 @@
 //! Crowds of simulated buyers, and the check of the books after their sale.
 
+use lab::test_sale::TestSale;
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
-use ops::test_sale::TestSale;
 use std::time::Duration;
 use verify::AuditVerdict;
 

@@ -2,9 +2,9 @@
 //! enough for a slow machine, and no test waits for their end. The node still expires them.
 
 use harness::TestRegion;
+use lab::test_sale::TestSale;
 use load::crowd_plan::BuyerBehaviour;
 use load::{LoadOptions, LoadResult};
-use ops::test_sale::TestSale;
 use std::time::Duration;
 use tokio_postgres::Client;
 use uuid::Uuid;

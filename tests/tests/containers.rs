@@ -3,8 +3,8 @@
 
 use harness::cluster::home::ClusterHome;
 use harness::program;
-use ops::full_cluster::configuration;
-use ops::full_cluster::layout::FullLayout;
+use lab::full_cluster::configuration;
+use lab::full_cluster::layout::FullLayout;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;

@@ -33,8 +33,8 @@ fn run(command: &mut Command) -> String {
 #[test]
 #[ignore = "builds an image and starts a container; run by `cargo ops test --docker`"]
 fn in_containers_the_packages_install_and_accept_the_example_configurations() {
-    ops::docker::check_service().unwrap();
-    ops::docker::ensure_debian_image(IMAGE, DEPENDENCIES).unwrap();
+    lab::docker::check_service().unwrap();
+    lab::docker::ensure_debian_image(IMAGE, DEPENDENCIES).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let checks = include_str!("install-packages.sh");
     std::fs::write(folder.path().join("install-packages.sh"), checks).unwrap();

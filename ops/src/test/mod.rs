@@ -65,7 +65,7 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
 /// Cargo.
 fn build(nextest: &Path, args: &TestArgs) -> Result<bool> {
     if let Some(profile) = args.programs_to_build() {
-        profile.build(&crate::docker::PROGRAMS)?;
+        profile.build(&lab::docker::PROGRAMS)?;
     }
     if !args.is_whole_tier() {
         return Ok(true);

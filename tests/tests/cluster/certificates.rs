@@ -7,7 +7,7 @@ use crate::support::{
 use arbiter_api::CertificateRole;
 use harness::cluster::certificates::CertificateAuthority;
 use harness::{TestCluster, TestClusterSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use std::net::IpAddr;
 use std::path::Path;
 use std::time::Duration;

@@ -3,10 +3,10 @@
 
 use harness::LinkQuality;
 use harness::cluster::home::source_root;
-use ops::drill::catalogue::Drill;
-use ops::drill::judge::DrillReport;
-use ops::drill::{DrillOptions, judge_again, report, run_drill};
-use ops::full_cluster::RunMode;
+use lab::drill::catalogue::Drill;
+use lab::drill::judge::DrillReport;
+use lab::drill::{DrillOptions, judge_again, report, run_drill};
+use lab::full_cluster::RunMode;
 use test_size::small_or_full;
 
 fn find(name: &str) -> Drill {

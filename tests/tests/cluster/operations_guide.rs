@@ -1,9 +1,9 @@
 //! Runs the commands of the operations guide on a full cluster, while buyers keep arriving.
 
+use lab::full_cluster::{FullCluster, RunMode};
 use load::crowd_tally::BuyerOutcome;
 use load::{LoadOptions, LoadTarget};
 use nix::sys::signal::Signal;
-use ops::full_cluster::{FullCluster, RunMode};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tests::wait_until;

@@ -1,8 +1,8 @@
 //! The primary fails while its standby is released.
 
 use harness::cluster::client::AdminClient;
+use lab::full_cluster::{FullCluster, RunMode};
 use nix::sys::signal::Signal;
-use ops::full_cluster::{FullCluster, RunMode};
 use region_api::wire::NodeStatus;
 use serde_json::{Value, json};
 use tests::wait_until;

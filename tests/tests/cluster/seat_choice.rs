@@ -3,7 +3,7 @@
 use crate::support::{join, run_ops};
 use futures::future::join_all;
 use harness::TestCluster;
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use region_api::{OrderNumber, ReservationId, SeatSet};
 use serde_json::{Value, json};
 use tests::raw_http::assert_refused;

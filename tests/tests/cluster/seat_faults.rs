@@ -6,7 +6,7 @@ use crate::continuation::RestoredRegion;
 use crate::support::{join, start_cluster, verify_books, wait_until_stocked};
 use futures::future::join_all;
 use harness::{TestCluster, TestClusterSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use region_api::{SeatMap, SeatSet};
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, pay};

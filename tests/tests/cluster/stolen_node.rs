@@ -8,7 +8,7 @@ use harness::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use harness::cluster::home::ClusterHome;
 use harness::cluster::layout::RegionLayout;
 use harness::cluster::read_secret;
-use ops::full_cluster::{FullCluster, RunMode};
+use lab::full_cluster::{FullCluster, RunMode};
 use region_api::{KeyPurpose, KeyRing, ReservationId, Session, TicketCode, UserId};
 use serde_json::{Value, json};
 use std::net::{SocketAddr, TcpStream};
@@ -283,9 +283,9 @@ async fn the_secrets_of_one_region_give_no_rights_of_another_one() {
 #[ignore = "builds images and starts all containers; run by `cargo ops test --docker`"]
 async fn in_containers_a_node_gives_no_rights_of_another_region() {
     let folder = tempfile::tempdir().unwrap();
-    let programs = ops::docker::PROGRAMS.map(|name| harness::program(name).unwrap());
+    let programs = lab::docker::PROGRAMS.map(|name| harness::program(name).unwrap());
     let home = ClusterHome::new(Some(folder.path().to_owned())).unwrap();
-    ops::docker::build_images_with(&home, &programs).unwrap();
+    lab::docker::build_images_with(&home, &programs).unwrap();
     let Theft { cluster, thief, .. } = Theft::prepare(RunMode::Containers).await;
     let databases = cluster.description.regions.iter().map(|region| {
         let postgres = SocketAddr::from((region.postgres.host, region.postgres.port));

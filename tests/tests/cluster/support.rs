@@ -2,10 +2,10 @@
 
 use harness::cluster::read_secret;
 use harness::{RegionNodeProcess, TestCluster, TestClusterSpec, program};
+use lab::test_sale::TestSale as _;
 use load::LoadOptions;
 use load::crowd_tally::{BuyerOutcome, CrowdReport};
 use operator::verify_command::audit_cluster;
-use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::process::{Command, Output, Stdio};

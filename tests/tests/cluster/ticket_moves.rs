@@ -7,9 +7,9 @@ use crate::support::{
     start_watch, verify_sale,
 };
 use harness::{StateWait, TestCluster, TestClusterSpec};
+use lab::test_sale::TestSale as _;
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
-use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};

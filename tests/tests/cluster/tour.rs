@@ -4,7 +4,7 @@
 #[tokio::test(flavor = "multi_thread")]
 async fn a_tiny_tour_is_sold_through_a_cut_and_a_kill_and_then_settled() {
     let flags = "--scale 1/5000 --hold 8s --cut 3s";
-    let results = ops::bench::tour::run_with_flags(flags).await.unwrap();
+    let results = lab::bench::tour::run_with_flags(flags).await.unwrap();
 
     let value = |name: &str| results.iter().find(|result| result.name == name).unwrap().value;
     assert_eq!(value("seats"), 480.0);

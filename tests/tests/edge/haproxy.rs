@@ -3,9 +3,9 @@
 use harness::local::process::{self, LaunchSpec, StartedProcess};
 use harness::local::{ProcessLifetime, TemporaryFolder, free_port, own_addresses, testing};
 use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec};
+use lab::test_sale::TestSale as _;
 use load::{LoadOptions, LoadTarget};
 use nix::sys::signal::Signal;
-use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};

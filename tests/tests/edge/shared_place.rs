@@ -7,7 +7,7 @@ use harness::cluster::secrets::SecretFiles;
 use harness::local::own_addresses;
 use harness::{TestCluster, TestClusterSpec, TestEdge, TestEdgeSpec, dns};
 use hickory_proto::rr::RecordType;
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use serde_json::json;
 use std::net::Ipv4Addr;
 use tests::buyer::{Buyer, reservation};

@@ -5,7 +5,7 @@ use arbiter_api::SalesOverview;
 use arbiter_api::overview::{CountBounds, RegionCondition};
 use harness::cluster::read_secret;
 use harness::{TestCluster, TestClusterSpec, program};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::process::Command;
 use std::time::Duration;

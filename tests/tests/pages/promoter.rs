@@ -7,7 +7,7 @@ use harness::local::testing::temporary_folder;
 use harness::mail_server::MailServer;
 use harness::sandbox::ProviderPaymentsPage;
 use harness::{TestCluster, TestClusterSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,8 +1,8 @@
 //! Simulated buyers who leave the queue.
 
 use harness::{TestRegion, TestRegionSpec};
+use lab::test_sale::TestSale as _;
 use load::LoadOptions;
-use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::time::Duration;
 use tests::buyer::Buyer;

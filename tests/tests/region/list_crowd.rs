@@ -1,10 +1,10 @@
 //! Simulated buyers on a waiting list.
 
 use harness::{TestRegion, TestRegionSpec};
+use lab::test_sale::TestSale as _;
 use load::LoadOptions;
 use load::crowd_list::ListTally;
 use load::crowd_tally::BuyerOutcome;
-use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::time::Duration;
 use tests::buyer::Buyer;

@@ -3,7 +3,7 @@
 use harness::TestRegion;
 use harness::cluster::client::AdminClient;
 use harness::mail_server::MailServer;
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, change_payment, pay_as, pay_other_installation, reservation};
 use tests::crowd::verify_books;

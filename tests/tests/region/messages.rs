@@ -3,7 +3,7 @@
 use harness::cluster::client::AdminClient;
 use harness::mail_server::MailServer;
 use harness::{TestRegion, TestRegionSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use region_api::Timestamp;
 use serde_json::{Value, json};
 use tests::buyer::Buyer;

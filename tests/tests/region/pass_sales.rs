@@ -1,7 +1,7 @@
 //! Passes and trips from the join to the refund: each takes and frees a ticket of all its tiers.
 
 use harness::{TestRegion, TestRegionSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::buyer::{Buyer, reservation};

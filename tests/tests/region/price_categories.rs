@@ -4,7 +4,7 @@ use harness::cluster::secrets::write_once;
 use harness::local::testing::temporary_folder;
 use harness::webhook_receiver::WebhookReceiver;
 use harness::{TestRegion, TestRegionSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::buyer::{Buyer, reservation};

@@ -1,7 +1,7 @@
 //! The exchange of a hold's seats in a standalone region, by buyers and at the box office.
 
 use harness::{TestRegion, TestRegionSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, reservation};
 use tests::raw_http::{ask, assert_refused, call};

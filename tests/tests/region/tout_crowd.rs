@@ -2,11 +2,11 @@
 
 use super::fixtures::{query_number, run_ops};
 use harness::{TestRegion, TestRegionSpec};
+use lab::test_sale::TestSale as _;
 use load::LoadOptions;
 use load::crowd_control::CrowdControl;
 use load::crowd_orders::{KeptTickets, ToutTally};
 use load::crowd_tally::BuyerOutcome;
-use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;

@@ -5,7 +5,7 @@ use base64::engine::general_purpose::STANDARD_NO_PAD;
 use futures::future::join_all;
 use harness::mail_server::MailServer;
 use harness::{TestRegion, TestRegionSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use region_api::TicketCode;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;

@@ -3,8 +3,8 @@
 use super::support::{concert_with_long_holds, start};
 use harness::cluster::client;
 use harness::{TestRegion, TestRegionSpec};
+use lab::test_sale::TestSale as _;
 use load::LoadOptions;
-use ops::test_sale::TestSale as _;
 use region_api::wire::ledger::ReservationRowState;
 use std::time::Duration;
 use tests::crowd::{crowd, verify_books};

@@ -4,7 +4,7 @@
 use super::support::{assert_sale_in_order, concert_with_long_holds, crowd, start};
 use harness::cluster::node_config::ALL_ROLES;
 use harness::{TestRegion, TestRegionSpec};
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use std::time::Duration;
 use tests::unpaid_holds::run_crowd;
 

@@ -4,9 +4,9 @@
 use super::support::{concert, concert_with_long_holds, crowd, start, start_crowd};
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
 use harness::{StateWait, TestRegion, TestRegionSpec};
+use lab::test_sale::TestSale as _;
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
-use ops::test_sale::TestSale as _;
 use std::time::Duration;
 use tests::buyer::{Buyer, pay_with};
 use tests::crowd::verify_books;

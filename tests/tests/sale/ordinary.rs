@@ -2,7 +2,7 @@
 
 use super::support::{assert_sale_in_order, concert, concert_with_long_holds, crowd, start};
 use harness::TestRegionSpec;
-use ops::test_sale::TestSale as _;
+use lab::test_sale::TestSale as _;
 use std::time::Duration;
 use tests::unpaid_holds::run_crowd;
 

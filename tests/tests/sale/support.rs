@@ -1,10 +1,10 @@
 //! Shared by the tests of whole sales: the concert, the crowd, and the check of the books.
 
 use harness::TestRegion;
+use lab::test_sale::TestSale as _;
 use load::crowd_plan::ArrivalCurve;
 use load::crowd_tally::{BuyerOutcome, CrowdReport};
 use load::{LoadOptions, LoadResult};
-use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::crowd::verify_books;

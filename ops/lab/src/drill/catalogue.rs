@@ -504,7 +504,7 @@ mod tests {
 
     #[test]
     fn every_row_of_the_fault_table_names_drills_and_every_drill_has_a_row() {
-        let document = include_str!("../../../docs/design/faults.md");
+        let document = include_str!("../../../../docs/design/faults.md");
         let table = document.lines().skip_while(|line| !line.starts_with("| fault |")).skip(2);
         let rows = table.take_while(|line| line.starts_with('|'));
         let cells = rows.map(|row| row.rsplit('|').nth(1).unwrap());

@@ -35,8 +35,8 @@ const REPLICATION_SETTINGS: &str = "synchronous_standby_names = '*'\nwal_keep_si
 const SERVERS: [&str; 4] = ["postgres", "redis", "haproxy", "prometheus"];
 
 /// Scripts that start the servers.
-const START_REDIS: &str = include_str!("../../../docker/start-redis.sh");
-const START_POSTGRES: &str = include_str!("../../../docker/start-postgres.sh");
+const START_REDIS: &str = include_str!("../../../../docker/start-redis.sh");
+const START_POSTGRES: &str = include_str!("../../../../docker/start-postgres.sh");
 
 /// HAProxy is not started by root, and logs to standard output. Docker forwards all buyers of this
 /// machine from one address of the wide-area network, which therefore has no limits; nor has
@@ -401,8 +401,8 @@ impl ConfigurationWriter<'_> {
             folder.copy_secret(&self.plan.secrets.of(&region.layout.region).reader_token)?;
         }
         folder.copy_secret(&self.ca_file())?;
-        folder.write("alarms.yaml", include_str!("../../../monitoring/alarms.yaml"))?;
-        folder.write("prometheus.yaml", include_str!("../../../docker/prometheus.yaml"))
+        folder.write("alarms.yaml", include_str!("../../../../monitoring/alarms.yaml"))?;
+        folder.write("prometheus.yaml", include_str!("../../../../docker/prometheus.yaml"))
     }
 
     /// Writes the `cluster.json` of the container in which operators run `ops`. It cannot reach the
@@ -447,7 +447,7 @@ impl ConfigurationWriter<'_> {
 mod tests {
     use super::*;
 
-    const COMPOSE: &str = include_str!("../../../docker/compose.yaml");
+    const COMPOSE: &str = include_str!("../../../../docker/compose.yaml");
 
     #[test]
     fn a_changed_file_changes_only_the_label_of_its_kind_of_server() {

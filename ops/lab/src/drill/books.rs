@@ -45,7 +45,7 @@ pub(super) fn correct_sales(sales: &str, refusal: &str) -> Option<String> {
 /// Returns the sales of a region as the options of `ops region write-off`.
 pub(super) async fn count_sales(region: &RegionAccess) -> Result<String> {
     let rows =
-        superuser_of(region).await?.query(include_str!("../../count-sales.sql"), &[]).await?;
+        superuser_of(region).await?.query(include_str!("../../../count-sales.sql"), &[]).await?;
     Ok(rows.iter().map(|row| row.get("options")).collect::<Vec<&str>>().join(" "))
 }
 

@@ -15,7 +15,7 @@ use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-const CACHE_RULES: &str = include_str!("../../../../packages/cache/nginx.conf");
+const CACHE_RULES: &str = include_str!("../../../../../packages/cache/nginx.conf");
 const HAPROXY_IDLE_KEY: &str = "timeout http-keep-alive ";
 
 /// The settings that all setups share.

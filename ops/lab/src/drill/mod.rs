@@ -29,7 +29,7 @@ mod restore_payments;
 mod results;
 pub mod sabotage;
 #[cfg(test)]
-#[path = "../../operator/src/dashboard/sample_overview.rs"]
+#[path = "../../../operator/src/dashboard/sample_overview.rs"]
 mod sample_overview;
 #[cfg(test)]
 mod sample_run;

@@ -191,8 +191,8 @@ mod tests {
     use std::collections::BTreeSet;
 
     const LAYOUT: FullLayout = FullLayout::CONTAINERS;
-    const COMPOSE: &str = include_str!("../../../docker/compose.yaml");
-    const PROMETHEUS: &str = include_str!("../../../docker/prometheus.yaml");
+    const COMPOSE: &str = include_str!("../../../../docker/compose.yaml");
+    const PROMETHEUS: &str = include_str!("../../../../docker/prometheus.yaml");
 
     #[test]
     fn the_compose_file_assigns_every_address() {

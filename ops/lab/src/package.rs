@@ -393,9 +393,9 @@ mod tests {
 
     #[test]
     fn the_renewal_of_certificates_has_valid_units_and_the_sandbox_of_the_servers() {
-        let service = include_str!("../../packages/boxoffice-certificates.service");
-        let timer = include_str!("../../packages/boxoffice-certificates.timer");
-        let shared = include_str!("../../packages/10-service.conf");
+        let service = include_str!("../../../packages/boxoffice-certificates.service");
+        let timer = include_str!("../../../packages/boxoffice-certificates.timer");
+        let shared = include_str!("../../../packages/10-service.conf");
         let sandbox = shared[shared.find("LimitCORE=0").unwrap()..].lines();
         let settings = sandbox.filter(|line| line.contains('='));
         let missing: Vec<&str> =

@@ -59,7 +59,7 @@ impl DrillRun<'_> {
     /// Imports only the region's own tickets, so that inherited ones survive only as copies.
     async fn write_off_with_tickets(&mut self, at: usize, options: &str) -> Result<()> {
         let region = &self.cluster.description.regions[at];
-        let (name, export) = (region.region.as_str(), include_str!("../../export-tickets.sql"));
+        let (name, export) = (region.region.as_str(), include_str!("../../../export-tickets.sql"));
         let own = format!("SELECT * FROM ({export}) t WHERE ticket::json ->> 'region' = $1");
         let rows = superuser_of(region).await?.query(&own, &[&name]).await?;
         let lines: Vec<&str> = rows.iter().map(|row| row.get("ticket")).collect();

@@ -112,6 +112,6 @@ mod tests {
     fn the_lone_buyer_waits_as_long_as_the_page() {
         let [first, later] = [FIRST_PATIENCE, PATIENCE].map(|time| time.as_millis());
         let line = format!("const FIRST_PATIENCE_MS = {first}, PATIENCE_MS = {later};");
-        assert!(include_str!("../../../region-node/web/join.js").contains(&line), "{line}");
+        assert!(include_str!("../../../../region-node/web/join.js").contains(&line), "{line}");
     }
 }
