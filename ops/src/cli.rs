@@ -1,9 +1,10 @@
 //! The command line of `cargo ops`: the commands of [`operator::cli`], and those for developers.
 
 use clap::{Parser, Subcommand};
+use cluster::CommandContext;
+use cluster::command_run::{block_on, finish};
 use operator::cli::OperatorCommand;
-use starter::CommandContext;
-use starter::cli::{GlobalOptions, block_on, finish};
+use starter::cli::GlobalOptions;
 use std::process::ExitCode;
 
 /// Start, load, measure and verify Boxoffice clusters.

@@ -9,11 +9,11 @@ use anyhow::{Context as _, Result};
 use clap::builder::{Resettable, StyledStr};
 use clap::{Command, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use clap_complete::Shell;
+use cluster::command_run::{block_on, finish};
 use cluster::home::ClusterHome;
+use cluster::{CommandContext, output};
 use common::program_name;
 use operator::cli::OperatorCommand;
-use starter::cli::{block_on, finish};
-use starter::{CommandContext, output};
 use std::path::PathBuf;
 use std::process::ExitCode;
 

@@ -69,7 +69,7 @@ async fn visit(
     let certificate = INTERNAL.judge_shown(&name, &health);
     health.bytes().await?;
 
-    let (asked_ms, begun) = (starter::clock::now().ms(), Instant::now());
+    let (asked_ms, begun) = (cluster::clock::now().ms(), Instant::now());
     let view: ClusterView = fetch(http.get(format!("{url}/v1/cluster?stale=true"))).await?;
     let round_trip_ms = begun.elapsed().as_millis() as u64;
     let clock = ClockDifference::measure(asked_ms, round_trip_ms, view.meta.as_of.ms());

@@ -45,7 +45,7 @@ pub(crate) const CONSOLE: RenewalRule = RenewalRule {
 impl RenewalRule {
     pub(crate) fn judge(&self, subject: &str, name: &str, end: Timestamp) -> CheckLine {
         let (check, fix) = (NamedCheck("certificate", subject), (self.fix)());
-        let Some(left_ms) = end.ms().checked_sub(starter::clock::now().ms()) else {
+        let Some(left_ms) = end.ms().checked_sub(cluster::clock::now().ms()) else {
             return check.failed(format!("{name} expired at {end}"), &fix);
         };
         let finding = format!("{name} is valid until {}", end.to_datetime().date());
@@ -108,7 +108,7 @@ mod tests {
             (20, Warning, CheckVerdict::Ok),
             (40, CheckVerdict::Ok, CheckVerdict::Ok),
         ] {
-            let end_ms = starter::clock::now().ms().saturating_add_signed(days * DAY_MS as i64);
+            let end_ms = cluster::clock::now().ms().saturating_add_signed(days * DAY_MS as i64);
             let judge = |rule: RenewalRule| rule.judge("", "", Timestamp::from_ms(end_ms)).result;
             assert_eq!((judge(INTERNAL), judge(PUBLIC)), (internal, public), "{days}");
         }

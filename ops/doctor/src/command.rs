@@ -11,13 +11,13 @@ use crate::{
 };
 use anyhow::{Context as _, Result};
 use cluster::ClusterFile;
+use cluster::{CommandContext, CommandFailure, living_regions, output};
 use futures::future::join_all;
 use operator::{alarms, alerts};
 use region_api::payment_provider::STRIPE_API_VERSION;
 use region_api::wire::diagnosis::ProviderKeyMode;
 use region_api::{EmailAddress, RegionName};
 use serde_json::json;
-use starter::{CommandContext, CommandFailure, living_regions, output};
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;

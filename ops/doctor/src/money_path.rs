@@ -23,6 +23,7 @@ use crate::test_concert::{TestConcert, TestedShop};
 use crate::test_order::TestOrder;
 use anyhow::{Context as _, Result, bail, ensure};
 use cluster::ClusterFile;
+use cluster::output;
 use futures::future::join_all;
 use operator::verify_command;
 use region_api::ConcertName;
@@ -31,7 +32,6 @@ use region_api::wire::reversal::OpenRefundList;
 use region_api::wire::trials::{ProviderAnswer, TrialRequest};
 use reqwest::Method;
 use serde_json::{Value, json};
-use starter::output;
 use std::time::Duration;
 use uuid::Uuid;
 

@@ -83,7 +83,7 @@ pub(crate) async fn visit(
         }
     }
 
-    let (asked_ms, begun) = (starter::clock::now().ms(), Instant::now());
+    let (asked_ms, begun) = (cluster::clock::now().ms(), Instant::now());
     let diagnosis = fetch::<NodeDiagnosis>(port.request(Method::GET, "/v1/diagnosis")).await;
     let diagnosis = diagnosis.map_err(|error| vec![explain_refusal(&name, error)])?;
     let round_trip_ms = (begun.elapsed().as_millis() as u64).saturating_sub(diagnosis.took_ms);

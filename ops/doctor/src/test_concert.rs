@@ -69,7 +69,7 @@ impl<'a> TestConcert<'a> {
         let concert = Self { shop, name };
         // This machine's clock may be wrong.
         let now = shop.nodes.iter().map(|node| node.diagnosis.received_at).min();
-        let now = now.unwrap_or_else(starter::clock::now);
+        let now = now.unwrap_or_else(cluster::clock::now);
         let total = TEST_TICKETS * shop.nodes.len();
         let tier = |price: &Money| json!({"tier": price.currency, "price": price, "total": total});
         let definition = json!({

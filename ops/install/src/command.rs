@@ -11,9 +11,9 @@ use crate::{bundle, profile, rules, servers, steps};
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
 use cluster::secrets::write_if_changed;
+use cluster::{CommandContext, output};
 use operator::backup::BackupPlan;
 use serde::Serialize;
-use starter::{CommandContext, output};
 use std::path::{Path, PathBuf};
 
 pub(crate) const EXAMPLE: &str = include_str!("../templates/example.toml");

@@ -3,10 +3,10 @@
 use crate::description::{BundleTarget, InstallationFile, PortPurpose, SiteDescription};
 use anyhow::{Context as _, Result, bail};
 use cluster::ArbiterAccess;
+use cluster::CommandFailure;
 use cluster::home::ClusterHome;
 use region_api::RegionName;
 use serde::{Deserialize, Serialize};
-use starter::CommandFailure;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 

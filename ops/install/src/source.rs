@@ -3,11 +3,11 @@
 use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use cluster::CommandFailure;
 use cluster::home::ClusterHome;
 use cluster::secrets::write_if_changed;
 use encoding_rs::UTF_8;
 use serde::de::DeserializeOwned;
-use starter::CommandFailure;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::fmt::Display;

@@ -5,9 +5,9 @@
 
 use anyhow::{Context as _, Result, bail};
 use cluster::home::source_root;
-use starter::output::{self, ProgressStep};
+use cluster::output::{self, ProgressStep};
+use cluster::{CommandContext, packages};
 use starter::up::build;
-use starter::{CommandContext, packages};
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};

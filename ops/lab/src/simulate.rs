@@ -3,8 +3,8 @@
 //! The simulation is a separate program, `simulate-quota`, so that this one builds without raft.
 
 use anyhow::{Context as _, Result};
+use cluster::{CommandContext, CommandFailure, output, packages};
 use serde::{Deserialize, Serialize};
-use starter::{CommandContext, CommandFailure, output, packages};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 

@@ -1,7 +1,7 @@
 //! Simulated buyers for `ops load`, drills and tests, and the load generator of the benches.
 //!
 //! - [`run`] sends a crowd. [`crowd_plan`] plans its buyers, [`buyer`] is one of them,
-//!   [`crowd_tally`] counts their outcomes, and [`crowd_journal`] records them for `ops verify`.
+//!   [`crowd_tally`] counts their outcomes, and `crowd_journal` records them for `ops verify`.
 //!   For a concert with a draw, [`crowd_draw`] has their times. `crowd_people` adds touts.
 //!   `crowd_patience` plans when waiting buyers leave, and [`sell_out`] times the end of the sale.
 //! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
@@ -24,7 +24,6 @@ mod crowd;
 mod crowd_codes;
 pub mod crowd_control;
 pub mod crowd_draw;
-pub mod crowd_journal;
 pub mod crowd_list;
 pub mod crowd_orders;
 mod crowd_patience;

@@ -13,12 +13,12 @@ use cluster::node_config::{
     ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection, RegionCapacity,
 };
 use cluster::persons::{PersonToken, SHARED_CONSOLE_NAME};
+use cluster::sandbox_beacon::SandboxBeacon;
 use cluster::secrets::{SecretFiles, read_secret};
 use cluster::{
     ArbiterAccess, ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess,
 };
 use region_api::RegionName;
-use sandbox::beacon::SandboxBeacon;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 

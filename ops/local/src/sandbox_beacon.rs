@@ -4,9 +4,9 @@ use crate::{TestCluster, TestRegion};
 use anyhow::Result;
 use cluster::client::{self, fetch_json};
 use cluster::read_secret;
+use cluster::sandbox_beacon::SandboxBeacon;
 use cluster::secrets::SecretFiles;
 use region_api::draw::BeaconKey;
-use sandbox::beacon::SandboxBeacon;
 use sandbox::payment_provider::faults::SandboxFaults;
 
 impl TestRegion {

@@ -55,7 +55,4 @@ pub mod trace;
 pub mod verify_command;
 pub mod webhook;
 
-use starter::{
-    CommandContext, CommandFailure, clock, living_regions, local_schema, output, seat_maps,
-    server_programs,
-};
+use cluster::{CommandContext, CommandFailure, clock, living_regions, output, seat_maps};

@@ -6,8 +6,8 @@
 use crate::CommandFailure;
 use crate::counted_sales::{self, RegionCount};
 use anyhow::{Context as _, Result, bail, ensure};
+use cluster::machine::DatabaseAddress;
 use cluster::{ClusterFile, PostgresAccess, read_secret};
-use local::servers::postgres::DatabaseAddress;
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
 use tokio_postgres::Client;

@@ -4,9 +4,9 @@
 //! repeats them, so the lints cost no second pass over all crates and dependencies.
 
 use anyhow::{Context as _, Result};
+use cluster::output;
 use serde_json::Value;
 use starter::cargo::cargo;
-use starter::output;
 use std::collections::BTreeSet;
 use std::process::Stdio;
 

@@ -11,13 +11,13 @@ mod selection;
 pub use selection::TestArgs;
 
 use anyhow::{Context as _, Result};
+use cluster::{CommandContext, CommandFailure, output, packages};
 use local::servers::python_program::{CARGO_DENY, CARGO_NEXTEST};
 use local::servers::test_logs::TestRunLogs;
 use local::servers::testing::stop_shared_if_unused;
 use nextest::NextestOutcome;
 use report::TestRunReport;
 use starter::cargo::{cargo, cargo_plugin};
-use starter::{CommandContext, CommandFailure, output, packages};
 use std::path::Path;
 use std::time::Instant;
 

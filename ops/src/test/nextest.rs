@@ -1,10 +1,10 @@
 //! Runs the tests with cargo-nextest, shows its progress and parses its results.
 
 use anyhow::{Context as _, Result};
+use cluster::output;
 use local::servers::test_logs::TestRunLogs;
 use serde::Serialize;
 use starter::cargo::cargo_plugin;
-use starter::output;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::Stdio;

@@ -2,9 +2,9 @@
 
 use super::nextest::{FinishedTest, TestCounts};
 use anyhow::Result;
+use cluster::{CommandContext, CommandFailure, output};
 use local::servers::test_logs::TestRunLogs;
 use serde::Serialize;
-use starter::{CommandContext, CommandFailure, output};
 use std::path::PathBuf;
 use std::time::Duration;
 

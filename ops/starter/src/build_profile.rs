@@ -4,9 +4,9 @@
 //! release build, because `ops` contains the load generator and the sandbox.
 
 use crate::cargo::cargo;
-use crate::output;
 use anyhow::{Context as _, Result, bail};
 use cluster::home::ClusterHome;
+use cluster::output;
 use local::servers::process::ProcessRecord;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};

@@ -1,10 +1,11 @@
 //! The start of `cargo ops`: runs this crate's commands, and passes all else to the program `ops`.
 
 use crate::build_profile::BuildProfile;
-use crate::{CommandContext, CommandFailure, down, mail_viewer, output, sandbox, up};
+use crate::{down, mail_viewer, sandbox, up};
 use clap::Parser;
+use cluster::command_run::{block_on, finish};
 use cluster::home::ClusterHome;
-use common::server::install_crypto_provider;
+use cluster::{CommandContext, output};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -66,23 +67,6 @@ fn pass_to_ops() -> anyhow::Result<()> {
         output::note("compiling the other commands for their first use, in about a minute");
     }
     BuildProfile::own().continue_in_ops(&[])
-}
-
-/// Runs a command to its end.
-pub fn block_on(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {
-    install_crypto_provider();
-    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(command)
-}
-
-/// Prints the error of a command, if any, and returns the exit code.
-pub fn finish(result: anyhow::Result<()>) -> ExitCode {
-    match result {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            output::note(format_args!("error: {error:#}"));
-            ExitCode::from(CommandFailure::exit_code(&error))
-        }
-    }
 }
 
 #[cfg(test)]

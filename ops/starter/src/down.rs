@@ -1,11 +1,11 @@
 //! `ops down`: stops a local cluster. With `--wipe` it also removes the data.
 
-use crate::output::{self, ProgressStep};
-use crate::{CommandContext, CommandFailure};
 use anyhow::{Context as _, Result};
 use cluster::ClusterFile;
 use cluster::home::ClusterHome;
 use cluster::layout::{ArbiterLayout, EdgeLayout, REGIONS};
+use cluster::output::{self, ProgressStep};
+use cluster::{CommandContext, CommandFailure};
 use local::servers::process::{ProcessRecord, record_file};
 use local::servers::remove_server_folder;
 use nix::sys::signal::Signal;

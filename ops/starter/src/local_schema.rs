@@ -3,8 +3,8 @@
 //! A copy of the first migration lies beside each region's database. Release afaddab had another
 //! first migration and wrote no copy; `upgrade` writes the copies as its last step.
 
-use crate::CommandFailure;
 use anyhow::{Context as _, Result};
+use cluster::CommandFailure;
 use cluster::home::ClusterHome;
 use cluster::layout::{REGIONS, RegionLayout};
 use common::files::replace_durably;

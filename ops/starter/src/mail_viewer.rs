@@ -19,13 +19,13 @@ pub struct MailViewerArgs {
 }
 
 /// Serves until SIGTERM or SIGINT.
-pub async fn run(_: &crate::CommandContext, args: MailViewerArgs) -> Result<()> {
+pub async fn run(_: &cluster::CommandContext, args: MailViewerArgs) -> Result<()> {
     let MailViewerArgs { listen, smtp } = args;
     let bind = async |address: SocketAddr| {
         TcpListener::bind(address).await.with_context(|| format!("listening on {address}"))
     };
     let (smtp_listener, http_listener) = (bind(smtp).await?, bind(listen).await?);
     let shutdown = cancelled_by_signal()?;
-    crate::output::note(format_args!("mails to {smtp} are shown at http://{listen}"));
+    cluster::output::note(format_args!("mails to {smtp} are shown at http://{listen}"));
     sandbox::mail_viewer::run(smtp_listener, http_listener, shutdown).await
 }

@@ -1,7 +1,5 @@
 //! The subcommand `sandbox`: runs the payment provider as a program of its own.
 
-pub use sandbox::beacon::SandboxBeacon;
-
 use anyhow::{Context as _, Result};
 use cluster::read_secret;
 use cluster::secrets::RegionSecretFiles;
@@ -52,7 +50,7 @@ fn parse_region_url(text: &str) -> Result<(RegionName, String), &'static str> {
 }
 
 /// Serves until SIGTERM or SIGINT.
-pub async fn run(_: &crate::CommandContext, args: SandboxArgs) -> Result<()> {
+pub async fn run(_: &cluster::CommandContext, args: SandboxArgs) -> Result<()> {
     let listener = TcpListener::bind(args.listen)
         .await
         .with_context(|| format!("listening on {}", args.listen))?;
@@ -71,7 +69,7 @@ pub async fn run(_: &crate::CommandContext, args: SandboxArgs) -> Result<()> {
     config.record = args.record;
     let shutdown = cancelled_by_signal()?;
     let limits = if args.rate_limits { "with" } else { "without" };
-    crate::output::note(format_args!(
+    cluster::output::note(format_args!(
         "sandbox payment provider at {base_url}, {limits} rate limits"
     ));
     sandbox::payment_provider::run(listener, config, shutdown).await

@@ -2,8 +2,8 @@
 //! `boxoffice` contains them.
 
 use crate::build_profile::{BuildProfile, continue_in_release_build};
-use crate::packages;
 use anyhow::{Context as _, Result};
+use cluster::packages;
 use common::program_name::is_installed;
 use std::ffi::OsString;
 use std::path::PathBuf;

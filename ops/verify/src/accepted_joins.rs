@@ -6,7 +6,7 @@ use crate::concert_books::ConcertBooks;
 use crate::problems::ProblemList;
 use crate::product_pools::ProductPools;
 use crate::proof::LostRegions;
-use load::crowd_journal::CrowdRecord;
+use cluster::crowd_journal::CrowdRecord;
 use region_api::session::Subject;
 use region_api::wire::NodeStatus;
 use region_api::wire::ledger::{DrawEntryRow, ReservationRow, ReservationRowState};

@@ -10,6 +10,7 @@ pub mod mail_server;
 mod test_edge;
 pub mod webhook_receiver;
 
+pub use ::cluster::sandbox_beacon::SandboxBeacon;
 pub use ::cluster::{self, dns, edge_client};
 pub use ::local::{
     ClusterArbiter, ClusterRegion, LinkQuality, ManagedProcess, NodeTls, PartitionProxy,
@@ -17,6 +18,5 @@ pub use ::local::{
     TestRegionSpec, operator_shell, program, servers as local, shifted_clock, span_collector,
     wait_until_settled,
 };
-pub use ::sandbox::beacon::SandboxBeacon;
 pub use ::sandbox::{mail_viewer, payment_provider as sandbox};
 pub use test_edge::{TestEdge, TestEdgeSpec};

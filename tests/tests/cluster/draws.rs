@@ -7,12 +7,12 @@ use crate::support::{
 };
 use futures::future::join_all;
 use harness::cluster::client::{AdminClient, fetch_json};
+use harness::cluster::crowd_journal::read_records;
 use harness::cluster::home::source_root;
 use harness::cluster::read_secret;
 use harness::{StateWait, TestCluster, TestClusterSpec};
 use lab::test_sale::TestSale as _;
 use load::LoadOptions;
-use load::crowd_journal::read_records;
 use load::crowd_tally::BuyerOutcome;
 use region_api::draw::{VerifiedDraw, time_of_round, verify_file};
 use region_api::wire::{DrawState, DrawStatus};

@@ -16,7 +16,7 @@ const UNCHECKED: [&str; 20] = [
     "ops/archive-wal.sh",
     "ops/local/src/servers/keeper.sh",
     "ops/local/src/servers/launch.sh",
-    "ops/starter/src/install.sh",
+    "ops/cluster/src/install.sh",
     "ops/sandbox/tests/stripe_library.py",
     "packages/boxoffice-copy-certificates",
     "packages/ops.prerm",

@@ -96,7 +96,7 @@ pub(super) async fn keep_working(node: &AdminClient, concert: &str, people: u32)
             if let Err(error) = call.send(node).await {
                 let answer = error.downcast_ref::<ErrorAnswer>();
                 ensure!(!answer.is_some_and(|it| it.status.is_client_error()), "{error:#}");
-                starter::output::note(format_args!("  a page of the staff failed: {error:#}"));
+                cluster::output::note(format_args!("  a page of the staff failed: {error:#}"));
             }
             tokio::time::sleep(STAFF_PAUSE).await;
         }

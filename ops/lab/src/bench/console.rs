@@ -13,6 +13,7 @@ use arbiter_api::overview::{RegionCondition, RegionFigures};
 use arbiter_api::{QuotaView, ReplicatedConcerts, SalesOverview};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::home::ClusterHome;
+use cluster::output;
 use cluster::read_secret;
 use http::header::{COOKIE, ORIGIN, SET_COOKIE};
 use local::cluster_plan::ClusterPlan;
@@ -20,7 +21,6 @@ use local::servers::testing;
 use local::{ClusterArbiter, free_address};
 use operator::concert;
 use region_api::RegionName;
-use starter::output;
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 

@@ -20,11 +20,11 @@ use super::crowd_servers::{CrowdCluster, CrowdServers};
 use super::processor_time::{ProgramUsage, own_processor_time};
 use super::report::{BenchResult, median};
 use anyhow::{Context as _, Result, ensure};
+use cluster::output::note;
 use load::opening::{
     Opening, OpeningResult, TICKETS_PER_GUEST, TimedOpening, run_opening, run_timed_opening,
 };
 use load::opening_visits::{find_holders, run_polls, run_purchases};
-use starter::output::note;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 

@@ -8,8 +8,8 @@ use super::BenchOptions;
 use super::report::{BenchResult, run_measuring_program};
 use anyhow::{Result, bail};
 use cluster::home::source_root;
+use cluster::packages;
 use local::servers::testing;
-use starter::packages;
 use starter::up::build;
 
 /// Runs the bench.

@@ -35,9 +35,9 @@ pub mod tour;
 mod visit;
 
 use anyhow::{Context as _, Result};
+use cluster::{CommandContext, packages};
 use starter::build_profile::continue_in_release_build;
 use starter::up::build;
-use starter::{CommandContext, packages};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -207,13 +207,13 @@ pub(crate) async fn run_command(context: &CommandContext, args: BenchArgs) -> Re
     if context.json {
         return print_json(&lines);
     }
-    starter::output::line(report::table(&lines));
+    cluster::output::line(report::table(&lines));
     Ok(())
 }
 
 fn print_json(lines: &[report::BenchResult]) -> Result<()> {
     for line in lines {
-        starter::output::line(serde_json::to_string(line)?);
+        cluster::output::line(serde_json::to_string(line)?);
     }
     Ok(())
 }
@@ -252,10 +252,10 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         if (options.name, name) == (BenchName::All, BenchName::Scale)
             && let Err(error) = scale::check_quotas_allowed()
         {
-            starter::output::note(format_args!("{name:?}: skipped: {error:#}"));
+            cluster::output::note(format_args!("{name:?}: skipped: {error:#}"));
             continue;
         }
-        starter::output::note(format_args!("{name:?}: starting"));
+        cluster::output::note(format_args!("{name:?}: starting"));
         let measured = match name {
             BenchName::Intake => intake::run(&options).await,
             BenchName::Telemetry => telemetry::run(&options).await,
@@ -294,7 +294,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         for line in &mut lines {
             line.name = line.name.replace(burst::RELEASED_NAME, burst::SHOWN_NAME);
         }
-        starter::output::line(report::table(&lines));
+        cluster::output::line(report::table(&lines));
     }
     Ok(())
 }
@@ -335,7 +335,7 @@ fn pin_processors(processors: usize) -> Result<()> {
 /// Prints the progress after each round.
 fn print_round(round: u32, value: f64, baseline: f64, third: f64) {
     let ratio = value / baseline;
-    starter::output::note(format_args!(
+    cluster::output::note(format_args!(
         "  round {}: {value:.1}, baseline {baseline:.1}, ratio {ratio:.2}; {third:.1}",
         round + 1
     ));

@@ -145,9 +145,9 @@ pub fn median(values: impl Iterator<Item = f64>) -> f64 {
 }
 
 /// Formats results as a table.
-pub fn table(lines: &[BenchResult]) -> starter::output::TextTable {
+pub fn table(lines: &[BenchResult]) -> cluster::output::TextTable {
     let mut table =
-        starter::output::table(&["bench", "what", "value", "unit", "baseline", "ratio", "limit"]);
+        cluster::output::table(&["bench", "what", "value", "unit", "baseline", "ratio", "limit"]);
     for line in lines {
         let number = |value: f64| {
             if value.abs() >= 100.0 { format!("{value:.0}") } else { format!("{value:.2}") }

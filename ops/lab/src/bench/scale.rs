@@ -53,7 +53,7 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     for number in 1..=options.rounds {
         for (region, rounds) in regions.iter_mut().zip(&mut rounds) {
             let round = region.measure(open_per_node, options.time).await?;
-            starter::output::note(format_args!(
+            cluster::output::note(format_args!(
                 "  round {number}, size {}: {:.0} joins/s",
                 round.nodes,
                 round.joins_per_s()

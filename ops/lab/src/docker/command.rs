@@ -8,9 +8,9 @@ use crate::full_cluster::docker_cli::{
 };
 use crate::full_cluster::layout::FullLayout;
 use anyhow::{Context as _, Result, bail};
+use cluster::CommandContext;
 use cluster::home::ClusterHome;
-use starter::CommandContext;
-use starter::output::{self, ProgressStep};
+use cluster::output::{self, ProgressStep};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 

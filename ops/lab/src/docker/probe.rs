@@ -1,7 +1,7 @@
 //! `ops docker probe`: the health check of the containers, whose image has no other HTTP client.
 
 use anyhow::{Context as _, Result};
-use starter::CommandFailure;
+use cluster::CommandFailure;
 use std::path::PathBuf;
 use std::time::Duration;
 

@@ -23,8 +23,8 @@ use super::verdict::DrillVerdict;
 use crate::{docker, package};
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::source_root;
+use cluster::packages;
 use serde_json::{Value, json};
-use starter::packages;
 use std::path::Path;
 use std::process::Command;
 

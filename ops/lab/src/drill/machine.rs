@@ -1,8 +1,8 @@
 //! The length of each phase of a drill, and the processor time that the machine had left in it.
 
 use super::processor_ticks::ProcessorTicks;
+use cluster::output;
 use serde::{Deserialize, Serialize};
-use starter::output;
 use std::fmt;
 use std::time::Instant;
 

@@ -12,12 +12,12 @@ use super::steps::EAST;
 use super::timeline::fetch_nodes;
 use anyhow::{Result, ensure};
 use cluster::RegionAccess;
+use cluster::packages;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use operator::failover::postgres_server::PostgresServer;
 use operator::failover::redis_server::RedisServer;
 use operator::failover::{PairRole, PairedServer, ServerPair};
-use starter::packages;
 
 /// Length of the stall: many sales, but shorter than Patroni and Sentinel need to react to it.
 const STALL_S: u64 = 3;

@@ -5,7 +5,7 @@ use super::record::{DoorResult, RegionSales};
 use super::timeline::TimelineEvent;
 use super::verdict::DrillVerdict;
 use crate::full_cluster::RunMode;
-use starter::output;
+use cluster::output;
 use std::fmt::Write as _;
 
 /// Size of the picture's plot area, in pixels.

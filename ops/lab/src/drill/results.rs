@@ -3,8 +3,8 @@
 use super::judge::{DrillCheck, DrillReport};
 use super::verdict::DrillVerdict;
 use anyhow::Result;
+use cluster::CommandFailure;
 use serde_json::{Value, json};
-use starter::CommandFailure;
 use std::time::Duration;
 
 /// The parts of a report that all kinds of drills have.

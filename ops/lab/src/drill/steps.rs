@@ -381,7 +381,7 @@ impl DrillRun<'_> {
     /// Must precede the first start: a node refuses a database that a newer one has migrated.
     pub(super) fn install_old_programs(&self) -> Result<()> {
         let Some(folder) = &self.options.old_programs else {
-            starter::output::note(
+            cluster::output::note(
                 "without --old-programs, the servers restart with the same build",
             );
             return Ok(());

@@ -3,9 +3,9 @@
 
 use crate::full_cluster::configuration;
 use anyhow::{Context as _, Result, bail};
+use cluster::CommandFailure;
 use cluster::home::{ClusterHome, source_root};
-use starter::CommandFailure;
-use starter::output::{self, ProgressStep};
+use cluster::output::{self, ProgressStep};
 use std::ffi::OsStr;
 use std::io::Read;
 use std::process::{Command, Stdio};

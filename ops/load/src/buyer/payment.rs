@@ -2,8 +2,8 @@
 
 use super::Buyer;
 use crate::buyer_client::{CallError, PolledReservation, StartedPayment, card_number};
-use crate::crowd_journal::CrowdRecord;
 use crate::crowd_orders::PaidOrder;
+use cluster::crowd_journal::CrowdRecord;
 use rand::RngExt;
 use serde_json::{Value, json};
 

@@ -13,7 +13,6 @@ use crate::buyer_connection::BuyerConnection;
 use crate::connection_pool::ConnectionPool;
 use crate::crowd::{build_http_client, raise_open_files_limit};
 use crate::crowd_codes::CrowdCodes;
-use crate::crowd_journal::CrowdJournal;
 use crate::crowd_patience::CrowdPatience;
 use crate::crowd_tally::CrowdTally;
 use crate::limits::{
@@ -22,6 +21,7 @@ use crate::limits::{
 use crate::opening_client::{GuestTarget, source_address};
 use crate::tour_progress::TourProgress;
 use anyhow::{Context as _, Result, ensure};
+use cluster::crowd_journal::CrowdJournal;
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use std::collections::BTreeMap;

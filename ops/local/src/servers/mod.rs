@@ -13,7 +13,6 @@ mod address;
 pub mod postgres;
 pub(crate) mod postgres_copies;
 mod postgres_password;
-pub mod postgres_programs;
 pub mod process;
 pub mod python_program;
 pub mod redis;
@@ -21,9 +20,9 @@ pub mod redis_cluster;
 mod server_folder;
 pub mod test_logs;
 pub mod testing;
-pub mod user;
 
 pub use address::{free_port, own_address, own_addresses};
+pub use cluster::machine::{postgres_programs, user};
 pub use postgres::{LocalPostgres, PostgresPurpose, PostgresSpec};
 pub use process::ProcessLifetime;
 pub use redis::{LocalRedis, RedisSpec};
@@ -35,20 +34,9 @@ use std::time::{Duration, Instant};
 /// Error while starting, finding or stopping a local server.
 #[derive(Debug, thiserror::Error)]
 pub enum LocalServerError {
-    /// The file with the authority of a server cannot be used.
+    /// A program, an account or a database of this machine cannot be used.
     #[error(transparent)]
-    Authority(#[from] common::config::ConfigError),
-    /// A required program is not installed.
-    #[error(
-        "{program} is not installed: install it with `{install}`, or run `cargo ops up`, which \
-         installs it"
-    )]
-    Missing {
-        /// Name and version of the program.
-        program: &'static str,
-        /// Command that installs it on Debian.
-        install: &'static str,
-    },
+    Machine(#[from] cluster::machine::MachineError),
     /// The server that wrote a folder's data is no longer installed.
     #[error(
         "the data in {} need {package}, which is not installed: install that package, or add its \

@@ -3,24 +3,21 @@
 //! `fsync` is always on, also in tests, so that crash tests hold for real clusters. Only this
 //! module uses the superuser. A region's role has rights in its own database only.
 
+pub use cluster::machine::{DatabaseAddress, postgres_program as program};
+
 use super::postgres_password::cheap_verifier;
 use super::process::{self, LaunchSpec, ProcessLifetime, ProcessRecord, StartedProcess};
 use super::testing::is_test_run;
 use super::user::ServerUser;
 use super::{LocalServerError, TemporaryFolder, create_server_folder, postgres_programs};
 use crate::StateWait;
-use common::tls::{client_config, read_authority};
 use nix::sys::signal::Signal;
 use postgres_protocol::escape::{escape_identifier, escape_literal};
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-use tokio_postgres::config::SslMode;
-use tokio_postgres_rustls::MakeRustlsConnect;
 
-/// Oldest supported version.
-const VERSION_MIN: u32 = 15;
 /// Time limit for a start, which may include crash recovery.
 const READY_WITHIN: Duration = Duration::from_secs(60);
 
@@ -59,62 +56,6 @@ pub struct LocalPostgres {
     started: Option<StartedProcess>,
     /// Removed when this value is dropped.
     temporary: Option<TemporaryFolder>,
-}
-
-/// Address and credentials for one database.
-#[derive(Debug, Clone)]
-pub struct DatabaseAddress {
-    /// Loopback address.
-    pub host: Ipv4Addr,
-    /// Port number.
-    pub port: u16,
-    /// Role name.
-    pub user: String,
-    /// Password of the role.
-    pub password: String,
-    /// Database name.
-    pub database: String,
-    /// Authority of the server's certificate. With it, connections without TLS are refused.
-    pub ca_file: Option<PathBuf>,
-}
-
-impl DatabaseAddress {
-    /// Converts to the configuration of `tokio-postgres`.
-    pub fn config(&self) -> tokio_postgres::Config {
-        self.config_for(&self.host.to_string())
-    }
-
-    fn config_for(&self, host: &str) -> tokio_postgres::Config {
-        let mut config = tokio_postgres::Config::new();
-        config.host(host).port(self.port).user(&self.user).password(&self.password);
-        config.dbname(&self.database).connect_timeout(Duration::from_secs(5));
-        config
-    }
-
-    /// Opens a connection. Its task ends when the client is dropped.
-    pub async fn connect(&self) -> Result<tokio_postgres::Client, LocalServerError> {
-        self.connect_to(&self.host.to_string()).await
-    }
-
-    /// Like [`Self::connect`], with a DNS name or an address in place of [`Self::host`].
-    pub async fn connect_to(&self, host: &str) -> Result<tokio_postgres::Client, LocalServerError> {
-        let mut config = self.config_for(host);
-        let Some(ca_file) = &self.ca_file else {
-            let (client, connection) = config.connect(tokio_postgres::NoTls).await?;
-            tokio::spawn(run_connection(connection));
-            return Ok(client);
-        };
-        let tls = MakeRustlsConnect::new(client_config(read_authority("ca_file", ca_file)?));
-        let (client, connection) = config.ssl_mode(SslMode::Require).connect(tls).await?;
-        tokio::spawn(run_connection(connection));
-        Ok(client)
-    }
-}
-
-async fn run_connection(connection: impl Future<Output = Result<(), tokio_postgres::Error>>) {
-    if let Err(error) = connection.await {
-        tracing::debug!(%error, "postgres.connection_ended");
-    }
 }
 
 /// Removes the lock file of a server that has ended. PostgreSQL would take a zombie for a running
@@ -423,28 +364,6 @@ impl Drop for LocalPostgres {
     }
 }
 
-/// Finds the newest supported PostgreSQL: first in Debian's folders, then in `PATH`.
-pub fn program(name: &str) -> Result<PathBuf, LocalServerError> {
-    let missing = LocalServerError::Missing {
-        program: "PostgreSQL 15 or later",
-        install: "apt-get install postgresql",
-    };
-    let debian = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-    let newest = debian
-        .filter_map(|entry| {
-            Some((
-                entry.file_name().to_str()?.parse::<u32>().ok()?,
-                entry.path().join("bin").join(name),
-            ))
-        })
-        .filter(|(version, path)| *version >= VERSION_MIN && path.exists())
-        .max();
-    if let Some((_, path)) = newest {
-        return Ok(path);
-    }
-    common::programs::find_program(name, &[]).ok_or(missing)
-}
-
 /// Writes a file that only the servers' account can read.
 pub(super) fn write_private(
     path: &Path,
@@ -457,7 +376,7 @@ pub(super) fn write_private(
     options.write(true).create(true).truncate(true).mode(0o600);
     let write = || options.open(path)?.write_all(text.as_bytes());
     write().map_err(LocalServerError::io(format!("writing {}", path.display())))?;
-    user.own(path, 0o600)
+    Ok(user.own(path, 0o600)?)
 }
 
 /// Returns the text of `pg_hba.conf`: only connections from these networks, with a password.

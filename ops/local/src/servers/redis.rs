@@ -2,6 +2,8 @@
 //!
 //! The append-only file is synced before every answer, and keys are never evicted.
 
+pub use cluster::machine::redis_program as program;
+
 use super::postgres::write_private;
 use super::process::{self, LaunchSpec, ProcessLifetime, ProcessRecord, StartedProcess};
 use super::user::ServerUser;
@@ -18,8 +20,6 @@ const READY_WITHIN: Duration = Duration::from_secs(60);
 /// Time limit for a connection and for an answer. The crate's own limits are one second and half a
 /// second, which a busy machine exceeds.
 const ANSWER_WITHIN: Duration = Duration::from_secs(20);
-/// Programs that can hold the queue, the preferred one first. Their packages have the same names.
-const PROGRAMS: [&str; 2] = ["redis-server", "valkey-server"];
 /// File beside the data with the name of the program that wrote them.
 const PROGRAM_FILE: &str = "program";
 
@@ -114,10 +114,11 @@ impl LocalRedis {
     fn own_program(&self) -> Result<PathBuf, LocalServerError> {
         let name = std::fs::read_to_string(self.folder.join(PROGRAM_FILE)).unwrap_or_default();
         if name.is_empty() {
-            return program();
+            return Ok(program()?);
         }
         let folder = self.folder.clone();
-        find(&name).ok_or(LocalServerError::MissingForData { package: name, folder })
+        common::programs::find_program(&name, &[])
+            .ok_or(LocalServerError::MissingForData { package: name, folder })
     }
 
     /// Loopback address.
@@ -251,13 +252,4 @@ pub fn settings(spec: &RedisSpec, folder: &std::path::Path) -> String {
         let _ = writeln!(text, "{line}");
     }
     text
-}
-
-/// Finds `redis-server`, or else `valkey-server`.
-pub fn program() -> Result<PathBuf, LocalServerError> {
-    let found = PROGRAMS.into_iter().find_map(|name| common::programs::find_program(name, &[]));
-    found.ok_or(LocalServerError::Missing {
-        program: "Redis 7 or later",
-        install: "apt-get install redis-server",
-    })
 }

@@ -48,7 +48,7 @@ fn create_link_target(
         std::fs::set_permissions(root, Permissions::from_mode(0o711))
             .map_err(LocalServerError::io(format!("setting the mode of {}", root.display())))?;
     }
-    user.own(target, 0o700)
+    Ok(user.own(target, 0o700)?)
 }
 
 /// Removes a folder created by [`create_server_folder`], including the target of its link.

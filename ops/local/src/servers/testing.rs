@@ -69,7 +69,7 @@ impl TestDatabase {
 
     /// Opens a connection as the role that owns the database.
     pub async fn connect(&self) -> Result<tokio_postgres::Client, LocalServerError> {
-        self.address.connect().await
+        Ok(self.address.connect().await?)
     }
 }
 

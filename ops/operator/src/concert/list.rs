@@ -1,6 +1,6 @@
 //! `ops concert list`: one line for each concert, with search, a filter and pages.
 
-use starter::concert::fetch_orders;
+use cluster::concert::fetch_orders;
 
 use super::gate_flags::gate_text;
 use crate::output::state_text;

@@ -47,5 +47,5 @@ mod value_parsers;
 mod waiting_list;
 mod warnings;
 
+pub(crate) use cluster::concert::save;
 pub use command::{ConcertArgs, run};
-pub(crate) use starter::concert::save;

@@ -5,10 +5,10 @@ use super::catalogue_parsers::Setting;
 use crate::{CommandFailure, living_regions};
 use anyhow::{Result, anyhow};
 use cluster::client::{AdminAccess, ErrorAnswer};
+use cluster::concert::send_picture;
 use cluster::{ClusterFile, RegionAccess};
 use region_api::limits::PICTURE_UPLOAD_MAX_BYTES;
 use region_api::{PictureId, PictureSize, RegionName};
-use starter::concert::send_picture;
 use std::io::Read as _;
 
 /// Replaces the name of a file by the id of its picture. `region` counts only without arbiters.

@@ -16,6 +16,7 @@ use arbiter_api::continuation::{
 use arbiter_api::{CommandReply, ConcertQuery, RegionOverview, RegionsView};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::{AdminAccess, AdminClient, ErrorAnswer};
+use cluster::concert::fetch_orders;
 use cluster::{ClusterFile, RegionAccess};
 use quota_protocol::issuer::RegionState;
 use quota_protocol::{DatabaseIdentity, Epoch, Incarnation, RegionId};
@@ -26,7 +27,6 @@ use region_api::wire::invoice_copies::{InvoiceCopy, SeriesPosition};
 use region_api::wire::{NodeStatus, SoldTicket, TicketChangesAnswer, TicketStatus};
 use serde::de::DeserializeOwned;
 use serde_json::json;
-use starter::concert::fetch_orders;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use verify::lost_time::{self, LostTime, RestoredRegionFacts};

@@ -3,8 +3,8 @@
 
 use super::server_pair::{CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
 use anyhow::{Context as _, Result, bail, ensure};
+use cluster::machine::{DatabaseAddress, postgres_program};
 use cluster::{ClusterError, RegionAccess, read_secret};
-use local::servers::postgres::{self, DatabaseAddress};
 use region_api::postgres_replication::STANDBY_RELEASED_SETTING;
 use std::net::Ipv4Addr;
 use std::path::Path;
@@ -40,7 +40,7 @@ impl PostgresServer {
 
     /// Prepares one of PostgreSQL's client programs for this server.
     pub fn command(&self, program: &str) -> Result<Command> {
-        Ok(self.command_at(&postgres::program(program)?))
+        Ok(self.command_at(&postgres_program(program)?))
     }
 
     /// Like [`Self::command`], for the program in this file.

@@ -3,12 +3,12 @@
 
 use super::server_pair::{ANSWER_WITHIN, CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
 use anyhow::{Context as _, Result, ensure};
+use cluster::packages::on_path;
 use cluster::{RegionAccess, read_secret};
 use redis::{
     AsyncConnectionConfig, Client, FromRedisValue, IntoConnectionInfo as _, TlsCertificates,
 };
 use region_api::redis_replication::{PROMOTIONS_KEY, REPLICA_RELEASED_KEY, ReplicationInfo};
-use starter::packages::on_path;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;

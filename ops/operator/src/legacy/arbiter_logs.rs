@@ -1,7 +1,7 @@
 //! Converts an arbiter's log with the arbiter's own program, because `ops` is built without raft.
 
-use crate::server_programs::ARBITER;
 use anyhow::{Context as _, Result, ensure};
+use starter::server_programs::ARBITER;
 use std::path::Path;
 use std::process::{Command, Stdio};
 

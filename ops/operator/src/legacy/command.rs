@@ -8,7 +8,6 @@ use super::key_conversion::{ConvertedKeys, OldNodeKeys, require_converted_keys};
 use super::local_cluster::{OldLocalCluster, TOKEN_NOTICE};
 use super::region_data::{ConversionStage, RegionData};
 use crate::confirmation::Confirmation;
-use crate::server_programs::build_arbiter;
 use crate::verify_command::audit_cluster;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result, ensure};
@@ -16,6 +15,7 @@ use cluster::ClusterFile;
 use cluster::home::ClusterHome;
 use region_api::RegionName;
 use serde::Serialize;
+use starter::server_programs::build_arbiter;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

@@ -4,10 +4,10 @@
 //! moved or copied. Certificates, passwords, the state of nodes and edges and the records of the
 //! sandbox and of `load` need no change.
 
-use crate::local_schema;
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
 use cluster::layout::{ArbiterLayout, REGIONS, RegionLayout};
+use cluster::packages;
 use cluster::read_secret;
 use cluster::secrets::{RegionSecretFiles, write_once};
 use local::server_start::ensure_address_free;
@@ -16,7 +16,8 @@ use local::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
 };
 use serde_json::{Value, json};
-use starter::{down, packages};
+use starter::down;
+use starter::local_schema;
 use std::path::{Path, PathBuf};
 
 const OLD_RING: &str = "key-ring.json";

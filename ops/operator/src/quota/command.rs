@@ -164,7 +164,7 @@ async fn show_all(
         Some(concert) => vec![concert],
         None => {
             let query = ConcertQuery { stale, ..ConcertQuery::default() };
-            let all = starter::concert::fetch_orders(arbiters, query, usize::MAX).await?;
+            let all = cluster::concert::fetch_orders(arbiters, query, usize::MAX).await?;
             if all.len() > CONCERTS_SHOWN_MAX {
                 let why = format!(
                     "there are {} concerts: name one, see `cargo ops concert list --state open`",

@@ -12,12 +12,12 @@ use super::faults::SandboxFaults;
 use super::limits;
 use super::objects::{AccountChange, DisputeStatus, PaymentRefund};
 use super::state::{SandboxState, new_payment_ids, now_s, random_id};
-use crate::beacon::SandboxBeacon;
 use axum::body::Bytes;
 use axum::extract::{Path, Query, RawQuery, State};
 use axum::http::HeaderMap;
 use axum::response::Response;
 use axum::{Json, Router};
+use cluster::sandbox_beacon::SandboxBeacon;
 use common::routing::{get, post, put};
 use region_api::payment_provider::ProviderPayment;
 use serde::{Deserialize, Serialize};
@@ -219,7 +219,7 @@ async fn beacon_round(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     require_operator(&sandbox, &headers)?;
-    Ok(SandboxBeacon::new(&sandbox.config.control_token).answer(&round))
+    Ok(crate::beacon::answer(SandboxBeacon::new(&sandbox.config.control_token), &round))
 }
 
 /// Counts the calls that were above the limits.

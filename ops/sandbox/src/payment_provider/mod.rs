@@ -35,7 +35,7 @@ mod stripe_form;
 mod stripe_format;
 mod webhooks;
 
-use crate::beacon::SandboxBeacon;
+use cluster::sandbox_beacon::SandboxBeacon;
 use cluster::secrets::RegionSecretFiles;
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
@@ -162,7 +162,7 @@ pub async fn run(
     let sender = tokio::spawn(webhooks::run(sandbox.clone(), jobs, shutdown.clone()));
     let (beacon, of_faults) = (SandboxBeacon::new(&sandbox.config.control_token), sandbox.clone());
     let app = api::router()
-        .merge(beacon.router(move || of_faults.faults().beacon_withheld))
+        .merge(crate::beacon::router(beacon, move || of_faults.faults().beacon_withheld))
         .merge(checkout_api::router())
         .merge(saved_cards_api::router())
         .merge(control::router())

@@ -1,16 +1,17 @@
 //! The concerts that a new local cluster sells: `demo`, a few in other cities, a draw, a
 //! theatre with numbered seats, a festival and a train.
 
-use super::save::{fetch_concert, save_concert};
-use super::{demo_hall, fetch_orders, send_picture};
-use crate::clock::now;
-use crate::output;
-use crate::seat_maps::SeatMapStore;
+use super::demo_hall;
 use anyhow::{Context as _, Result};
 use arbiter_api::ConcertQuery;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
+use cluster::clock::now;
+use cluster::concert::save::{fetch_concert, save_concert};
+use cluster::output;
+use cluster::seat_maps::SeatMapStore;
+use cluster::{concert::fetch_orders, concert::send_picture};
 use futures::future::try_join_all;
 use local::StateWait;
 use region_api::wire::{

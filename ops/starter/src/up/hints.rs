@@ -1,9 +1,9 @@
 //! Final output of `up`: the addresses of all servers and the next commands.
 
-use crate::clock::now;
-use crate::output;
 use cluster::ClusterFile;
+use cluster::clock::now;
 use cluster::home::ClusterHome;
+use cluster::output;
 use region_api::wire::DrawSettings;
 
 /// Prints the addresses of the shop, its door page and its mails, then those of all servers.

@@ -10,14 +10,15 @@ mod hints;
 mod mail_viewer;
 mod servers;
 
-use crate::packages;
+use cluster::packages;
 
 use crate::build_profile::BuildProfile;
-use crate::{CommandContext, CommandFailure, concert, local_schema, output, server_programs};
+use crate::{concert, local_schema, server_programs};
 use anyhow::{Context as _, Result};
 use cluster::home::ClusterHome;
 use cluster::layout::{EdgeLayout, MAIL_SMTP, REGION_CAPACITY, RegionLayout, SANDBOX};
 use cluster::{ClusterFile, client};
+use cluster::{CommandContext, CommandFailure, output};
 use local::cluster_plan::{ArbiterPlan, ClusterPlan};
 use servers::ClusterSetup;
 use std::path::PathBuf;

@@ -1,10 +1,11 @@
 //! Starts the servers of a region and the payment provider, and finds those that are running.
 
 use crate::build_profile::BuildProfile;
-use crate::output::ProgressStep;
 use crate::server_programs::NODE;
 use anyhow::{Context as _, Result};
 use cluster::layout::{RegionLayout, SANDBOX};
+use cluster::output::ProgressStep;
+use cluster::sandbox_beacon::SandboxBeacon;
 use cluster::secrets::server_password;
 use cluster::{PostgresAccess, RedisAccess, RegionAccess};
 use local::cluster_plan::{ArbiterPlan, ClusterPlan, NodePlan, RegionPlan};
@@ -14,7 +15,6 @@ use local::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
 };
 use nix::sys::signal::Signal;
-use sandbox::beacon::SandboxBeacon;
 use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};

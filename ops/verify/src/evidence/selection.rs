@@ -4,7 +4,7 @@
 use crate::concert_books::ConcertBooks;
 use crate::{AuditSources, StageSource};
 use anyhow::{Result, bail};
-use load::crowd_journal::CrowdRecord;
+use cluster::crowd_journal::CrowdRecord;
 use region_api::wire::settlement::SettlementStage;
 use region_api::{ConcertName, ReservationId};
 use std::collections::BTreeSet;

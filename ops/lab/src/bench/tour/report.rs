@@ -5,7 +5,7 @@ use super::figures::{KindUsage, SaleFigures};
 use super::usage::GENERATOR;
 use crate::bench::report::{BenchLimit, BenchResult, table};
 use anyhow::{Result, ensure};
-use starter::output;
+use cluster::output;
 
 /// A sold-out tour may keep single seats that fit no waiting party.
 const SOLD_MIN_PERCENT: f64 = 99.9;

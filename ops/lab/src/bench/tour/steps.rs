@@ -10,10 +10,10 @@ use crate::bench::{BenchOptions, print_json};
 use anyhow::{Context as _, Result};
 use clap::{Args as _, FromArgMatches as _};
 use cluster::home::source_root;
+use cluster::output;
 use futures::future::LocalBoxFuture;
 use load::tour::TourMailbox;
 use local::{TestCluster, TestClusterSpec, free_address};
-use starter::output;
 use std::path::Path;
 use std::time::Instant;
 

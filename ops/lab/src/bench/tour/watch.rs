@@ -5,10 +5,10 @@
 use super::figures::SaleSample;
 use super::usage::UsageMeter;
 use anyhow::{Result, ensure};
+use cluster::output;
 use load::tour::{TourCrowd, TourMailbox, TourProgress};
 use local::TestCluster;
 use parking_lot::Mutex;
-use starter::output;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;

@@ -139,7 +139,7 @@ impl SetupStarter<'_> {
 
 /// Debian has the folder of servers only in the `PATH` of root.
 fn find_installed(name: &str) -> PathBuf {
-    if starter::packages::on_path(name) { name.into() } else { Path::new("/usr/sbin").join(name) }
+    if cluster::packages::on_path(name) { name.into() } else { Path::new("/usr/sbin").join(name) }
 }
 
 /// Divides the idle timeouts in HAProxy's file by `speed`.

@@ -10,7 +10,7 @@ use crate::failover::PairedServer as _;
 use crate::failover::postgres_server::{PostgresServer, change_setting};
 use anyhow::{Context as _, Result, ensure};
 use cluster::RegionAccess;
-use local::servers::user::ServerUser;
+use cluster::machine::user::ServerUser;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use tokio::task::JoinSet;

@@ -5,6 +5,7 @@ use crate::bench::tour::command::run_ops;
 use crate::bench::tour::report::TourReport;
 use anyhow::{Context as _, Result, ensure};
 use cluster::home::ClusterHome;
+use cluster::packages;
 use cluster::secrets::new_password;
 use cluster::secrets::write_once;
 use local::servers::user::ServerUser;
@@ -13,7 +14,6 @@ use local::servers::{
     create_server_folder, free_port, own_address, testing,
 };
 use nix::sys::signal::Signal;
-use starter::packages;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};

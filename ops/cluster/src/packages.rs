@@ -1,9 +1,9 @@
 //! Installs missing packages. Each name must exist in Debian 12 and 13 and in Ubuntu 24.04.
 
+use crate::machine::{postgres_program, redis_program};
 use crate::output::{self, ProgressStep};
 use anyhow::{Result, bail};
 use common::programs::find_program;
-use local::servers::{postgres, redis};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -16,10 +16,10 @@ pub struct RequiredPackage {
 
 /// Database of the regions.
 pub const POSTGRESQL: RequiredPackage =
-    RequiredPackage { package: "postgresql", present: || postgres::program("postgres").is_ok() };
+    RequiredPackage { package: "postgresql", present: || postgres_program("postgres").is_ok() };
 /// Queue of the regions. A machine with Valkey needs no Redis.
 pub const REDIS: RequiredPackage =
-    RequiredPackage { package: "redis-server", present: || redis::program().is_ok() };
+    RequiredPackage { package: "redis-server", present: || redis_program().is_ok() };
 /// Compiles the raft messages of the arbiters.
 pub const PROTOC: RequiredPackage =
     RequiredPackage { package: "protobuf-compiler", present: || on_path("protoc") };

@@ -1,11 +1,11 @@
 //! Lists the arbiters' concerts, and uploads pictures.
 
+use crate::arbiter_client::ArbiterClient;
+use crate::client::AdminAccess;
+use crate::{ClusterFile, RegionAccess};
 use anyhow::Result;
 use arbiter_api::limits::CONCERTS_LISTED_MAX;
 use arbiter_api::{ConcertOrder, ConcertQuery, ReplicatedConcerts};
-use cluster::arbiter_client::ArbiterClient;
-use cluster::client::AdminAccess;
-use cluster::{ClusterFile, RegionAccess};
 use region_api::picture::StoredPicture;
 
 /// Time to send the largest picture at 1 Mbit/s, and to convert it.

@@ -1,7 +1,7 @@
 //! Account of the private servers: the current one, or an unprivileged one if that is root, because
 //! PostgreSQL refuses root.
 
-use super::LocalServerError;
+use super::MachineError;
 use nix::unistd::{Gid, Uid, User, chown, getegid, geteuid};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
@@ -35,7 +35,7 @@ impl ServerUser {
     }
 
     /// Returns the `setpriv` options that change to this account. Empty if it is the current one.
-    pub(super) fn setpriv_options(&self) -> Vec<String> {
+    pub fn setpriv_options(&self) -> Vec<String> {
         if !self.changes {
             return Vec::new();
         }
@@ -47,21 +47,19 @@ impl ServerUser {
     }
 
     /// Gives a file or folder to this account, readable by it alone.
-    pub fn own(&self, path: &Path, mode: u32) -> Result<(), LocalServerError> {
+    pub fn own(&self, path: &Path, mode: u32) -> Result<(), MachineError> {
         std::fs::set_permissions(path, std::fs::Permissions::from_mode(mode))
-            .map_err(LocalServerError::io(format!("setting the mode of {}", path.display())))?;
+            .map_err(MachineError::io(format!("setting the mode of {}", path.display())))?;
         if self.changes {
             chown(path, Some(self.uid), Some(self.gid)).map_err(|error| {
-                LocalServerError::io(format!("changing the owner of {}", path.display()))(
-                    error.into(),
-                )
+                MachineError::io(format!("changing the owner of {}", path.display()))(error.into())
             })?;
         }
         Ok(())
     }
 
     /// Returns whether this account can pass through every folder above the absolute path `path`.
-    pub(super) fn may_reach(&self, path: &Path) -> bool {
+    pub fn may_reach(&self, path: &Path) -> bool {
         path.ancestors().skip(1).all(|folder| {
             let Ok(facts) = std::fs::metadata(folder) else { return false };
             let bit = if facts.uid() == self.uid.as_raw() {

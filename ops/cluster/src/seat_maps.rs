@@ -1,10 +1,10 @@
 //! Stores and fetches seat maps, and names sets of seats for operators.
 
+use crate::ClusterFile;
 use crate::CommandFailure;
+use crate::arbiter_client::ArbiterClient;
+use crate::client::{AdminClient, ErrorAnswer};
 use anyhow::Result;
-use cluster::ClusterFile;
-use cluster::arbiter_client::ArbiterClient;
-use cluster::client::{AdminClient, ErrorAnswer};
 use region_api::seat_map::{HallName, SeatMapList, SeatMapSummary, SeatPlan};
 use region_api::wire::TierDefinition;
 use region_api::{RegionName, SeatMap, SeatMapId, SeatSet};

@@ -1,6 +1,6 @@
 //! The options that all commands share.
 
-use cluster::home::ClusterHome;
+use crate::home::ClusterHome;
 
 /// The global options, passed to every subcommand.
 #[derive(Debug, Clone)]

@@ -1,12 +1,12 @@
 //! Saves a concert's definition, and waits until the regions show a change that the arbiters have
 //! accepted.
 
+use crate::arbiter_client::ArbiterClient;
+use crate::client::{self, AdminClient, ErrorAnswer};
+use crate::{ClusterError, ClusterFile, RegionAccess};
 use crate::{living_regions, output};
 use anyhow::Result;
 use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
-use cluster::arbiter_client::ArbiterClient;
-use cluster::client::{self, AdminClient, ErrorAnswer};
-use cluster::{ClusterError, ClusterFile, RegionAccess};
 use region_api::wire::setting::CONCERT_SETTINGS;
 use region_api::wire::{
     CodeSeries, Concert, ConcertDefinition, ConcertState, PriceCategory, TierAvailability,

@@ -1,9 +1,9 @@
 //! The regions that are not written off. A profile still lists the others.
 
+use crate::arbiter_client::ArbiterClient;
+use crate::{ClusterFile, RegionAccess};
 use anyhow::Result;
 use arbiter_api::RegionsView;
-use cluster::arbiter_client::ArbiterClient;
-use cluster::{ClusterFile, RegionAccess};
 use quota_protocol::issuer::RegionState;
 use region_api::RegionName;
 use std::time::Duration;

@@ -1,6 +1,6 @@
 //! Errors with a documented exit code.
 
-use cluster::ClusterError;
+use crate::ClusterError;
 
 /// The reason why a command failed, for scripts. Every other error ends with exit code 1.
 #[derive(Debug, thiserror::Error)]
