@@ -1,9 +1,9 @@
-//! The command line of `cargo ops`: the commands of [`operator::cli`], and those for developers.
+//! The command line of `cargo ops`: the shared commands, and those for developers.
 
 use clap::{Parser, Subcommand};
 use cluster::CommandContext;
 use cluster::command_run::{block_on, finish};
-use operator::cli::OperatorCommand;
+use commands::SharedCommand;
 use starter::cli::GlobalOptions;
 use std::process::ExitCode;
 
@@ -25,7 +25,7 @@ enum OpsCommand {
     /// Check an installation, and name the fix for each failure
     Doctor(doctor::DoctorArgs),
     #[command(flatten)]
-    Operator(Box<OperatorCommand>),
+    Shared(Box<SharedCommand>),
     /// Run three regions in containers
     Docker(lab::docker::DockerArgs),
     /// Build Debian packages of `boxoffice` and of each server
@@ -61,7 +61,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
     match command {
         OpsCommand::Init(args) => install::run(context, args, None).await,
         OpsCommand::Doctor(args) => doctor::run(context, args).await,
-        OpsCommand::Operator(command) => command.run(context).await,
+        OpsCommand::Shared(command) => command.run(context).await,
         OpsCommand::Docker(args) => lab::docker::run(context, args).await,
         OpsCommand::Package(args) => lab::package::run(context, args),
         OpsCommand::Test(args) => crate::test::run(context, args).await,

@@ -1,6 +1,6 @@
 //! `cargo ops`: the dispatch of its commands, and the test runner.
 //!
-//! The operators' commands are in [`operator`], and the benches and drills in [`lab`].
+//! Those that `boxoffice` has too are in [`commands`], and the benches and drills in [`lab`].
 
 pub mod cli;
 pub mod test;

@@ -12,8 +12,8 @@ use clap_complete::Shell;
 use cluster::command_run::{block_on, finish};
 use cluster::home::ClusterHome;
 use cluster::{CommandContext, output};
+use commands::SharedCommand;
 use common::program_name;
-use operator::cli::OperatorCommand;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -45,7 +45,7 @@ enum BoxofficeCommand {
         server: serve::ServerCommand,
     },
     #[command(flatten)]
-    Operator(Box<OperatorCommand>),
+    Shared(Box<SharedCommand>),
     /// Print the script with which a shell completes these commands
     Completions {
         /// Shell that reads the script
@@ -72,7 +72,7 @@ fn run(CommandLine { json, home, command }: CommandLine) -> Result<()> {
         }
         BoxofficeCommand::Doctor(args) => block_on(doctor::run(&context()?, args)),
         BoxofficeCommand::Serve { server } => server.run(),
-        BoxofficeCommand::Operator(command) => block_on(command.run(&context()?)),
+        BoxofficeCommand::Shared(command) => block_on(command.run(&context()?)),
         BoxofficeCommand::Completions { shell } => {
             // Not straight to standard output: `generate` panics if that is closed.
             let mut script: Vec<u8> = Vec::new();

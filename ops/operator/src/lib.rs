@@ -1,4 +1,4 @@
-//! The operators' commands and `load`, together with the commands of [`starter`].
+//! The operators' commands. They need no demo, no local cluster and no load generator.
 //!
 //! Each command is a module with its arguments and a function `run`, which takes a
 //! [`CommandContext`] and prints through [`output`]. A program above this crate selects the
@@ -13,7 +13,6 @@ pub mod backup;
 mod box_office;
 pub mod certificate;
 pub mod channel;
-pub mod cli;
 pub mod codes;
 pub mod concert;
 pub mod confirmation;
@@ -27,8 +26,7 @@ pub mod excess_orders;
 pub mod failover;
 pub mod invoice;
 pub mod keys;
-pub mod legacy;
-pub mod load_command;
+mod legacy;
 mod lost_database;
 mod lost_orders;
 pub mod order;
@@ -36,7 +34,7 @@ pub mod people;
 pub mod plan;
 mod provider_secrets;
 pub mod quota;
-mod readiness;
+pub mod readiness;
 pub mod refund;
 pub mod region;
 pub mod seats;

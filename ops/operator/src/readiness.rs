@@ -6,7 +6,7 @@ use cluster::arbiter_client::ArbiterClient;
 
 /// Sends a result to every arbiter that answers at once. A failure is no error of the command: the
 /// list then says that it knows no result.
-pub(crate) async fn report(
+pub async fn report(
     cluster: &ClusterFile,
     check: OperatorCheck,
     passed: bool,

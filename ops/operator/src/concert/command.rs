@@ -30,7 +30,6 @@ use cluster::{ClusterFile, RegionAccess};
 use region_api::wire::{Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest};
 use region_api::{ConcertName, RegionName, Timestamp, TypedTime};
 use serde_json::{Value, json};
-use starter::concert::ensure_demo;
 
 /// Arguments of `ops concert`.
 #[derive(Debug, clap::Args)]
@@ -144,8 +143,12 @@ pub(super) struct ConcertSelection {
     pub(super) region: Option<RegionName>,
 }
 
-/// Runs the subcommand.
-pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
+/// Runs the subcommand. The program brings the concerts of `concert demo`.
+pub async fn run(
+    context: &CommandContext,
+    args: ConcertArgs,
+    ensure_demo: impl AsyncFnOnce(&ClusterFile) -> Result<()>,
+) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     match args.command {
         ConcertSubcommand::Create(args) => create::run(context, &cluster, *args).await,

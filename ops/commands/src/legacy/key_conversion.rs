@@ -70,7 +70,7 @@ impl ConvertedKeys {
         let mut keys = Self {
             master: master_keys(ring, &rand::random())?,
             tickets: LegacyTickets::default(),
-            orders: LegacyKeys::new(ring, crate::clock::now().ms())?,
+            orders: LegacyKeys::new(ring, cluster::clock::now().ms())?,
         };
         if !master_file.exists() && LegacyFiles::find(folder).is_none() {
             return Ok(keys);
@@ -92,7 +92,7 @@ impl ConvertedKeys {
                 .with_context(|| reading(&tickets_file))?;
             keys.orders = LegacyKeys::from_json(read_secret(&keys_file)?.as_bytes())
                 .with_context(|| reading(&keys_file))?;
-            keys.orders.extend_until(crate::clock::now().ms());
+            keys.orders.extend_until(cluster::clock::now().ms());
         }
         Ok(keys)
     }

@@ -1,15 +1,16 @@
 //! The subcommand `load`: simulates buyers on the running cluster, then audits the sale.
 
-use crate::{CommandContext, CommandFailure, output, verify_command};
 use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
 use cluster::ClusterFile;
+use cluster::{CommandContext, CommandFailure, output};
 use load::crowd_list::ListTally;
 use load::crowd_orders::ToutTally;
 use load::crowd_tally::{CrowdReport, CrowdTally, JoinTimes};
 use load::dns_routing::RoutingReport;
 use load::sell_out::SellOutMinutes;
 use load::{LoadOptions, LoadTarget};
+use operator::verify_command;
 use region_api::ConcertName;
 use serde::Serialize;
 use starter::build_profile::{BuildProfile, continue_in_release_build};
@@ -50,7 +51,7 @@ pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     let passed = report.errors == 0 && verdict.as_ref().is_ok_and(|verdict| verdict.ok);
     let summary =
         format!("{} buyers, {} errors, books {}", report.users, report.errors, report.books);
-    crate::readiness::report(&cluster, OperatorCheck::LoadTest, passed, summary).await;
+    operator::readiness::report(&cluster, OperatorCheck::LoadTest, passed, summary).await;
     let join_times = done.crowd.tally.join_times();
     let minutes_until_sold = verdict.as_ref().ok().map(|it| time_sell_out(&done.crowd.tally, it));
     if context.json {
