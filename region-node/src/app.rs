@@ -158,7 +158,7 @@ pub struct AppState {
     pub(crate) human_check: Option<HumanCheckClient>,
     /// Detects reservations that are polled too often.
     pub poll_counter: PollCounter,
-    pub(crate) list_writer: orders::list_entries::writer::ListEntryWriter,
+    pub(crate) list_writer: orders::waiting_list::writer::ListEntryWriter,
     /// Limits wrong codes.
     pub(crate) guess_limits: GuessLimits,
     /// Limits requests in progress.

@@ -320,7 +320,7 @@ async fn build_app(
         status_reader: StatusReader::start(db.clone()),
         signs: inventory::presence::signs::SignWriter::start(&db),
         guest_stock: Default::default(),
-        list_writer: crate::list_entries::action::start_writer(&db, public.requests_max),
+        list_writer: crate::waiting_list::action::start_writer(&db, public.requests_max),
         guess_limits: Default::default(),
         measured: Default::default(),
         draws: Default::default(),
@@ -464,7 +464,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     if app.config.has_role(NodeRole::Allocator) {
         let (services, state) = (app.services.clone(), app.allocator.clone());
         spawn(Box::pin(inventory::allocator::run(services, state, stop())));
-        spawn(Box::pin(crate::regions::waiting_lists::run_rounds(app.clone())));
+        spawn(Box::pin(crate::regions::waiting_list::run_rounds(app.clone())));
     }
     if app.config.has_role(NodeRole::Recycler) {
         spawn(Box::pin(inventory::holds::recycler::run(app.services.clone(), stop())));

@@ -22,7 +22,6 @@ pub mod key_pairs;
 pub mod keys;
 pub mod legacy;
 pub mod limits;
-pub mod list_search;
 mod master_keys;
 pub mod names;
 pub mod operator_token;

@@ -24,7 +24,6 @@ mod crowd;
 mod crowd_codes;
 pub mod crowd_control;
 pub mod crowd_draw;
-pub mod crowd_list;
 pub mod crowd_orders;
 mod crowd_patience;
 mod crowd_people;
@@ -46,6 +45,7 @@ pub mod ticket_uses;
 pub mod tour;
 mod tour_progress;
 pub mod visit;
+pub mod waiting_list;
 
 pub use crowd::run_controlled;
 pub use crowd::{

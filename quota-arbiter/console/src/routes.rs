@@ -186,8 +186,8 @@ fn team_routes() -> Router<Arc<ConsoleContext>> {
 /// The pages of a concert's messages, waiting list, guest list and review.
 fn messages_and_lists() -> Router<Arc<ConsoleContext>> {
     use orders::guest_list_page::{import_guest_list, show_guest_list};
-    use orders::list_entries_page::{show_entries, submit_entries};
     use orders::review_page::{show_review, submit_review};
+    use orders::waiting_list_page::{show_entries, submit_entries};
     Router::new()
         .route("/console/concerts/{concert}/review", get(show_review).merge(post(submit_review)))
         .route(

@@ -38,10 +38,10 @@ const FOR_EACH_KEY: [(&str, &str, &[&str]); 8] = [
     ("notifications::order", "ADDRESS", &["concert", "entry"]),
     ("order_state", "ORDER_TICKETS", &["id"]),
     ("invoices::issued", "DOCUMENTS_OF_ORDER", &["concert", "entry", "id"]),
-    ("list_entries::mail_limit", "USED_TIME", &["id"]),
-    ("list_entries::stored", "OF_MAIL", &["id"]),
-    ("list_entries::stored", "OF_LINK", &["id"]),
-    ("list_entries::stored", "OF_USER", &["concert", "id"]),
+    ("waiting_list::mail_limit", "USED_TIME", &["id"]),
+    ("waiting_list::stored", "OF_MAIL", &["id"]),
+    ("waiting_list::stored", "OF_LINK", &["id"]),
+    ("waiting_list::stored", "OF_USER", &["concert", "id"]),
 ];
 
 /// Tables that grow with the number of buyers. All others have a few rows per concert and may be

@@ -1,10 +1,10 @@
 //! Stores a buyer's consent to a charge, and opens the provider's page for the card.
 
 use crate::app::AppState;
-use crate::names;
 use crate::reservation::card_view::find_card_entry;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::{conditions, reservation_lookup};
+use crate::ticket_names;
 use common::http::Refusal;
 use orders::payments::cards::{self, CardPageRequest};
 use orders::provider::ReturnUrls;
@@ -33,7 +33,7 @@ pub(super) async fn save_card(
     }
 
     crate::contact::action::require_address(app, owned).await?;
-    names::action::check_entry(app, owned).await?;
+    ticket_names::action::check_entry(app, owned).await?;
     conditions::record(app, owned, options.language).await?;
 
     let highest = cards::load_terms(&app.db, entry).await?.highest_charge;

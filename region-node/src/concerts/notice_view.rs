@@ -11,9 +11,9 @@ use super::concert_details::ConcertDetails;
 use super::concert_view::{ConcertFacts, Countdown, refreshing_around};
 use super::draw_notice::{DrawNotice, EntryPhase};
 use super::join_form::JoinForm;
-use super::list_form::list_steps;
 use super::price_list::{price_note, tier_details};
 use super::trip_choice::choose_trip;
+use super::waiting_list_form::list_steps;
 use crate::pages::frame::{PageFrame, PageRequest, render};
 
 /// Longest refresh interval before the sale opens.

@@ -2,12 +2,12 @@
 
 use super::action;
 use crate::app::AppState;
-use crate::names;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::pages::mailbox_wait::MailboxWait;
 use crate::requests::handler_helpers::PathParam;
 use crate::reservation::page::{IfLost, answer_form, show_draft};
+use crate::ticket_names;
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
@@ -61,7 +61,7 @@ async fn store_form(
         }
 
         if (draft.names.has_text() || !has_contact)
-            && !names::page::store_typed(app, &owned, text, &mut draft, language).await?
+            && !ticket_names::page::store_typed(app, &owned, text, &mut draft, language).await?
         {
             return show_draft(app, parts, &visitor, &owned, text.to_owned(), draft).await;
         }

@@ -5,13 +5,13 @@ use crate::concerts::{self, calendar};
 use crate::draws::{self, wishes_page};
 use crate::gates::{arrival, fragment, shop_entry};
 use crate::invoices;
-use crate::list_entries::{self, links};
 use crate::order_access;
 use crate::overview::{find_tickets, mine};
 use crate::pages::{assets, server_clock};
 use crate::prices;
 use crate::seat_pages;
 use crate::transfers;
+use crate::waiting_list::{self, links};
 use crate::{
     cards, contact, door, join, more_time, payment, refunds, reservation, sign_in, tickets,
 };
@@ -119,7 +119,7 @@ fn waiting_list() -> Router<Arc<AppState>> {
     Router::new()
         .route(
             "/concerts/{concert}/waiting-list",
-            get(list_entries::page::show_entry).merge(post(list_entries::page::enter)),
+            get(waiting_list::page::show_entry).merge(post(waiting_list::page::enter)),
         )
         .route(
             "/concerts/{concert}/waiting-list/confirm",
@@ -131,6 +131,6 @@ fn waiting_list() -> Router<Arc<AppState>> {
         )
         .route(
             "/r/{reservation}/waiting-list",
-            get(list_entries::draw_link::enter).merge(post(list_entries::draw_link::enter)),
+            get(waiting_list::draw_link::enter).merge(post(waiting_list::draw_link::enter)),
         )
 }

@@ -4,9 +4,6 @@
 use super::openapi;
 use crate::app::AppState;
 use crate::invoices;
-use crate::list_entries::api::{delete_list_entry, get_list_entry, put_list_entry};
-use crate::list_entries::operators::{remove_from_list, search_list};
-use crate::list_entries::position::count_earlier_entries;
 use crate::operators::{
     admin, continuation, deletion, diagnosis, export, messages, order_history, sale_changes, seats,
     settlement, webhook_messages,
@@ -14,10 +11,13 @@ use crate::operators::{
 use crate::payment::{self, webhook};
 use crate::prices;
 use crate::refunds::{self, open_refunds};
-use crate::regions::{buyer_limits, ticket_changes, ticket_copies, waiting_lists};
+use crate::regions::{buyer_limits, ticket_changes, ticket_copies, waiting_list};
 use crate::reservation::{self, event_streams};
 use crate::seat_choice;
 use crate::transfers;
+use crate::waiting_list::api::{delete_list_entry, get_list_entry, put_list_entry};
+use crate::waiting_list::operators::{remove_from_list, search_list};
+use crate::waiting_list::position::count_earlier_entries;
 use crate::{cards, concerts, contact, door, health, join, more_time, overview, sessions, tickets};
 use crate::{draws, gates, queue_progress};
 use axum::Router;
@@ -53,7 +53,7 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/payment", post(payment::api::start_payment))
         .route("/v1/reservations/{id}/card", post(cards::api::save_card))
         .route("/v1/reservations/{id}/contact", put(contact::api::put_contact))
-        .route("/v1/reservations/{id}/names", put(crate::names::api::put_names))
+        .route("/v1/reservations/{id}/names", put(crate::ticket_names::api::put_names))
         .route(
             "/v1/reservations/{id}/billing-address",
             put(invoices::api::put_billing_address)
@@ -99,7 +99,7 @@ pub(super) fn peer_router(app: Arc<AppState>) -> Router {
         .route("/v1/revocations", post(sessions::api::store_peer_revocations))
         .route("/v1/limits/tickets", post(buyer_limits::get_buyer_tickets))
         .route("/v1/limits/concerts", post(buyer_limits::get_buyer_tickets_of_concerts))
-        .route("/v1/waiting-lists", post(waiting_lists::get_waiting_lists))
+        .route("/v1/waiting-lists", post(waiting_list::get_waiting_lists))
         .route("/v1/waiting-lists/{concert}", get(count_earlier_entries))
         .route("/v1/messages/recipients", post(messages::find_recipients))
         .route("/v1/tickets/inherited", post(ticket_copies::get_inherited_tickets))

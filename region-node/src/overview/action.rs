@@ -14,7 +14,7 @@ use http::{HeaderMap, Request, Uri};
 use inventory::catalog::concert_view::ConcertView;
 use inventory::draws::entries;
 use orders::history::buyer_overview;
-use orders::list_entries::stored::list_concerts;
+use orders::waiting_list::stored::list_concerts;
 use region_api::wire::{BuyerOverview, Reservation, ReservationStatus, SoldTicket, Ticket};
 use region_api::{RegionName, ReservationId, Session, UserHash, user_hashes};
 use std::collections::HashSet;

@@ -15,7 +15,7 @@ use super::action;
 use super::transfer_rows::{note_given_away, received_rows};
 use crate::app::AppState;
 use crate::concerts::concert_view::{ListRow, concert_row, schedule_for};
-use crate::concerts::list_form::list_path;
+use crate::concerts::waiting_list_form::list_path;
 use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
 use crate::pages::poster::Poster;
 use crate::reservation::reservation_view::reservation_row;

@@ -1,9 +1,9 @@
 //! Opens the payment of a hold, and takes the provider's webhooks.
 
 use crate::app::AppState;
-use crate::names;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::{conditions, reservation_lookup, visit_pass};
+use crate::ticket_names;
 use common::http::Refusal;
 use orders::payments::{PaymentStartError, StartedPayment, WebhookError};
 use orders::provider::ReturnUrls;
@@ -37,7 +37,7 @@ pub(crate) async fn open_payment(
     }
 
     crate::contact::action::require_address(app, owned).await?;
-    names::action::check_hold(app, owned).await?;
+    ticket_names::action::check_hold(app, owned).await?;
     conditions::record(app, owned, language).await?;
 
     let concert_id = view.concert_id();

@@ -4,7 +4,6 @@ use super::action;
 use crate::app::AppState;
 use crate::contact;
 use crate::invoices::action::set_billing_address;
-use crate::names;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::pages::price_form::{PriceForm, PriceNotice};
@@ -15,6 +14,7 @@ use crate::reservation::conditions;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::page::{IfLost, answer_form, show_draft, show_form_again};
 use crate::reservation::reservation_lookup::{look_up, look_up_uncached};
+use crate::ticket_names;
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
@@ -52,7 +52,7 @@ pub(crate) async fn pay(
         }
 
         let mut draft = ContactDraft::read(&body)?;
-        if !names::page::store_typed(&app, &owned, &text, &mut draft, language).await? {
+        if !ticket_names::page::store_typed(&app, &owned, &text, &mut draft, language).await? {
             return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
         }
         if draft.billing.as_mut().is_some_and(|billing| !billing.check(app.seller().e_invoices)) {

@@ -4,4 +4,4 @@ mod action;
 pub(crate) mod buyer_limits;
 pub(crate) mod ticket_changes;
 pub(crate) mod ticket_copies;
-pub(crate) mod waiting_lists;
+pub(crate) mod waiting_list;

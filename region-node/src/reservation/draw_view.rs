@@ -21,7 +21,7 @@ use super::reservation_view::{
 };
 use crate::concerts::concert_view::{ConcertFacts, Countdown, ListRow, is_sold_out};
 use crate::concerts::draw_notice::{DrawTime, draw_times};
-use crate::concerts::list_form::hold_time;
+use crate::concerts::waiting_list_form::hold_time;
 use crate::limits;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 use crate::pages::name_fields::NameFields;

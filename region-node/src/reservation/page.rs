@@ -32,8 +32,8 @@ use super::{
     offered_hold, reservation_lookup,
 };
 use crate::app::AppState;
-use crate::concerts::list_form::takes_list_entries;
 use crate::concerts::page::offers;
+use crate::concerts::waiting_list_form::takes_list_entries;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, key_in, private_page, query_value, redirect};
 use crate::pages::mailbox_wait::MailboxWait;

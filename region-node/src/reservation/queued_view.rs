@@ -17,8 +17,8 @@ use super::reservation_view::{
     requested_tiers,
 };
 use crate::concerts::concert_view::{ConcertFacts, JoinForm, tickets_left};
-use crate::concerts::list_form::{list_path, takes_list_entries};
 use crate::concerts::trip_choice::TripChoice;
+use crate::concerts::waiting_list_form::{list_path, takes_list_entries};
 use crate::limits;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 use crate::pages::name_fields::NameFields;

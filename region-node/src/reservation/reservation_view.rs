@@ -20,10 +20,10 @@ use super::visit_view::{VisitStep, render_visit};
 use crate::concerts::concert_view::{
     ConcertFacts, JoinForm, ListRow, RowDate, tickets_left, venue_or_trip,
 };
-use crate::concerts::list_form::{
+use crate::concerts::on_hold::describe_holds;
+use crate::concerts::waiting_list_form::{
     list_path, presets_later_tiers, render_list_form, takes_list_entries,
 };
-use crate::concerts::on_hold::describe_holds;
 use crate::pages::frame::{PageFrame, PageRequest, render};
 use crate::pages::name_fields::NameFields;
 use crate::pages::poster::Poster;

@@ -17,8 +17,8 @@ use uuid::Uuid;
 
 use super::fixtures::*;
 use super::forwarding::east_and_west_with;
-use super::list_entries::enter;
 use super::mails::mail_config;
+use super::waiting_list_entries::enter;
 
 const HOUR_MS: u64 = 3_600_000;
 

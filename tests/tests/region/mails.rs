@@ -138,7 +138,7 @@ async fn unpaid_holds_and_entries_share_the_limit_of_a_mailbox_and_tickets_pass_
     wait_until("each mail has its result", async || count("state <> 'waiting'").await == 10).await;
     assert_eq!(count("state = 'delivered'").await, 8);
     assert_eq!(count("last_result = 'too many mails to this mailbox'").await, 2);
-    let entry = super::list_entries::enter(&first[0].1, ADDRESS, Value::Null).await;
+    let entry = super::waiting_list_entries::enter(&first[0].1, ADDRESS, Value::Null).await;
     assert_eq!(entry.status, 429, "{}", entry.text());
 
     let used = "SELECT extract(epoch FROM max(used_until))::bigint FROM list_mail_limit";
@@ -150,7 +150,10 @@ async fn unpaid_holds_and_entries_share_the_limit_of_a_mailbox_and_tickets_pass_
         used_before - 3 * 3_600,
         "one mail is free again"
     );
-    assert_eq!(super::list_entries::enter(&first[0].1, ADDRESS, Value::Null).await.status, 200);
+    assert_eq!(
+        super::waiting_list_entries::enter(&first[0].1, ADDRESS, Value::Null).await.status,
+        200
+    );
 
     // The page of the queue has promised a mail, and after a long wait its buyer relies on that.
     let wait_long = "UPDATE reservation SET arrival_ms = arrival_ms - 600000 WHERE state = 'held'";

@@ -11,8 +11,8 @@ use tests::wait_until;
 use verify::account::ConcertRecords;
 
 use super::fixtures::*;
-use super::list_ends::enter_for;
 use super::mails::{ADDRESS, give_address, mail_config};
+use super::waiting_list_ends::enter_for;
 
 async fn send(test_region: &TestRegion, subject: &str) -> Value {
     let line = ["concert", "message", "demo", "--subject", subject, "--text", "Hello", "--yes"];

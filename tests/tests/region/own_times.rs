@@ -11,9 +11,9 @@ use tests::wait_until;
 use uuid::Uuid;
 
 use super::fixtures::*;
-use super::list_ends::enter_for;
 use super::mails::mail_config;
 use super::refunds::refund;
+use super::waiting_list_ends::enter_for;
 
 const MOVED: &str = "New date or";
 

@@ -13,8 +13,8 @@ use tests::wait_until;
 
 use super::fixtures::*;
 use super::key_ring::change_ring;
-use super::list_ends::{enter_for, wait_for_status};
 use super::mails::{give_address, mail_config};
+use super::waiting_list_ends::{enter_for, wait_for_status};
 
 const SCRIPT_CARD: &str = "4000000000000101";
 const FAMILY_CARD: &str = "4000000000000202";
@@ -160,7 +160,7 @@ async fn refund_with_an_interruption(region: &TestRegion, orders: &[PaidOrder]) 
 
 async fn pay_for_the_offer(region: &TestRegion, buyer: &Buyer) {
     wait_for_status(buyer, "offered").await;
-    let entry = super::list_entries::entry(buyer).await;
+    let entry = super::waiting_list_entries::entry(buyer).await;
     let hold = entry["reservation"].as_str().unwrap();
     buyer.confirm(region, &buyer.payment(hold).await).await;
     buyer.until(hold, &["sold"]).await;

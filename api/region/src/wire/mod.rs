@@ -34,8 +34,6 @@ pub mod invoice;
 pub mod invoice_copies;
 mod invoice_correction;
 pub mod ledger;
-pub mod list_counts;
-mod list_entry;
 pub mod messages;
 mod order_details;
 pub mod order_history;
@@ -72,6 +70,7 @@ mod translations;
 pub mod trials;
 pub mod undo_check;
 mod vat_rate;
+pub mod waiting_list;
 pub mod warnings;
 pub mod webhook_message;
 
@@ -108,7 +107,6 @@ pub use invoice::{
 };
 pub use invoice_correction::{CorrectedInvoice, InvoiceCorrection};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
-pub use list_entry::{WaitingListEntry, WaitingListReason, WaitingListRequest, WaitingListStatus};
 pub use order_details::{
     AddressChange, OrderChanged, OrderDetails, OrderMail, OrderedTicket, RecordedChange,
     RefundPreview, RefundPreviewRequest, ResendRequest, StaffAction, VoidRequest,
@@ -149,6 +147,9 @@ pub use train::TrainClass;
 pub use train::{Train, Trip};
 pub use translations::{Translation, Translations};
 pub use vat_rate::{VatRate, VatRateError};
+pub use waiting_list::entry::{
+    WaitingListEntry, WaitingListReason, WaitingListRequest, WaitingListStatus,
+};
 pub use webhook_message::{
     WebhookMessage, WebhookMessageList, WebhookMessageState, WebhookReplayAnswer,
     WebhookReplayRequest,

@@ -3,9 +3,9 @@
 
 use super::Buyer;
 use crate::buyer_client::{CallError, JoinResponse};
-use crate::crowd_list::CrowdList;
 use crate::crowd_tally::BuyerOutcome;
 use crate::limits::{LIST_MAIL_WAIT, LIST_READ_INTERVAL};
+use crate::waiting_list::CrowdList;
 use serde_json::json;
 use std::time::Instant;
 use uuid::Uuid;

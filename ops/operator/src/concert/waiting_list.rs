@@ -6,8 +6,10 @@ use crate::{CommandContext, CommandFailure, all_regions, output};
 use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::client::AdminClient;
-use region_api::list_search::{FoundListEntry, ListEntryPage, ListEntryRemoval, ListEntrySearch};
-use region_api::wire::list_counts::WaitingListCounts;
+use region_api::wire::waiting_list::counts::WaitingListCounts;
+use region_api::wire::waiting_list::search::{
+    FoundListEntry, ListEntryPage, ListEntryRemoval, ListEntrySearch,
+};
 use region_api::{ConcertName, EmailAddress, RegionName};
 use serde_json::{Value, json};
 

@@ -9,7 +9,6 @@ pub(crate) mod export;
 mod failed_refunds;
 pub(crate) mod guest_list_page;
 pub(crate) mod invoices;
-pub(crate) mod list_entries_page;
 mod list_page;
 mod order_page;
 pub(crate) mod order_search;
@@ -17,6 +16,7 @@ pub(crate) mod other_seats;
 pub(crate) mod review_page;
 pub(crate) mod seat_picker;
 mod till_page;
+pub(crate) mod waiting_list_page;
 mod words;
 
 pub(crate) use actions::{get_sum_script, run_action, show_action};

@@ -1,7 +1,7 @@
 //! The size of a concert's waiting list in all regions, as a section of its overview.
 
 use arbiter_api::ConcertOrder;
-use region_api::wire::{Products, list_counts::WaitingListCounts};
+use region_api::wire::{Products, waiting_list::counts::WaitingListCounts};
 
 use crate::{
     contents::layout::{count_text, grouped},

@@ -18,7 +18,6 @@ mod claim_lease;
 mod draw_mail;
 mod drawing_slots;
 mod invoice_files;
-mod list_mail;
 pub(crate) mod lost_order_mail;
 pub mod mail_config;
 mod mail_frame;
@@ -34,6 +33,7 @@ mod sender_probe;
 mod server_health;
 mod smtp_relay;
 pub mod sql;
+mod waiting_list_mail;
 
 pub use buyer_mailer::BuyerMailer;
 pub use seller_webhook::SellerWebhookSender;

@@ -11,7 +11,7 @@ pub(crate) mod payers;
 pub use pages::load_page;
 pub use payers::begin_search;
 
-use crate::list_entries::mail_limit::mailbox;
+use crate::waiting_list::mail_limit::mailbox;
 use region_api::{ConcertHasher, ConcertName};
 use uuid::Uuid;
 

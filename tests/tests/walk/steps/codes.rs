@@ -1,8 +1,8 @@
 //! Steps with personal codes, and with the limit of a shared one.
 
 use super::buying::{pay_order, random_wish};
-use super::list_changes::product_in;
 use super::seller::change_definition;
+use super::waiting_list_changes::product_in;
 use crate::breach::{Checked, Rule};
 use crate::clients::text;
 use crate::model::{Order, OrderState, Wish};

@@ -8,7 +8,6 @@ pub(crate) mod documents;
 pub(crate) mod doors;
 pub(crate) mod draws;
 pub(crate) mod late_codes;
-mod list_changes;
 mod names;
 pub(crate) mod outages;
 pub(crate) mod presence;
@@ -17,6 +16,7 @@ mod seats;
 pub(crate) mod seller;
 mod tickets;
 mod waiting_list;
+mod waiting_list_changes;
 
 use crate::breach::Checked;
 use crate::plan::Phase::{self, Entry, Evening, Partition, Sale, Sealed};
@@ -80,10 +80,10 @@ pub(crate) static STEP_KINDS: &[StepKind] = &[
     step!(review::review, Sale: 3, Partition: 3),
     step!(review::review_for_list, Evening: 12),
     step!(waiting_list::offer_to_list, Evening: 3),
-    step!(list_changes::hide_listed_tier, Evening: 2),
-    step!(list_changes::revoke_listed_code, Evening: 6; ConcertSetup::has_personal_codes),
-    step!(list_changes::list_with_limited_code, Evening: 3; ConcertSetup::allows_limits),
-    step!(list_changes::move_listed_day, Evening: 4; ConcertSetup::has_times),
+    step!(waiting_list_changes::hide_listed_tier, Evening: 2),
+    step!(waiting_list_changes::revoke_listed_code, Evening: 6; ConcertSetup::has_personal_codes),
+    step!(waiting_list_changes::list_with_limited_code, Evening: 3; ConcertSetup::allows_limits),
+    step!(waiting_list_changes::move_listed_day, Evening: 4; ConcertSetup::has_times),
     step!(days::move_times, Sale: 5, Partition: 3, Evening: 2; ConcertSetup::has_times),
     step!(days::cancel_day, Sale: 1, Evening: 4; ConcertSetup::is_festival),
     step!(documents::correct, Sale: 3, Partition: 1, Evening: 1),

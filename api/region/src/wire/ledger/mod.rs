@@ -6,12 +6,12 @@
 
 mod draw_rows;
 mod invoice_rows;
-mod list_rows;
 mod page;
 mod rows;
+mod waiting_list_rows;
 
 pub use draw_rows::*;
 pub use invoice_rows::*;
-pub use list_rows::*;
 pub use page::*;
 pub use rows::*;
+pub use waiting_list_rows::*;

@@ -8,8 +8,8 @@
 
 use super::draw_rows::*;
 use super::invoice_rows::*;
-use super::list_rows::*;
 use super::rows::*;
+use super::waiting_list_rows::*;
 use crate::names::{ConcertName, RegionName};
 use crate::units::Timestamp;
 use crate::wire::definition::ConcertDefinition;

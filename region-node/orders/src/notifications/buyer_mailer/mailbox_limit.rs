@@ -6,9 +6,9 @@
 
 use super::BuyerMailer;
 use crate::limits::{AWAITED_MAILS_PER_MAILBOX, BurstAndRate, UNCONFIRMED_MAILS_PER_MAILBOX};
-use crate::list_entries::mail_limit;
 use crate::notifications::sql::delivery::{ClaimedNotification, DeliveryResult};
 use crate::notifications::sql::order::{self, ReservedOrder};
+use crate::waiting_list::mail_limit;
 use documents::mail::BuyerMail;
 use sale::reservation_state::ReservationState;
 use std::time::Duration;

@@ -2,11 +2,11 @@
 
 use super::BuyerMailer;
 use crate::limits::TEST_MAILS_PER_REGION;
-use crate::list_entries::mail_limit;
-use crate::list_entries::stored::StoredListEntry;
 use crate::notifications::messages::sql::{ListMessageRow, MESSAGE_OF_LIST_MAIL};
 use crate::notifications::messages::write_example;
 use crate::notifications::sql::delivery::{ClaimedNotification, DeliveryResult};
+use crate::waiting_list::mail_limit;
+use crate::waiting_list::stored::StoredListEntry;
 use common::http::Refusal;
 use documents::mail::BuyerMail;
 use region_api::wire::messages::MailText;

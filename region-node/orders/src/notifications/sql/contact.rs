@@ -169,6 +169,6 @@ pub async fn remove_old(db: &Db) -> Result<(), DbError> {
     let ended = crate::retention::ended_concerts(db).await?;
     db.execute(REMOVE_OLD.sql, &[&ended]).await?;
     db.execute(REMOVE_OLD_LIST_ENTRIES.sql, &[&ended, &limits::UNDATED_CONTACT_DAYS]).await?;
-    crate::list_entries::changes::remove_old(db).await?;
+    crate::waiting_list::changes::remove_old(db).await?;
     owner_contacts::remove_old(db, &ended).await
 }

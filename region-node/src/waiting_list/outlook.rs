@@ -2,7 +2,7 @@
 
 use inventory::catalog::concert_view::ConcertView;
 use inventory::waiting_list::EntryReview;
-use orders::list_entries::stored::StoredListEntry;
+use orders::waiting_list::stored::StoredListEntry;
 use region_api::wire::{WaitingListReason, WaitingListStatus};
 use region_api::{ProductNo, TierNo};
 use sale::early_rejection::min_quantity;

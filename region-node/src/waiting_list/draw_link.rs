@@ -26,14 +26,14 @@ use super::page::explain;
 use super::place::gives_place;
 use crate::app::AppState;
 use crate::concerts::concert_view::JoinForm;
-use crate::concerts::list_form::{presets_later_tiers, takes_list_entries};
 use crate::concerts::lookup::find_public_concert;
+use crate::concerts::waiting_list_form::{presets_later_tiers, takes_list_entries};
 use crate::pages::frame::{PageRequest, key_in, redirect, render};
 use crate::requests::handler_helpers::PathParam;
 use crate::reservation::home::is_written_off;
 
 #[derive(Template)]
-#[template(path = "list-draw-form.html")]
+#[template(path = "waiting-list-draw-form.html")]
 struct DrawLinkForm {
     page: &'static PageLanguage,
     address: String,

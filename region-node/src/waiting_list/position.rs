@@ -10,7 +10,7 @@ use common::http::Refusal;
 use http::request::Parts;
 use http::{Request, StatusCode};
 use inventory::catalog::concert_view::ConcertView;
-use orders::list_entries::stored::StoredListEntry;
+use orders::waiting_list::stored::StoredListEntry;
 use region_api::wire::WaitingListStatus;
 use std::sync::Arc;
 use store::db::to_i64;

@@ -10,9 +10,9 @@ use common::http::Refusal;
 use http::request::Parts;
 use http::{Method, StatusCode};
 use inventory::catalog::concert_view::ConcertView;
-use orders::list_entries::changes::ListEntryError;
-use orders::list_entries::link::ListEntryLink;
-use orders::list_entries::stored::StoredListEntry;
+use orders::waiting_list::changes::ListEntryError;
+use orders::waiting_list::link::ListEntryLink;
+use orders::waiting_list::stored::StoredListEntry;
 use std::sync::Arc;
 
 use super::action;

@@ -12,9 +12,9 @@ use tests::wait_until;
 use uuid::Uuid;
 
 use super::fixtures::*;
-use super::list_entries::{assert_shows, enter, entry, mailed_link, send, send_form};
 use super::mails::mail_config;
 use super::order_links::open;
+use super::waiting_list_entries::{assert_shows, enter, entry, mailed_link, send, send_form};
 
 const RADIO: &str = "RADIO-7";
 const CLUB: &str = "CLUB-31";

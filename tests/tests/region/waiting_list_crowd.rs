@@ -3,8 +3,8 @@
 use harness::{TestRegion, TestRegionSpec};
 use lab::test_sale::TestSale as _;
 use load::LoadOptions;
-use load::crowd_list::ListTally;
 use load::crowd_tally::BuyerOutcome;
+use load::waiting_list::ListTally;
 use serde_json::json;
 use std::time::Duration;
 use tests::buyer::Buyer;

@@ -8,7 +8,7 @@ use common::http::Refusal;
 use http::StatusCode;
 use orders::export::find_list_entries;
 use region_api::UserHash;
-use region_api::list_search::ListEntryRemoval;
+use region_api::wire::waiting_list::search::ListEntryRemoval;
 use serde_json::json;
 use std::sync::Arc;
 use store::concerts::concert_lock::record_action_alone;

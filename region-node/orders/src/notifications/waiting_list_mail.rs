@@ -12,7 +12,7 @@ use store::notifications::event::NotificationEvent;
 
 use super::messages::mail::write_to_list;
 use super::sql::order::ReservedOrder;
-use crate::list_entries::stored::StoredListEntry;
+use crate::waiting_list::stored::StoredListEntry;
 
 /// The parts that the mails about one entry share.
 pub(super) struct WaitingListMail<'a> {

@@ -3,9 +3,9 @@
 use common::http::Refusal;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
-use orders::list_entries::changes::{self, RequestedListEntry};
-use orders::list_entries::stored::{StoredListEntry, find_codes};
-use orders::list_entries::writer::ListEntryWriter;
+use orders::waiting_list::changes::{self, RequestedListEntry};
+use orders::waiting_list::stored::{StoredListEntry, find_codes};
+use orders::waiting_list::writer::ListEntryWriter;
 use region_api::wire::{
     ConcertState, Contact, ReservationStatus, WaitingListEntry, WaitingListReason,
     WaitingListRequest, WaitingListStatus,
@@ -20,7 +20,7 @@ use super::place::{find_draw_entry, find_place_ms, find_rejected};
 use super::regions::ListEntryCaller;
 use crate::app::AppState;
 use crate::join::action::buyer_hash;
-use crate::join::list_checks::{CheckedListEntry, ListBuyer, check_list_entry};
+use crate::join::waiting_list_checks::{CheckedListEntry, ListBuyer, check_list_entry};
 use crate::limits::LIST_SLOTS_PERCENT;
 use crate::reservation::action::cancel_owned;
 use crate::reservation::home::OwnedReservation;

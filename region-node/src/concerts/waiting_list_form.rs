@@ -22,7 +22,7 @@ struct ListTierOption {
 }
 
 #[derive(Template)]
-#[template(path = "list-form.html")]
+#[template(path = "waiting-list-form.html")]
 pub(crate) struct WaitingListForm<'a> {
     /// Has this name for the included templates.
     page: &'static PageLanguage,

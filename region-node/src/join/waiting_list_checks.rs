@@ -5,7 +5,7 @@ use common::http::Refusal;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use inventory::permits::KeptCodes;
-use orders::list_entries::stored::count_sold;
+use orders::waiting_list::stored::count_sold;
 use queue::QueueItem;
 use region_api::wire::{ConcertState, JoinRequest};
 use region_api::{Code, Session, UserHash};

@@ -11,7 +11,7 @@ use region_api::{
     RegionName, Timestamp,
     body::Checked as _,
     export::ExportedListEntry,
-    list_search::{ListEntryPage, ListEntryRemoval, ListEntrySearch},
+    wire::waiting_list::search::{ListEntryPage, ListEntryRemoval, ListEntrySearch},
 };
 use serde_json::Value;
 
@@ -25,7 +25,7 @@ use crate::{
 };
 
 #[derive(askama::Template)]
-#[template(path = "list_entries.html")]
+#[template(path = "waiting_list_page.html")]
 struct ListEntriesPage {
     head: ConcertHead,
     search: String,

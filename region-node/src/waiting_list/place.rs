@@ -3,7 +3,7 @@
 use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;
 use inventory::draws::entries;
-use orders::list_entries::stored::had_hold_since;
+use orders::waiting_list::stored::had_hold_since;
 use region_api::wire::{DrawResult, ReservationReason, ReservationStatus};
 use region_api::{ReservationId, Session};
 

@@ -6,10 +6,10 @@ use smallvec::SmallVec;
 use utoipa::ToSchema;
 use uuid::Uuid;
 
-use super::{Contact, JoinRequest};
 use crate::body::{Checked, InvalidField};
 use crate::names::TierName;
 use crate::units::Timestamp;
+use crate::wire::{Contact, JoinRequest};
 
 /// Body of the `PUT`: a join without its request id, and a contact.
 // Not `Debug`: logs must contain neither contact, identity nor code.

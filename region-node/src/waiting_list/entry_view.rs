@@ -7,8 +7,8 @@ use documents::texts::HtmlText;
 use http::StatusCode;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
-use orders::list_entries::link::ListEntryLink;
-use orders::list_entries::stored::StoredListEntry;
+use orders::waiting_list::link::ListEntryLink;
+use orders::waiting_list::stored::StoredListEntry;
 use region_api::Timestamp;
 use region_api::order_link::OrderKey;
 use region_api::wire::{WaitingListReason, WaitingListStatus};
@@ -16,7 +16,7 @@ use region_api::wire::{WaitingListReason, WaitingListStatus};
 use super::action;
 use crate::app::AppState;
 use crate::concerts::concert_view::ConcertFacts;
-use crate::concerts::list_form::list_path;
+use crate::concerts::waiting_list_form::list_path;
 use crate::pages::frame::{PageFrame, PageRequest, key_in, private_page, render};
 
 /// The subject of a page.
@@ -78,7 +78,7 @@ struct ListedWish {
 }
 
 #[derive(askama::Template)]
-#[template(path = "list-entry.html")]
+#[template(path = "waiting-list-entry.html")]
 struct ListEntryPage<'a> {
     page: PageFrame<'a>,
     concert: ConcertFacts,
