@@ -59,7 +59,7 @@ tests:
             exp_annotations: { summary: "A failure in west could lose data, see appendfsync" }
 
   # In the west as many buyers wait, but the allocator decides others. In the south, all of them are
-  # on the waitlist. In the north, the sale is paused.
+  # in the deferred queue. In the north, the sale is paused.
   - name: A queue is stalled when nothing is decided
     interval: 15s
     input_series:

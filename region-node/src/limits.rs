@@ -318,7 +318,7 @@ pub const REFUSED_CREDENTIALS_WAITING_MAX: usize = 200;
 /// Networks whose failed authentications are counted. Further ones are not delayed.
 pub const REFUSED_CREDENTIALS_NETWORKS_MAX: usize = 10_000;
 /// Entries at the head of each queue shard in which a return looks for a buyer. The allocator moves
-/// those that it cannot serve to the waitlist, so later ones count soon.
+/// those that it cannot serve to the deferred queue, so later ones count soon.
 pub(crate) const RETURN_DEMAND_ENTRIES_MAX: usize = 200;
 /// A larger form for one visitor is compressed, so that a first visit stays below 30 kB.
 pub(crate) const PLAIN_FORM_MAX_BYTES: usize = 10_000;

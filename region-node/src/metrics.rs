@@ -169,7 +169,7 @@ pub fn record_concert(concert: &ConcertName, view: &ConcertView) {
     };
     gauge!("boxoffice_queue_waiting_reservations", &labels).set(waiting as f64);
     gauge!("boxoffice_queue_estimated_wait_seconds", &labels).set(wait_s);
-    gauge!("boxoffice_waitlist_reservations", &labels).set(snapshot.waitlist.count as f64);
+    gauge!("boxoffice_waitlist_reservations", &labels).set(snapshot.deferred_queue.count as f64);
     gauge!("boxoffice_away_reservations", &labels).set(view.away() as f64);
     // During a pause or a draw, nobody in the queue can get a hold.
     let is_held_back = view.parts().concert.sale_paused || view.parts().concert.awaits_draw();

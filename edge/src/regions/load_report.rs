@@ -262,7 +262,7 @@ mod tests {
             halted: None,
             allocating: true,
             queued: 41,
-            waitlist: 0,
+            deferred_queue: 0,
             shards: (0u16..).zip(tails).map(shard).collect(),
             pools: vec![pool],
         };

@@ -24,7 +24,7 @@ const INVARIANT: &str = "invariant_accepted";
 pub enum EntryLocation<'a> {
     /// Decided; this is its row, or the row of the reservation that it is an alias of.
     Row(&'a ReservationRow),
-    /// On the waitlist.
+    /// In the deferred queue.
     Waiting,
     /// In a rejected range that covers its tiers and quantity.
     Rejected,
@@ -41,7 +41,7 @@ pub enum EntryLocation<'a> {
 /// Finds reservations in the tables of one concert.
 pub struct EntryLookup<'a> {
     rows: HashMap<i64, &'a ReservationRow>,
-    waitlist: HashSet<i64>,
+    deferred_queue: HashSet<i64>,
     in_draw: HashMap<i64, &'a DrawEntryRow>,
     intents: HashSet<&'a str>,
     /// The entry of each ticket id.
@@ -67,7 +67,7 @@ impl<'a> EntryLookup<'a> {
         }
         Self {
             rows: books.reservations.iter().map(|row| (row.entry, row)).collect(),
-            waitlist: books.waitlist.iter().map(|row| row.entry).collect(),
+            deferred_queue: books.deferred_queue.iter().map(|row| row.entry).collect(),
             in_draw: books.entries_in_draw().iter().map(|row| (row.entry, row)).collect(),
             intents: books.payments.iter().map(|row| row.intent.as_str()).collect(),
             tickets: books.tickets.iter().map(|row| (row.ticket_id, row.entry)).collect(),
@@ -85,11 +85,11 @@ impl<'a> EntryLookup<'a> {
             return match self.rows.get(&real) {
                 Some(real) => EntryLocation::Row(real),
                 // The hold of an alias gave way. `invariant_one_place` checks that.
-                None if self.waitlist.contains(&real) => EntryLocation::Waiting,
+                None if self.deferred_queue.contains(&real) => EntryLocation::Waiting,
                 None => EntryLocation::Rejected,
             };
         }
-        if self.waitlist.contains(&entry) {
+        if self.deferred_queue.contains(&entry) {
             return EntryLocation::Waiting;
         }
         if self.is_rejected(id) {

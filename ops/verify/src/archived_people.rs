@@ -36,7 +36,7 @@ impl ConcertRecords {
         for books in &mut self.books {
             let decided = books.reservations.iter_mut();
             let decided = decided.map(|row| (&mut row.user_hash, &mut row.identity_hash));
-            let waiting = books.waitlist.iter_mut();
+            let waiting = books.deferred_queue.iter_mut();
             let waiting = waiting.map(|row| (&mut row.user_hash, &mut row.identity_hash));
             let copied = books.written_off_tickets.iter_mut();
             let copied = copied.map(|row| (&mut row.user_hash, &mut row.identity_hash));

@@ -9,9 +9,9 @@ use cluster::client::AdminAccess;
 use region_api::ConcertName;
 use region_api::wire::QueueDemand;
 use region_api::wire::ledger::{
-    DrawEntryRow, DrawPlaceRow, InvoiceDueRow, InvoiceRow, LedgerCursor, LedgerPage, LedgerRow,
-    LedgerRows, LedgerState, ListEntryRow, PaymentRow, RefundRow, RejectedRangeRow, ReservationRow,
-    ReservationRowState, SaleToRollUpRow, SalesRollupRow, TicketRow, WaitlistRow,
+    DeferredRow, DrawEntryRow, DrawPlaceRow, InvoiceDueRow, InvoiceRow, LedgerCursor, LedgerPage,
+    LedgerRow, LedgerRows, LedgerState, ListEntryRow, PaymentRow, RefundRow, RejectedRangeRow,
+    ReservationRow, ReservationRowState, SaleToRollUpRow, SalesRollupRow, TicketRow,
     WrittenOffTicketRow,
 };
 use serde::{Deserialize, Serialize};
@@ -32,8 +32,9 @@ pub struct ConcertBooks {
     pub sales_to_roll_up: Vec<SaleToRollUpRow>,
     /// Decided reservations by entry.
     pub reservations: Vec<ReservationRow>,
-    /// Waitlist rows by entry and tier.
-    pub waitlist: Vec<WaitlistRow>,
+    /// Deferred rows by entry and tier.
+    #[serde(rename = "waitlist")]
+    pub deferred_queue: Vec<DeferredRow>,
     /// Rejected ranges of the queue.
     pub rejected_ranges: Vec<RejectedRangeRow>,
     /// Payment intents.
@@ -132,7 +133,7 @@ fn empty_books(state: LedgerState) -> ConcertBooks {
         sales_rollup: Vec::new(),
         sales_to_roll_up: Vec::new(),
         reservations: Vec::new(),
-        waitlist: Vec::new(),
+        deferred_queue: Vec::new(),
         rejected_ranges: Vec::new(),
         payments: Vec::new(),
         refunds: Vec::new(),
@@ -153,7 +154,7 @@ fn add_rows(books: &mut ConcertBooks, rows: LedgerRows) {
         LedgerRows::SalesRollup(rows) => books.sales_rollup.extend(rows),
         LedgerRows::SaleToRollUp(rows) => books.sales_to_roll_up.extend(rows),
         LedgerRows::Reservation(rows) => books.reservations.extend(rows),
-        LedgerRows::Waitlist(rows) => books.waitlist.extend(rows),
+        LedgerRows::Waitlist(rows) => books.deferred_queue.extend(rows),
         LedgerRows::RejectedRange(rows) => books.rejected_ranges.extend(rows),
         LedgerRows::Payment(rows) => books.payments.extend(rows),
         LedgerRows::Refund(rows) => books.refunds.extend(rows),

@@ -281,9 +281,9 @@ fn any_region_silent(arbiter_evidence: &ArbiterEvidence) -> bool {
         .any(|row| row.silent && row.state != RegionState::WrittenOff)
 }
 
-/// Smallest number of tickets of a pool that a waiting buyer would take, in the waitlist or queue
-/// of any region with an open sale. While a sale is paused, tickets and buyers wait on purpose,
-/// and so do the queue until a draw is done, and visitors for the rate of a gate.
+/// Smallest number of tickets of a pool that a waiting buyer would take, in the deferred queue or
+/// queue of any region with an open sale. While a sale is paused, tickets and buyers wait on
+/// purpose, and so do the queue until a draw is done, and visitors for the rate of a gate.
 ///
 /// The buyer of a pass counts only if each of its other pools has enough `movable` tickets.
 fn smallest_demand(
@@ -317,15 +317,15 @@ fn smallest_demand(
     demands.min()
 }
 
-/// The products that buyers in waitlist and queue accept, each with their smallest order.
+/// The products that buyers in deferred queue and queue accept, each with their smallest order.
 fn waiting_wishes(books: &ConcertBooks, with_away: bool) -> BTreeSet<(i16, u64)> {
-    let waitlist = books.waitlist.iter().filter(|row| with_away || !row.is_away);
-    let waitlist = waitlist.map(|row| (row.tier, row.min_quantity as u64));
+    let deferred_queue = books.deferred_queue.iter().filter(|row| with_away || !row.is_away);
+    let deferred_queue = deferred_queue.map(|row| (row.tier, row.min_quantity as u64));
     let queue = books.queue_demand.iter().filter(|_| !books.awaits_draw());
     let queue = queue.flat_map(|queue| &queue.by_tiers).flat_map(|demand| {
         unpack_products(&demand.tiers).map(move |product| (product.cast_signed(), demand.least))
     });
-    waitlist.chain(queue).collect()
+    deferred_queue.chain(queue).collect()
 }
 
 /// For every pool of a region: tier number, pool, and counters recomputed from the ledger.

@@ -31,7 +31,7 @@ pub struct UnservedWinner {
     pub tier: String,
     /// The tickets that were won.
     pub tickets: i16,
-    /// Whether the entry is on the waitlist. Otherwise it was cancelled or rejected.
+    /// Whether the entry is in the deferred queue. Otherwise it was cancelled or rejected.
     pub is_waiting: bool,
 }
 
@@ -267,7 +267,7 @@ fn describe_lists(draw: &DrawName, regions: &BTreeMap<&RegionName, RegionDraw<'_
 
 fn find_unserved(books: &ConcertBooks) -> Vec<UnservedWinner> {
     let held: HashSet<i64> = books.holds().map(|(entry, _)| entry).collect();
-    let waiting: HashSet<i64> = books.waitlist.iter().map(|row| row.entry).collect();
+    let waiting: HashSet<i64> = books.deferred_queue.iter().map(|row| row.entry).collect();
     let unserved = books.own_winners().filter(|winner| !held.contains(&winner.entry));
     let describe = |winner: &DrawPlaceRow| UnservedWinner {
         region: winner.region.clone(),

@@ -92,7 +92,7 @@ impl ReplayedStock {
 }
 
 /// Checks that the region's unsold tickets could serve no request that it rejected as sold out,
-/// and its free tickets none that it rejected for a full waitlist.
+/// and its free tickets none that it rejected for a full deferred queue.
 pub(crate) fn invariant_fair_refusal(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_fair_refusal";
     let mut refusals = SortedRefusals::of(books).checked;
@@ -138,7 +138,7 @@ pub(crate) fn invariant_fair_refusal(books: &ConcertBooks, problems: &mut Proble
 struct SortedRefusals<'a> {
     checked: Vec<CheckedRefusal<'a>>,
     has_unrecorded: bool,
-    has_full_waitlist: bool,
+    has_full_deferred_queue: bool,
 }
 
 impl<'a> SortedRefusals<'a> {
@@ -150,7 +150,7 @@ impl<'a> SortedRefusals<'a> {
             match refusal {
                 None => sorted.has_unrecorded |= !in_draw.contains(entry),
                 // Its batch may have given the free tickets to a buyer who left at that moment.
-                Some(refusal) if refusal.waitlist_full => sorted.has_full_waitlist = true,
+                Some(refusal) if refusal.waitlist_full => sorted.has_full_deferred_queue = true,
                 Some(refusal) => {
                     let (tiers, min_quantity) = (&refusal.tiers[..], refusal.min_quantity);
                     let requests = RefusedRequests::One { entry: *entry, tiers, min_quantity };
@@ -168,7 +168,7 @@ impl<'a> SortedRefusals<'a> {
             sorted.has_unrecorded |= !is_recorded && !ends_draw;
             for decision in &range.decisions {
                 let waitlist_full = decision.waitlist_full;
-                sorted.has_full_waitlist |= waitlist_full;
+                sorted.has_full_deferred_queue |= waitlist_full;
                 // The free places of a gate wait for its rate.
                 if waitlist_full && definition.gate.is_some() {
                     continue;
@@ -204,10 +204,10 @@ pub(crate) fn describe_refusals(
                  its reasons"
             ));
         }
-        if refusals.has_full_waitlist {
+        if refusals.has_full_deferred_queue {
             not_proven.push(format!(
-                "that the waitlists of {place} were full when they rejected buyers: the books do \
-                 not keep who waited"
+                "that the deferred queues of {place} were full when they rejected buyers: the \
+                 books do not keep who waited"
             ));
         }
     }

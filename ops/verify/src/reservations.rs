@@ -90,30 +90,30 @@ pub fn invariant_one_place(books: &ConcertBooks, problems: &mut ProblemList) {
             );
         }
     }
-    let waitlist: HashSet<i64> = books.waitlist.iter().map(|row| row.entry).collect();
-    // Leaving the queue takes no lock, so the allocator may put the entry on the waitlist at the
-    // same moment. It drops that row at the entry's turn.
+    let deferred_queue: HashSet<i64> = books.deferred_queue.iter().map(|row| row.entry).collect();
+    // Leaving the queue takes no lock, so the allocator may put the entry in the deferred queue at
+    // the same moment. It drops that row at the entry's turn.
     let has_left_queue = |row: &ReservationRow| {
         matches!(row.state, ReservationRowState::Cancelled | ReservationRowState::Voided)
             && row.held_at.is_none()
     };
     let is_decided = |entry: &i64| rows.get(entry).is_some_and(|row| !has_left_queue(row));
-    for entry in waitlist.into_iter().filter(is_decided) {
+    for entry in deferred_queue.into_iter().filter(is_decided) {
         problems.add(
             INVARIANT,
             &place,
-            format!("entry {entry} is decided but still on the waitlist"),
+            format!("entry {entry} is decided but still in the deferred queue"),
         );
     }
 }
 
-/// Checks that every entry before its shard's cursor was decided, is on the waitlist or in a
+/// Checks that every entry before its shard's cursor was decided, is in the deferred queue or in a
 /// rejected range or a running draw, and that no later entry was decided. Entries that their owner
 /// ended early are exempt.
 pub fn invariant_cursors(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_cursors";
     let place = books.label();
-    let mut answered: HashSet<i64> = books.waitlist.iter().map(|row| row.entry).collect();
+    let mut answered: HashSet<i64> = books.deferred_queue.iter().map(|row| row.entry).collect();
     answered.extend(books.entries_in_draw().iter().map(|row| row.entry));
     let mut decided_after_cursor = Vec::new();
     let cursors: HashMap<(u16, u16), i64> = books
@@ -171,7 +171,8 @@ pub fn invariant_cursors(books: &ConcertBooks, problems: &mut ProblemList) {
     }
 }
 
-/// Reservations reclaimed from a lost generation are decided from the waitlist, beyond its cursor.
+/// Reservations reclaimed from a lost generation are decided from the deferred queue, beyond its
+/// cursor.
 fn was_lost(books: &ConcertBooks, entry: i64) -> bool {
     let Some(entry) = Entry::from_i64(entry) else { return false };
     books.state.generations.iter().any(|row| {
@@ -180,14 +181,17 @@ fn was_lost(books: &ConcertBooks, entry: i64) -> bool {
     })
 }
 
-/// Checks that a closed concert has no waitlist.
+/// Checks that a closed concert has no deferred queue.
 pub fn invariant_closed(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_closed";
-    if books.state.closed_at.is_some() && !books.waitlist.is_empty() {
+    if books.state.closed_at.is_some() && !books.deferred_queue.is_empty() {
         problems.add(
             INVARIANT,
             &books.label(),
-            format!("the concert is closed, but its waitlist has {} rows", books.waitlist.len()),
+            format!(
+                "the concert is closed, but its deferred queue has {} rows",
+                books.deferred_queue.len()
+            ),
         );
     }
 }

@@ -86,7 +86,7 @@ fn settled_entries(books: &ConcertBooks) -> HashSet<i64> {
 
 fn check_winners(books: &ConcertBooks, problems: &mut ProblemList) {
     let mut not_refused = settled_entries(books);
-    not_refused.extend(books.waitlist.iter().map(|row| row.entry));
+    not_refused.extend(books.deferred_queue.iter().map(|row| row.entry));
     for winner in books.own_winners().filter(|winner| !not_refused.contains(&winner.entry)) {
         let detail = format!("entry {} has won, but was refused without any fault", winner.entry);
         problems.add(INVARIANT, &books.label(), detail);

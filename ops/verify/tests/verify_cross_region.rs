@@ -125,7 +125,7 @@ fn books(region: &str, row: [i64; 6], sold_to: &str) -> ConcertBooks {
         sales_rollup: Vec::new(),
         sales_to_roll_up: Vec::new(),
         reservations: vec![serde_json::from_value(reservation).unwrap()],
-        waitlist: Vec::new(),
+        deferred_queue: Vec::new(),
         rejected_ranges: Vec::new(),
         payments: Vec::new(),
         refunds: Vec::new(),
@@ -223,7 +223,7 @@ const CORRUPTIONS: &[Corruption] = &[
         "invariant_nothing_stranded",
     ),
     (
-        "a waitlisted buyer wants a ticket that is in the pool",
+        "a deferred buyer wants a ticket that is in the pool",
         |sale| strand_returned_ticket(sale),
         "invariant_nothing_stranded",
     ),
@@ -231,7 +231,7 @@ const CORRUPTIONS: &[Corruption] = &[
         "a queued buyer wants a ticket that is in the pool",
         |sale| {
             strand_returned_ticket(sale);
-            sale.books[1].waitlist.clear();
+            sale.books[1].deferred_queue.clear();
             sale.books[1].queue_demand = Some(queue_demand(&[0], 1));
         },
         "invariant_nothing_stranded",
@@ -362,7 +362,7 @@ fn add_ticket(sale: &mut SaleEvidence) {
     sale.arbiter_evidence.quota_views.clear();
     sale.books[0].ledger[0].tickets = 6;
     sale.books[0].ledger[1].tickets = 2;
-    sale.books[1].waitlist = vec![waits(1)];
+    sale.books[1].deferred_queue = vec![waits(1)];
 }
 
 /// Returns one more ticket from east to the pool while a buyer in west waits for one.
@@ -373,10 +373,10 @@ fn strand_returned_ticket(sale: &mut SaleEvidence) {
         edit(log, 7, "/quota/0/accept_return/returned", json!(3));
     }
     sale.arbiter_evidence.quota_views.clear();
-    sale.books[1].waitlist = vec![waits(1)];
+    sale.books[1].deferred_queue = vec![waits(1)];
 }
 
-fn waits(min_quantity: i16) -> region_api::wire::ledger::WaitlistRow {
+fn waits(min_quantity: i16) -> region_api::wire::ledger::DeferredRow {
     serde_json::from_value(
         json!({"entry": 9, "tier": 0, "min_quantity": min_quantity, "arrival_ms": 1,
         "user_hash": PERSON,
@@ -526,7 +526,7 @@ fn the_tickets_that_a_continued_region_keeps_are_stranded_only_after_two_minutes
     let order = json!({"quota": {"continue": {"fenced": "wiped", "registration": registration}}});
     append_order(&mut sale, 78, &order);
     ledger(&mut sale, 0, 1, 1);
-    sale.books[1].waitlist = vec![waits(1)];
+    sale.books[1].deferred_queue = vec![waits(1)];
     assert_eq!(broken_invariants(&sale), BTreeSet::new());
 
     for books in &mut sale.books {
@@ -565,7 +565,7 @@ fn tickets_in_transit_cause_no_problem() {
     let mut sale = correct_sale();
     ledger(&mut sale, 0, 1, 1);
     ledger(&mut sale, 1, 0, -2);
-    sale.books[1].waitlist = vec![waits(1)];
+    sale.books[1].deferred_queue = vec![waits(1)];
     assert_eq!(broken_invariants(&sale), BTreeSet::new());
     // The ledgers were read after the return and before the last grant to west.
     sale.arbiter_evidence.index_before_ledgers = 9;

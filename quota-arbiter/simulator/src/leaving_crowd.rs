@@ -1,7 +1,7 @@
 //! A rush in three regions whose waiting buyers leave, under three sets of rules.
 //!
 //! Each buyer wants one ticket. The crowd's habits are assumptions, see [`buyer`]. Left out are
-//! faults, overload, the waiting list and the bound of the waitlist.
+//! faults, overload, the waiting list and the bound of the deferred queue.
 
 mod buyer;
 mod region;

@@ -33,12 +33,12 @@ pub const TICKET_CHECK_WAIT: Duration = Duration::from_secs(2);
 /// Interval of reading the stock and the queues of active concerts. Changed definitions are looked
 /// for twice as often.
 pub const CATALOG_REFRESH: Duration = Duration::from_secs(1);
-/// Passed buyers from which a view has the fronts of the waitlist. Fewer are near enough to the
-/// head of the queue to poll anyway.
+/// Passed buyers from which a view has the fronts of the deferred queue. Fewer are near enough to
+/// the head of the queue to poll anyway.
 pub(crate) const PASSED_CROWD: u64 = 1_000;
 /// Orders of one tier and size that count as next. The first few may be skipped, because another
 /// region is deciding about their buyers.
-pub(crate) const WAITLIST_FRONT: i64 = 100;
+pub(crate) const DEFERRED_QUEUE_FRONT: i64 = 100;
 /// A concert leaves the cache if no request has used it for this long.
 pub const CACHED_CONCERT_LIFE: Duration = Duration::from_secs(60);
 /// Requests that may wait for concerts that are not cached. Further ones are refused.
@@ -123,11 +123,12 @@ pub const STATUS_QUEUE_MAX: usize = 20_000;
 pub const STATUS_FRESH: Duration = Duration::from_millis(900);
 /// Cached rows of a node, about 200 bytes each.
 pub const STATUS_CACHE_MAX: usize = 500_000;
-/// Waitlist entries of a concert beyond its unsold tickets, in equal shares for its tiers. Each
+/// Deferred entries of a concert beyond its unsold tickets, in equal shares for its tiers. Each
 /// needs a row per tier, and would only be served after all before it gave up. Further entries are
 /// rejected as sold out.
-pub const WAITLIST_MAX: u64 = 100_000;
-/// Interval of looking for silent buyers, and of the clock of polls. Each look reads the waitlist.
+pub const DEFERRED_QUEUE_MAX: u64 = 100_000;
+/// Interval of looking for silent buyers, and of the clock of polls. Each look reads the deferred
+/// queue.
 pub(crate) const PRESENCE_INTERVAL: Duration = Duration::from_secs(5);
 /// A longer gap in that clock is an outage. Buyers make up for a shorter one within their grace.
 pub(crate) const POLL_CLOCK_GAP_MAX: Duration = Duration::from_secs(15);
@@ -141,16 +142,16 @@ pub(crate) const AWAY_BUYERS_AT_ONCE: i64 = 2_000;
 /// Time for which a buyer who was asked to come back keeps the chance from the next one.
 pub(crate) const REMINDER_AWAITED_FOR: Duration = Duration::from_secs(600);
 /// Time after which a gate gives a spare place to an away visitor. That visit is nearly always
-/// wasted, but a gate never sells out, and would otherwise keep its waitlist for ever.
+/// wasted, but a gate never sells out, and would otherwise keep its deferred queue for ever.
 pub(crate) const GATE_PLACE_KEPT: Duration = Duration::from_secs(3_600);
-/// Pause between two batches that only move requests to the waitlist: 100,000 take a minute.
-pub(crate) const WAITLISTING_PAUSE: Duration = Duration::from_millis(900);
-/// Entries of a waitlist that a batch reads at least, so that it also passes some that take no
-/// tickets.
-pub(crate) const WAITLIST_READ_MIN: u64 = 32;
-/// Batches of the queue that one housekeeping reads to bound the waitlist. No hold of the concert
-/// is made meanwhile.
-pub(crate) const WAITLIST_SCAN_BATCHES_MAX: usize = 10;
+/// Pause between two batches that only move requests to the deferred queue: 100,000 take a minute.
+pub(crate) const DEFERRING_PAUSE: Duration = Duration::from_millis(900);
+/// Entries of a deferred queue that a batch reads at least, so that it also passes some that take
+/// no tickets.
+pub(crate) const DEFERRED_QUEUE_READ_MIN: u64 = 32;
+/// Batches of the queue that one housekeeping reads to bound the deferred queue. No hold of the
+/// concert is made meanwhile.
+pub(crate) const DEFERRED_QUEUE_SCAN_BATCHES_MAX: usize = 10;
 /// How long after its own timestamp a row may become visible (the timestamp is the start of its
 /// transaction), milliseconds.
 pub(crate) const LATE_ROWS_MS: u64 = 30_000;

@@ -39,7 +39,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("status", crate::catalog::status::STATEMENTS),
     ("list_calls", crate::waiting_list::call_sql::STATEMENTS),
     ("own_list", crate::waiting_list::own_list::STATEMENTS),
-    ("waitlist", crate::allocator::waitlist::STATEMENTS),
-    ("waitlist_fronts", crate::catalog::waitlist_fronts::STATEMENTS),
+    ("deferred_queue", crate::allocator::deferred_queue::STATEMENTS),
+    ("deferred_queue_fronts", crate::catalog::deferred_queue_fronts::STATEMENTS),
     ("fencing::restore_search", crate::fencing::restore_search::STATEMENTS),
 ];

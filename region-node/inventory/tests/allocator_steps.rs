@@ -47,7 +47,7 @@ pub(crate) async fn join(
     }
 }
 
-/// Opens the allocator's transaction for one batch, without prefetched rows and waitlist.
+/// Opens the allocator's transaction for one batch, without prefetched rows and deferred queue.
 pub(crate) async fn open_batch(
     connection: &AllocatorConnection,
     concert_id: i32,

@@ -374,7 +374,7 @@ pub const TRACE_INTERVAL: Duration = Duration::from_secs(1);
 pub const TRACES_READ_MAX: i64 = 100;
 /// Longest pause between two readings of a traced reservation. Its spans appear that late.
 pub const TRACE_READ_PAUSE_MAX: Duration = Duration::from_secs(300);
-/// A trace ends after this time, even if its buyer is still on the waitlist.
+/// A trace ends after this time, even if its buyer is still in the deferred queue.
 pub const TRACE_FOLLOWED_FOR: Duration = Duration::from_secs(86_400);
 /// How long the trace id of a reservation is known. Collectors rarely keep traces longer.
 pub const TRACE_KEPT_FOR: Duration = Duration::from_secs(14 * 86_400);

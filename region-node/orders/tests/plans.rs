@@ -30,7 +30,7 @@ END $$";
 
 /// Statements that also run for several concerts at once.
 const FOR_EACH_CONCERT: [&str; 4] =
-    ["READ_STOCK", "SAMPLE_WAITLIST", "SERVABLE_WAITLIST", "DEMAND"];
+    ["READ_STOCK", "SAMPLE_DEFERRED_QUEUE", "SERVABLE_DEFERRED_QUEUE", "DEMAND"];
 
 /// Statements that also run for several keys at once, with their parameters.
 const FOR_EACH_KEY: [(&str, &str, &[&str]); 8] = [

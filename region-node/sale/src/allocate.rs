@@ -45,7 +45,7 @@ pub enum AllocationDecision {
         /// Number of tickets, 1 to the quantity asked for.
         quantity: u16,
     },
-    /// No wanted tier has enough tickets now, but one may have later: the entry is waitlisted.
+    /// No wanted tier has enough tickets now, but one may have later: the entry is deferred.
     Wait,
     /// The quantity is over a ticket limit.
     RejectLimit,

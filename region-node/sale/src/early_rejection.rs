@@ -1,4 +1,5 @@
-//! Early rejection: which queue entries can never be served, and how many a bounded waitlist keeps.
+//! Early rejection: which queue entries can never be served, and how many a bounded deferred queue
+//! keeps.
 //!
 //! A buyer is rejected before their turn only if it is certain that they cannot get tickets.
 //! Tickets on unpaid holds count as unsold, in every region, because each of these holds may end.
@@ -18,11 +19,11 @@ pub fn is_unservable(tiers: &[u8], min_quantity: u16, unsold: &TicketsByTier) ->
     unpack_products(tiers).all(|product| unsold.in_product(product) < u64::from(min_quantity))
 }
 
-/// How many undecided entries a waitlist keeps: `factor` times the unsold tickets.
+/// How many undecided entries a deferred queue keeps: `factor` times the unsold tickets.
 ///
 /// A factor below 1 counts as 1, so that nobody is rejected who would get a ticket if every entry
 /// before them bought one.
-pub fn waitlist_capacity(factor: f64, unsold_tickets: u64) -> u64 {
+pub fn deferred_queue_capacity(factor: f64, unsold_tickets: u64) -> u64 {
     // `max` also turns NaN into 1, and the conversion saturates.
     (factor.max(1.0) * unsold_tickets as f64).ceil() as u64
 }

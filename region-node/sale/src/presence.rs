@@ -22,8 +22,8 @@ pub const EARLY_HOLD_MS: u64 = 120_000;
 /// Time for which tickets stay free before an away buyer gets them. Other regions and the waiting
 /// list take theirs within seconds, also after an election.
 pub const UNWANTED_AFTER_MS: u64 = 15_000;
-/// Wait after which a request moves to the waitlist, where its polls are noted. Most requests of a
-/// rush are decided sooner, and the move does not compete with the opening.
+/// Wait after which a request moves to the deferred queue, where its polls are noted. Most requests
+/// of a rush are decided sooner, and the move does not compete with the opening.
 pub const QUEUE_WAIT_MAX_MS: u64 = 30_000;
 
 /// How long a buyer counts as there after a request.

@@ -3,7 +3,7 @@
 /// State of a reservation, as the database's column `reservation.state` has it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum ReservationState {
-    /// In the queue or on the waitlist; the database has no row for it yet.
+    /// In the queue or in the deferred queue; the database has no row for it yet.
     Queued,
     /// Tickets are kept for it until `hold_expires_at`.
     Held,

@@ -31,12 +31,12 @@ fn the_chance_depends_on_what_usually_comes_back() {
 }
 
 #[test]
-fn a_waitlist_keeps_factor_times_the_unsold_tickets() {
-    assert_eq!(waitlist_capacity(2.0, 1_000), 2_000);
-    assert_eq!(waitlist_capacity(1.5, 3), 5);
-    assert_eq!(waitlist_capacity(0.1, 7), 7);
-    assert_eq!(waitlist_capacity(f64::NAN, 7), 7);
-    assert_eq!(waitlist_capacity(1e300, u64::MAX), u64::MAX);
+fn a_deferred_queue_keeps_factor_times_the_unsold_tickets() {
+    assert_eq!(deferred_queue_capacity(2.0, 1_000), 2_000);
+    assert_eq!(deferred_queue_capacity(1.5, 3), 5);
+    assert_eq!(deferred_queue_capacity(0.1, 7), 7);
+    assert_eq!(deferred_queue_capacity(f64::NAN, 7), 7);
+    assert_eq!(deferred_queue_capacity(1e300, u64::MAX), u64::MAX);
 }
 
 #[test]

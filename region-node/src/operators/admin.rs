@@ -369,7 +369,7 @@ fn concert_status(app: &AppState, view: &ConcertView) -> ConcertStatus {
         halted: snapshot.halted.clone(),
         allocating: app.allocator.decides(row.concert_id),
         queued: view.waiting(),
-        waitlist: snapshot.waitlist.count,
+        deferred_queue: snapshot.deferred_queue.count,
         shards: shards.collect(),
         pools,
     }
@@ -402,7 +402,7 @@ impl DemandCount {
 
 /// `GET /v1/queue?concert=`: the demand of all undecided queue entries, per set of tiers. Lets
 /// `ops verify` detect unsold tickets that are stranded in a region without demand. Reads the
-/// entries from Redis, and those of the waitlist whose buyers are there.
+/// entries from Redis, and those of the deferred queue whose buyers are there.
 pub(crate) async fn get_queue_demand(
     State(app): State<Arc<AppState>>,
     query: Result<Query<QueueQuery>, QueryRejection>,
@@ -420,8 +420,9 @@ pub(crate) async fn get_queue_demand(
             count_generation(&app, &view, of, (generation.cursor_seq, to), &mut count).await;
         counted.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
     }
-    let waitlist = inventory::allocator::waitlist::load_groups(&app.db, view.concert_id()).await?;
-    for group in waitlist.iter().filter(|group| group.requests > 0) {
+    let deferred_queue =
+        inventory::allocator::deferred_queue::load_groups(&app.db, view.concert_id()).await?;
+    for group in deferred_queue.iter().filter(|group| group.requests > 0) {
         count.add(&group.tiers, group.min_quantity, group.requests);
     }
 

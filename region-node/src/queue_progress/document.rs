@@ -30,7 +30,7 @@ pub(super) fn build(view: &ConcertView, salt: Uuid, overload: OverloadLevel) -> 
             on_hold_until: shown.on_hold_until,
             last_served_arrival_ms: stock.last_served_arrival_ms,
             holds: fingerprint((salt, view.concert_id(), no, stock.held_in)),
-            fronts: view.waitlist_fronts(no),
+            fronts: view.deferred_queue_fronts(no),
         })
     });
     let (shards, ranges) = ((0_u16..).zip(&parts.shards), &parts.snapshot.rejected_ranges);
@@ -50,14 +50,14 @@ pub(super) fn build(view: &ConcertView, salt: Uuid, overload: OverloadLevel) -> 
 }
 
 /// The link for a queued reservation, if the document shows all that can happen to it.
-/// `waitlist_ms`: the time by which the waitlist orders the reservation, if it is there.
+/// `deferred_ms`: the time by which the deferred queue orders the reservation, if it is there.
 pub(crate) fn link(
     view: &ConcertView,
     id: &ReservationId,
-    waitlist_ms: Option<u64>,
+    deferred_ms: Option<u64>,
 ) -> Option<ProgressLink> {
     let (parts, entry, as_of) = (view.parts(), id.entry, view.as_of());
-    let has_own_place = match waitlist_ms {
+    let has_own_place = match deferred_ms {
         // A repeated join has the place and the tiers of the first.
         Some(place_ms) => place_ms == id.arrival_ms,
         None => parts.shards.get(usize::from(entry.shard()))?.generation == entry.generation(),
@@ -66,7 +66,7 @@ pub(crate) fn link(
         |no| no < FIRST_TRIP && view.products().get(no).is_some_and(|it| !it.body.hidden);
     let is_shown =
         has_own_place && parts.concert.draw.is_none() && unpack_products(&id.tiers).all(is_listed);
-    // The waitlist is rejected row by row, some time after the epoch has changed.
+    // The deferred queue is rejected row by row, some time after the epoch has changed.
     let need = min_quantity(u16::from(id.quantity), id.any_quantity);
     let awaits_rejection = view.state(as_of.ms()) != ConcertState::Open
         || view.is_sold_out_for(&id.tiers, need.into());
@@ -82,7 +82,7 @@ pub(crate) fn link(
         epoch: current.1,
         arrival_ms: id.arrival_ms,
         shard: entry.shard(),
-        sequence: waitlist_ms.is_none().then_some(entry.sequence()),
+        sequence: deferred_ms.is_none().then_some(entry.sequence()),
     })
 }
 

@@ -2,11 +2,11 @@
 //! all regions, or somebody in this region waits for them. With a waiting list, only a waiting
 //! buyer of any region counts whom the return would serve.
 //!
-//! One entry of the queue or the waitlist that accepts the tier allows a return of any size. A tier
-//! is sold out if no region has a ticket that is free or on hold; tickets of channels do not count.
-//! If only single seats are left, it is sold out for a return that frees a pair. A region without
-//! contact to the arbiters counts only waiting buyers. A returned ticket ends the sold-out state,
-//! but simultaneous returns may all be accepted.
+//! One entry of the queue or the deferred queue that accepts the tier allows a return of any size.
+//! A tier is sold out if no region has a ticket that is free or on hold; tickets of channels do not
+//! count. If only single seats are left, it is sold out for a return that frees a pair. A region
+//! without contact to the arbiters counts only waiting buyers. A returned ticket ends the sold-out
+//! state, but simultaneous returns may all be accepted.
 
 use common::http::Refusal;
 use inventory::catalog::concert_view::ConcertView;
@@ -64,7 +64,7 @@ pub(super) async fn is_wanted(
     }
 
     let helped = helped_products(&view, product);
-    // Entries move from the queue to the waitlist, so in this order none is missed.
+    // Entries move from the queue to the deferred queue, so in this order none is missed.
     let heads = waiting_buyers::load_queue_heads(&app.db, concert_id).await?;
     let queued = app.queue.read_shards(view.queue(), &heads, RETURN_DEMAND_ENTRIES_MAX).await?;
     // Rejected and cancelled entries stay in the queue until the cursor passes them.

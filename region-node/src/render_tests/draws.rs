@@ -113,7 +113,7 @@ fn the_heading_of_an_entry_names_its_state() {
         (-15, Sealed, 1, Queued, None, "You are in the draw"),
         (-15, Sealed, 1, Queued, Some(NoCard), "You are not in the draw"),
         (-15, Sealed, 11, Queued, None, "You are in the queue behind the draw"),
-        // A winner on the waitlist is not told before the hold.
+        // A winner in the deferred queue is not told before the hold.
         (-25, Drawn, 1, Queued, None, "The draw is taking place"),
         (-25, Done, 1, Queued, None, "You are on the reserve list"),
         (-5, Open, 1, Cancelled, None, "You withdrew your entry"),

@@ -49,14 +49,14 @@ pub(crate) enum EntryStage {
 
 impl EntryStage {
     /// The stage as far as it is known without a receipt. `None` where the usual pages apply.
-    pub(crate) fn of(facts: &ReservationFacts<'_>, is_waitlisted: bool) -> Option<Self> {
+    pub(crate) fn of(facts: &ReservationFacts<'_>, is_deferred: bool) -> Option<Self> {
         let (draw, reservation) = (facts.concert.draw.as_ref()?, facts.reservation);
         let is_punctual = facts.joined_at < draw.entry_closes_at;
         let is_done = facts.concert.draw_state == Some(DrawState::Done);
         Some(match (reservation.status, reservation.reason) {
             (ReservationStatus::Queued, _) if !is_done && !is_punctual => Self::TooLate,
             _ if !is_punctual || reservation.amount.is_some() => return None,
-            (ReservationStatus::Queued, _) if is_done && is_waitlisted => Self::Reserve,
+            (ReservationStatus::Queued, _) if is_done && is_deferred => Self::Reserve,
             (ReservationStatus::Queued, _) if facts.now < draw.entry_closes_at => Self::Entered,
             (ReservationStatus::Queued, _) if facts.now < draw.draw_at => Self::Closed,
             (ReservationStatus::Queued, _) => Self::Drawing,

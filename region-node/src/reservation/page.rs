@@ -260,8 +260,8 @@ async fn show(
             reservation: &reservation,
             now,
         };
-        let is_waitlisted = matches!(lookup, ReservationLookup::Waitlisted { .. });
-        match EntryStage::of(&facts, is_waitlisted) {
+        let is_deferred = matches!(lookup, ReservationLookup::Deferred { .. });
+        match EntryStage::of(&facts, is_deferred) {
             Some(stage) => Box::pin(show_entry(app, &page, owned, &facts, stage)).await?,
             None => render_reservation(&page, facts)?,
         }

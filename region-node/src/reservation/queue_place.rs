@@ -1,7 +1,7 @@
 //! What a queued buyer is told about the place: position, wait, chance, and when to ask again.
 //!
-//! Before a draw has ordered its entrants, nobody has a position. Afterwards the waitlist has the
-//! places of winners and reserves, whenever they joined.
+//! Before a draw has ordered its entrants, nobody has a position. Afterwards the deferred queue has
+//! the places of winners and reserves, whenever they joined.
 
 use inventory::catalog::concert_view::ConcertView;
 use region_api::ReservationId;
@@ -19,16 +19,16 @@ pub(crate) struct QueuePlace {
 }
 
 impl QueuePlace {
-    /// `waitlist_ms`: the time by which the waitlist orders the reservation, if it is there.
+    /// `deferred_ms`: the time by which the deferred queue orders the reservation, if it is there.
     pub(crate) fn of(
         view: &ConcertView,
         id: &ReservationId,
-        waitlist_ms: Option<u64>,
+        deferred_ms: Option<u64>,
         overload: OverloadLevel,
     ) -> Self {
         let (parts, hold_ms) = (view.parts(), view.hold_ms());
-        let ahead = match (&parts.concert.draw, waitlist_ms) {
-            (Some(_), Some(place_ms)) => parts.snapshot.waitlist.before(place_ms),
+        let ahead = match (&parts.concert.draw, deferred_ms) {
+            (Some(_), Some(place_ms)) => parts.snapshot.deferred_queue.before(place_ms),
             (Some(draw), None) if parts.concert.awaits_draw() => {
                 // All entrants wait for the same moment, so a large crowd has to pause longer.
                 let crowd = parts.shards.iter().map(|shard| shard.tail_seq).sum();

@@ -1,6 +1,6 @@
 //! Current status of a reservation: from memory if possible, otherwise from its database row.
 //!
-//! In order of precedence: the reservation's row, the waitlist, a rejected range, the queue.
+//! In order of precedence: the reservation's row, the deferred queue, a rejected range, the queue.
 //!
 //! A lookup is a sign of life. The first one of a hold keeps it from giving way, and gives it the
 //! discount of its join, so no answer has the hold or its price before.
@@ -20,7 +20,7 @@ use std::sync::Arc;
 use store::db::write_error;
 
 use super::queue_place::QueuePlace;
-use super::signs_of_life::{self, WaitlistedEntry};
+use super::signs_of_life::{self, DeferredEntry};
 use super::visit_pass;
 use crate::app::AppState;
 use crate::limits::OPENING_POLL_PAUSE_MIN_MS;
@@ -31,8 +31,8 @@ use crate::{limits, queue_progress};
 pub(crate) enum ReservationLookup {
     /// In the queue, or among the entries of a draw.
     Queued,
-    /// On the waitlist.
-    Waitlisted(WaitlistedEntry),
+    /// In the deferred queue.
+    Deferred(DeferredEntry),
     /// In a rejected range, without a row of its own.
     Rejected(ReservationReason),
     /// Read from the database.
@@ -76,7 +76,7 @@ impl ReservationLookup {
     /// Status in the API.
     pub(crate) fn status(&self) -> ReservationStatus {
         match self {
-            Self::Queued | Self::Waitlisted { .. } | Self::Lost => ReservationStatus::Queued,
+            Self::Queued | Self::Deferred { .. } | Self::Lost => ReservationStatus::Queued,
             Self::Rejected(_) => ReservationStatus::Rejected,
             Self::Row(_) => self.row().map_or(ReservationStatus::Queued, |row| status(row.state)),
         }
@@ -90,7 +90,7 @@ impl ReservationLookup {
         overload: OverloadLevel,
     ) -> Option<QueuePlace> {
         let is_queued = self.status() == ReservationStatus::Queued;
-        is_queued.then(|| QueuePlace::of(view, id, self.waitlist_ms(), overload))
+        is_queued.then(|| QueuePlace::of(view, id, self.deferred_ms(), overload))
     }
 
     /// The link to the progress document, for a reservation that is shown far back.
@@ -100,16 +100,16 @@ impl ReservationLookup {
         id: &ReservationId,
         shown: &Reservation,
     ) -> Option<ProgressLink> {
-        let must_poll = matches!(self, Self::Waitlisted(entry) if !entry.may_read_document);
+        let must_poll = matches!(self, Self::Deferred(entry) if !entry.may_read_document);
         if shown.position? <= limits::FAR_BACK_AHEAD || must_poll {
             return None;
         }
-        queue_progress::document::link(view, id, self.waitlist_ms())
+        queue_progress::document::link(view, id, self.deferred_ms())
     }
 
-    fn waitlist_ms(&self) -> Option<u64> {
+    fn deferred_ms(&self) -> Option<u64> {
         match self {
-            Self::Waitlisted(entry) => Some(entry.arrival_ms),
+            Self::Deferred(entry) => Some(entry.arrival_ms),
             _ => None,
         }
     }
@@ -284,15 +284,15 @@ async fn lookup_from_row(
         StoredReservation::Decided(row) if row.user == id.user => {
             return ReservationLookup::Row(found);
         }
-        &StoredReservation::Waitlisted { user, arrival_ms, there_until_ms, .. }
+        &StoredReservation::Deferred { user, arrival_ms, there_until_ms, .. }
             if user == id.user =>
         {
             let entry = signs_of_life::note(app, view, id, arrival_ms, there_until_ms).await;
-            return ReservationLookup::Waitlisted(entry);
+            return ReservationLookup::Deferred(entry);
         }
         // The row is another buyer's: Redis lost the entry, and assigned its number again before
         // the loss was noticed. The place cannot be restored.
-        StoredReservation::Decided(_) | StoredReservation::Waitlisted { .. } => {
+        StoredReservation::Decided(_) | StoredReservation::Deferred { .. } => {
             return ReservationLookup::Rejected(ReservationReason::RegionLost);
         }
         _ => {}
@@ -389,7 +389,7 @@ pub(crate) fn show_at_level(
             }
         }
         ReservationLookup::Queued
-        | ReservationLookup::Waitlisted { .. }
+        | ReservationLookup::Deferred { .. }
         | ReservationLookup::Lost => {}
     }
     shown

@@ -145,8 +145,8 @@ impl ReservationFacts<'_> {
             .filter(|it| !it.is_past(self.now))
     }
 
-    /// Id of the heading for a buyer who got nothing. A full waitlist, too few tickets for a group,
-    /// or staff may end a wait before all are sold.
+    /// Id of the heading for a buyer who got nothing. A full deferred queue, too few tickets for a
+    /// group, or staff may end a wait before all are sold.
     pub(super) fn no_tickets_heading(&self) -> &'static str {
         let is_sold_out = self.known_tiers().all(|it| it.availability == TierAvailability::SoldOut);
         if is_sold_out || self.concert.gate.is_some() { SOLD_OUT } else { "ended-no-tickets" }

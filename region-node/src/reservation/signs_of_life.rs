@@ -10,10 +10,10 @@ use super::queue_place::QueuePlace;
 use crate::app::AppState;
 use crate::limits::{FAR_BACK_AHEAD, SIGN_WAIT_MAX};
 
-/// An entry of the waitlist, after its sign of life.
+/// An entry of the deferred queue, after its sign of life.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct WaitlistedEntry {
-    /// The time by which the waitlist orders it.
+pub(crate) struct DeferredEntry {
+    /// The time by which the deferred queue orders it.
     pub(crate) arrival_ms: u64,
     /// Whether its buyer stays there while reading the progress document in place of polls.
     pub(crate) may_read_document: bool,
@@ -27,9 +27,9 @@ pub(super) async fn note(
     id: &ReservationId,
     arrival_ms: u64,
     there_until_ms: Option<u64>,
-) -> WaitlistedEntry {
+) -> DeferredEntry {
     let Some(until_ms) = there_until_ms else {
-        return WaitlistedEntry { arrival_ms, may_read_document: true };
+        return DeferredEntry { arrival_ms, may_read_document: true };
     };
     let place = QueuePlace::of(view, id, Some(arrival_ms), app.admission.overload_level());
     let is_far_back = is_far_back(view, id, place);
@@ -39,7 +39,7 @@ pub(super) async fn note(
     if !is_covered {
         is_covered = Box::pin(store(app, view.concert_id(), id, time.stored_ms)).await;
     }
-    WaitlistedEntry { arrival_ms, may_read_document: is_far_back && is_covered }
+    DeferredEntry { arrival_ms, may_read_document: is_far_back && is_covered }
 }
 
 /// Whoever may get a hold before a reader's next poll has to poll, or that hold would go to a

@@ -118,7 +118,7 @@ async fn a_draining_region_gets_tickets_for_its_queue(test_cluster: &TestCluster
     let (waits, in_south) = join(test_cluster, SOUTH, "last", "A", 2).await;
     assert_eq!(waits.poll(&in_south).await.json()["status"], "queued");
     // `verify` knows of this demand, in whichever region it waits.
-    // A request that moves to the waitlist between the two readings is in neither.
+    // A request that moves to the deferred queue between the two readings is in neither.
     wait_until("the evidence has the request once", async || {
         let evidence = test_cluster.evidence().await.unwrap();
         let of_south = evidence.books.iter().find(|books| {
@@ -128,7 +128,7 @@ async fn a_draining_region_gets_tickets_for_its_queue(test_cluster: &TestCluster
         let queued = of_south.queue_demand.as_ref().unwrap();
         let in_queue =
             queued.by_tiers.iter().filter(|row| row.least == 2 && row.tiers.contains(&0)).count();
-        let waiting = of_south.waitlist.iter().filter(|row| row.min_quantity == 2).count();
+        let waiting = of_south.deferred_queue.iter().filter(|row| row.min_quantity == 2).count();
         queued.complete && in_queue + waiting == 1
     })
     .await;

@@ -16,7 +16,7 @@ use tests::{wait_until, wait_within};
 const CONCERTS: usize = 20;
 const EAST: usize = 0;
 const DECIDED: &str = "boxoffice_allocator_decided_total";
-const WAITLISTED: &str = "boxoffice_allocator_waitlisted_total";
+const DEFERRED: &str = "boxoffice_allocator_waitlisted_total";
 /// The leases of region east.
 const LEASES: &str =
     "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'region-node allocator, lease'";
@@ -29,10 +29,10 @@ async fn share_of(cluster: &TestCluster, node: &RegionNodeProcess) -> Vec<String
 }
 
 /// Buyers whom a node has served. If a grant arrives after a batch has chosen the buyers to ask
-/// west about, the others go to the waitlist, and are decided a second time.
+/// west about, the others go to the deferred queue, and are decided a second time.
 async fn served_by(cluster: &TestCluster, node: &RegionNodeProcess) -> i64 {
     let decided = read_counter(cluster, EAST, node, DECIDED).await;
-    decided - read_counter(cluster, EAST, node, WAITLISTED).await
+    decided - read_counter(cluster, EAST, node, DEFERRED).await
 }
 
 /// Waits until a node has seen this number of leases.

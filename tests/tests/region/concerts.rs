@@ -1,4 +1,5 @@
-//! Tests of concerts: who may join under their rules, how they are cached, and bounded waitlists.
+//! Tests of concerts: who may join under their rules, how they are cached, and bounded deferred
+//! queues.
 
 use harness::{StateWait, TestRegionSpec};
 use region_api::Timestamp;
@@ -81,7 +82,7 @@ async fn concerts_have_an_etag_and_every_described_route_exists() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_bounded_waitlist_keeps_the_first_entries_and_rejects_the_rest() {
+async fn a_bounded_deferred_queue_keeps_the_first_entries_and_rejects_the_rest() {
     let price = json!({ "amount": 100, "currency": "EUR" });
     let bounded = json!({ "tiers": [{ "tier": "A", "price": price, "total": 2 }],
         "waitlist_factor": 2.0, "max_per_order": 1, "max_per_person": 1 });

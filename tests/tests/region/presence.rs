@@ -53,7 +53,7 @@ async fn leave_and_come_back(sql: &Client, buyer: &Buyer, id: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn polls_keep_places_and_holds_and_a_restart_passes_nobody() {
-    // Tier B keeps tickets, so requests for A reach the waitlist at once.
+    // Tier B keeps tickets, so requests for A reach the deferred queue at once.
     let mut test_region = region(2).await;
     let sql = test_region.sql().await.unwrap();
     let winner = Buyer::new(&test_region).await;

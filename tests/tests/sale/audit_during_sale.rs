@@ -71,7 +71,7 @@ async fn books_that_never_rest_are_read_as_of_one_moment() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_buyer_who_left_may_remain_on_the_waitlist_and_a_rejected_one_may_not() {
+async fn a_buyer_who_left_may_remain_in_the_deferred_queue_and_a_rejected_one_may_not() {
     const WAIT: &str = "INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, \
             user_hash, quantity, any_quantity, tiers) \
         SELECT concert_id, entry, 0, 1, arrival_ms, user_hash, 1, false, '{0}' FROM reservation";
@@ -84,7 +84,10 @@ async fn a_buyer_who_left_may_remain_on_the_waitlist_and_a_rejected_one_may_not(
 
     sql.batch_execute("UPDATE reservation SET state = 'rejected', reason = 'limit'").await.unwrap();
     let problems = test_region.verify().await.unwrap().problems;
-    assert!(problems.iter().any(|it| it.detail.ends_with("still on the waitlist")), "{problems:?}");
+    assert!(
+        problems.iter().any(|it| it.detail.ends_with("still in the deferred queue")),
+        "{problems:?}"
+    );
 }
 
 /// A join that is repeated after a failover of Redis becomes an alias of the first one.

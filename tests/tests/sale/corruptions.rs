@@ -156,7 +156,7 @@ const CORRUPTIONS: &[(&str, &str, &str)] = &[
         "invariant_fair_refusal",
     ),
     (
-        "a full waitlist that rejects the buyers of free tickets",
+        "a full deferred queue that rejects the buyers of free tickets",
         "INSERT INTO rejected_range SELECT concert_id, 0, 9, 1, 5, 'sold_out', NULL, commit_seq \
          FROM ledger WHERE kind = 'grant' LIMIT 1; \
          INSERT INTO range_decision SELECT concert_id, 0, 9, commit_seq, 1, true, commit_seq, \

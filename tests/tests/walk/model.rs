@@ -63,7 +63,7 @@ pub(crate) enum OrderState {
     Refused,
     Held,
     Sold,
-    /// Cancelled in the queue, where it may still count for the bound of the waitlist.
+    /// Cancelled in the queue, where it may still count for the bound of the deferred queue.
     Left,
     Ended,
 }
@@ -195,8 +195,8 @@ impl Night {
         }
     }
 
-    /// Each wished tier must have too few unsold tickets, or a full waitlist of its own. For the
-    /// pass, one of its tiers is enough.
+    /// Each wished tier must have too few unsold tickets, or a full deferred queue of its own. For
+    /// the pass, one of its tiers is enough.
     pub(crate) fn judge_refusal(&self, wish: &Wish, ahead: &[usize]) -> Checked<RefusalVerdict> {
         let is_fair = |unsold: fn(&TierStock) -> Vec<usize>| {
             let is_short = |tier: usize| {
@@ -337,7 +337,7 @@ impl fmt::Display for Wish {
 }
 
 #[test]
-fn only_the_stock_and_the_waitlist_of_the_wished_tiers_justify_a_refusal() {
+fn only_the_stock_and_the_deferred_queue_of_the_wished_tiers_justify_a_refusal() {
     use RefusalVerdict::{Fair, Outdated};
     let layouts = [TierLayout::Standing(3), TierLayout::Rows(vec![2, 2])];
     let mut tiers = Vec::from_iter(layouts.iter().map(TierStock::new));

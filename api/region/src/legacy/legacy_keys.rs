@@ -25,7 +25,7 @@ pub struct ConvertedConcert {
     pub region: RegionName,
     /// Concert of the queue.
     pub concert: ConcertName,
-    /// Every entry with a reservation row, a waitlist row or an undecided place, and its buyer.
+    /// Every entry with a reservation row, a deferred row or an undecided place, and its buyer.
     pub owners: Vec<(u64, UserHash)>,
     /// The entries that rejected ranges cover.
     pub rejected: Vec<RangeInclusive<u64>>,

@@ -177,10 +177,11 @@ pub struct ConcertStatus {
     /// Whether this node decides the concert's queue at the moment.
     #[serde(default)]
     pub allocating: bool,
-    /// Undecided reservations, in the queue and on the waitlist.
+    /// Undecided reservations, in the queue and in the deferred queue.
     pub queued: u64,
-    /// Reservations on the waitlist.
-    pub waitlist: u64,
+    /// Reservations in the deferred queue.
+    #[serde(rename = "waitlist")]
+    pub deferred_queue: u64,
     /// Queue shards.
     pub shards: Vec<ShardStatus>,
     /// Tickets, one element per tier.

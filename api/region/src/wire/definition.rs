@@ -148,8 +148,8 @@ pub struct ConcertDefinition {
     /// Why the tickets are exempt from VAT. Invoices with a rate of 0 name it.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub vat_exemption: String,
-    /// Length of each tier's waitlist as a multiple of its unsold tickets, at least 1. Without it,
-    /// the queue has no bound.
+    /// Length of each tier's deferred queue as a multiple of its unsold tickets, at least 1.
+    /// Without it, the queue has no bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1)]
     pub waitlist_factor: Option<f64>,

@@ -70,6 +70,6 @@ pub struct ProgressLink {
     pub arrival_ms: u64,
     /// Index into the document's `undecided`.
     pub shard: u16,
-    /// Sequence number in that shard; null once the buyer is on the waitlist.
+    /// Sequence number in that shard; null once the buyer is in the deferred queue.
     pub sequence: Option<u64>,
 }

@@ -206,7 +206,7 @@ impl Reservation {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ReservationStatus {
-    /// In the queue or on the waitlist.
+    /// In the queue or in the deferred queue.
     Queued,
     /// Tickets are held until `hold_expires_at`.
     Held,

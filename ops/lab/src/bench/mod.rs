@@ -55,7 +55,7 @@ pub enum BenchName {
     Codes,
     /// Status polls, compared with a bare axum GET
     Poll,
-    /// The same for 100,000 buyers on the waitlist
+    /// The same for 100,000 buyers in the deferred queue
     Waitlist,
     /// Visits of a concert's page, compared with a bare axum GET of as many bytes
     Page,
@@ -261,7 +261,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Telemetry => telemetry::run(&options).await,
             BenchName::Codes | BenchName::HumanCheck => codes::run(name, &options).await,
             BenchName::Poll => poll::run(&options).await,
-            BenchName::Waitlist => poll::run_on_waitlist(&options).await,
+            BenchName::Waitlist => poll::run_on_deferred_queue(&options).await,
             BenchName::Page => page::run(&options).await,
             BenchName::Gate => gate::run(&options).await,
             BenchName::Purchase => purchase::run(&options).await,

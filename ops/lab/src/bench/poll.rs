@@ -1,6 +1,6 @@
 //! `bench poll` and `bench waitlist`: status polls per second, compared with a bare axum GET with a
-//! response of the same size. A node answers for the queue from memory, and for the waitlist from
-//! the database.
+//! response of the same size. A node answers for the queue from memory, and for the deferred queue
+//! from the database.
 //!
 //! Reservations are polled in turn, so none is voided for polling too often.
 
@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 /// are allowed.
 const RESERVATIONS: u64 = 100_000;
 
-/// Tickets on hold in front of the waitlist. Its tier has that many places, and 50,000 more.
+/// Tickets on hold in front of the deferred queue. Its tier has that many places, and 50,000 more.
 const HELD_TICKETS: u64 = 50_000;
 
 /// Runs `bench poll`.
@@ -27,9 +27,9 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
 }
 
 /// Runs `bench waitlist`. The second tier stays free, so the allocator reads the whole queue.
-pub async fn run_on_waitlist(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+pub async fn run_on_deferred_queue(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let rounds = measure(&["intake", "allocator"], HELD_TICKETS, options).await?;
-    Ok(vec![BenchResult::with_baseline("waitlist", "polls on the waitlist", "1/s", &rounds)])
+    Ok(vec![BenchResult::with_baseline("waitlist", "polls in the deferred queue", "1/s", &rounds)])
 }
 
 /// Returns each round's polls per second with their baseline. The first `held` buyers do not poll.
@@ -54,8 +54,8 @@ async fn measure(
     run_generator(fill, Arc::clone(&joins)).await?;
     region.wait_for_queue_read().await;
     let began = Instant::now();
-    while held > 0 && region.concert_status(&concert).await?.waitlist < RESERVATIONS {
-        ensure!(began.elapsed() < super::FILL_TIME_MAX, "the waitlist has not filled");
+    while held > 0 && region.concert_status(&concert).await?.deferred_queue < RESERVATIONS {
+        ensure!(began.elapsed() < super::FILL_TIME_MAX, "the deferred queue has not filled");
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 

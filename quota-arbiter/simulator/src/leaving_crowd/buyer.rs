@@ -19,7 +19,7 @@ const HOLD_MS: u64 = 600_000;
 const PAYING_MS: u64 = 120_000;
 /// As in a node: the buyers ahead from which a place is far back.
 const FAR_BACK_AHEAD: u64 = 2_000;
-/// As in a node: the time for which a new row of the waitlist counts as there.
+/// As in a node: the time for which a new row of the deferred queue counts as there.
 const NEW_ROW_THERE_MS: u64 = 270_000;
 
 pub(super) struct LeavingBuyer {
@@ -27,7 +27,7 @@ pub(super) struct LeavingBuyer {
     pub(super) leaves_ms: u64,
     /// Empty for most buyers.
     pub(super) comeback_ms: Range<u64>,
-    /// The column `there_until` of the waitlist.
+    /// The column `there_until` of the deferred queue.
     pub(super) there_until_ms: u64,
     has_address: bool,
     pays: bool,

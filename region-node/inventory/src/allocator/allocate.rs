@@ -8,7 +8,7 @@
 //! All checks run before the commit is sent: a confirmed commit is complete. After an unconfirmed
 //! one, the allocator reads the cursors again.
 //!
-//! Invariants: no cursor passes an entry that has neither a reservation, a waitlist row, a
+//! Invariants: no cursor passes an entry that has neither a reservation, a deferred row, a
 //! rejected range nor a row in `draw_entry`. No more tickets are held than `quota` has. Nothing is
 //! held for an entry that was cancelled or voided first. A batch commits only together with the
 //! withdrawal of its hold intent, so other regions see either the intent or the holds.
@@ -141,10 +141,11 @@ impl AllocatorConnection {
     }
 
     /// Reads, outside any transaction, how many tickets each tier has available, and whether the
-    /// waitlist has entries.
+    /// deferred queue has entries.
     pub async fn preview(&self, concert_id: i32) -> Result<(Vec<u64>, bool), DbError> {
-        let StockPreview { available, has_waitlist, .. } = self.read_preview(concert_id).await?;
-        Ok((available, has_waitlist))
+        let StockPreview { available, has_deferred_queue, .. } =
+            self.read_preview(concert_id).await?;
+        Ok((available, has_deferred_queue))
     }
 
     async fn read_preview(&self, concert_id: i32) -> Result<StockPreview, DbError> {
@@ -153,7 +154,7 @@ impl AllocatorConnection {
         Ok(StockPreview {
             available: by_tier("available"),
             largest_orders: by_tier("largest_orders"),
-            has_waitlist: row.get("has_waitlist"),
+            has_deferred_queue: row.get("has_waitlist"),
         })
     }
 
@@ -186,31 +187,31 @@ impl AllocatorConnection {
         WonSeats::load(&self.dedicated.client, concert.concert_id).await
     }
 
-    /// Reads, outside any transaction, the waitlist entries that the available tickets may serve.
-    pub async fn preview_waitlist(
+    /// Reads, outside any transaction, the deferred entries that the available tickets may serve.
+    pub async fn preview_deferred_queue(
         &self,
         concert_id: i32,
         most: i64,
     ) -> Result<Vec<QueuedRequest>, DbError> {
         let values: [Parameter<'_>; 2] = [&vec![concert_id], &most];
-        let rows = self.dedicated.client.query(&self.statements.waitlist, &values).await?;
+        let rows = self.dedicated.client.query(&self.statements.deferred_queue, &values).await?;
         rows.iter().map(QueuedRequest::read).collect()
     }
 
     /// Opens the transaction, takes the concert locks and reads a snapshot for each batch. No two
-    /// batches may have the same concert. A snapshot includes up to `waitlist_max` waitlist entries
-    /// that may be served now. With `lock_wait_max`, the transaction fails if it waits longer for
-    /// any lock. After an error, or to give up, call [`AllocatorConnection::roll_back`].
+    /// batches may have the same concert. A snapshot includes up to `deferred_queue_max` deferred
+    /// entries that may be served now. With `lock_wait_max`, the transaction fails if it waits
+    /// longer for any lock. After an error, or to give up, call [`AllocatorConnection::roll_back`].
     pub async fn open(
         &self,
         batches: &[BatchToRead<'_>],
-        waitlist_max: i64,
+        deferred_queue_max: i64,
         lock_wait_max: Option<Duration>,
     ) -> Result<Vec<BatchSnapshot>, DbError> {
         let (client, statements) = (&self.dedicated.client, &self.statements);
         let ids: Vec<i32> = batches.iter().map(|batch| batch.concert_id).collect();
-        let (by_ids, waitlist): ([Parameter<'_>; 1], [Parameter<'_>; 2]) =
-            ([&ids], [&ids, &waitlist_max]);
+        let (by_ids, deferred_queue): ([Parameter<'_>; 1], [Parameter<'_>; 2]) =
+            ([&ids], [&ids, &deferred_queue_max]);
         let not_prefetched = batches.iter().filter(|batch| batch.prefetched.is_none());
         let unknown: Vec<_> = not_prefetched.map(|it| (it.concert_id, it.requests)).collect();
         let begin = match lock_wait_max {
@@ -220,7 +221,7 @@ impl AllocatorConnection {
         db_fail_point!("allocator.before_open");
         // Sent in this order: everything after the locks is read while no other transaction can
         // move tickets.
-        let ((), locks, concerts, stock, generations, ranges, buyers, waitlist) = try_join!(
+        let ((), locks, concerts, stock, generations, ranges, buyers, deferred_queue) = try_join!(
             client.batch_execute(&begin),
             client.query(&statements.lock, &by_ids),
             client.query(&statements.concerts, &by_ids),
@@ -228,17 +229,17 @@ impl AllocatorConnection {
             client.query(&statements.generations, &by_ids),
             client.query(&statements.rejected_ranges, &by_ids),
             self.look_up(&unknown),
-            client.query(&statements.waitlist, &waitlist),
+            client.query(&statements.deferred_queue, &deferred_queue),
         )?;
-        let [locks, concerts, stock, generations, ranges, waitlist] =
-            [locks, concerts, stock, generations, ranges, waitlist].map(by_concert);
+        let [locks, concerts, stock, generations, ranges, deferred_queue] =
+            [locks, concerts, stock, generations, ranges, deferred_queue].map(by_concert);
         let mut snapshots = Vec::with_capacity(batches.len());
         for batch in batches {
             let id = batch.concert_id;
             let lock = rows_of(&locks, id).next().ok_or(DbError::NoConcert)?;
             let concert = rows_of(&concerts, id).next().ok_or(DbError::NoConcert)?;
             let rejected_ranges = rows_of(&ranges, id).map(RejectedRange::read);
-            let waitlist = rows_of(&waitlist, id).map(QueuedRequest::read);
+            let deferred_queue = rows_of(&deferred_queue, id).map(QueuedRequest::read);
             let mut snapshot = BatchSnapshot {
                 locked: concert_lock::check_lock_row(id, lock, batch.token)?,
                 version: concert.number("version"),
@@ -251,7 +252,7 @@ impl AllocatorConnection {
                 rejected_ranges: rejected_ranges.collect::<Result<_, _>>()?,
                 reservations: Vec::new(),
                 identities: Vec::new(),
-                waitlist: waitlist.collect::<Result<_, _>>()?,
+                deferred_queue: deferred_queue.collect::<Result<_, _>>()?,
                 gate: None,
                 won_seats: WonSeats::default(),
                 from_middle: Default::default(),
@@ -280,7 +281,7 @@ impl AllocatorConnection {
         Ok(())
     }
 
-    /// Adds the reservations of prefetched buyers, and of those on the waitlist.
+    /// Adds the reservations of prefetched buyers, and of those in the deferred queue.
     async fn add_other_buyers(
         &self,
         &BatchToRead { concert_id, requests, prefetched, .. }: &BatchToRead<'_>,
@@ -294,7 +295,7 @@ impl AllocatorConnection {
                 }
             }
         }
-        let waiting = self.look_up(&[(concert_id, &snapshot.waitlist)]).await?;
+        let waiting = self.look_up(&[(concert_id, &snapshot.deferred_queue)]).await?;
         snapshot.add(concert_id, &waiting)
     }
 
@@ -343,7 +344,7 @@ impl AllocatorConnection {
         let (were_announced, have_moved, (), is_whole) = try_join!(
             self.withdraw_intents(batches),
             self.write_cursors(batches),
-            self.delete_waitlisted(batches),
+            self.delete_deferred(batches),
             self.write_holds(batches, writing),
         )?;
         if !were_announced || !have_moved {

@@ -3,10 +3,10 @@
 
 use super::allocate::CursorMove;
 use super::buyer_check::BusyBuyers;
+use super::deferred_queue_bound::DeferredBound;
 use super::merged_queue::MergedQueue;
 use super::prepared_batch::PreparedBatch;
 use super::sale_products::SaleProducts;
-use super::waitlist_bound::WaitlistBound;
 use std::sync::Arc;
 use std::time::Instant;
 use store::concerts::ConcertRow;
@@ -20,13 +20,13 @@ pub(super) struct AllocatedConcert {
     /// The next batch, already taken from `merged_queue`.
     pub(super) next: Option<PreparedBatch>,
     pub(super) busy_buyers: BusyBuyers,
-    /// No tickets are available: requests only move to the waitlist.
+    /// No tickets are available: requests only move to the deferred queue.
     pub(super) no_stock: bool,
     /// The arbiters already know that buyers here wait for tickets that this region does not have.
     pub(super) notified_arbiters: bool,
-    /// Entries on the waitlist: counted by housekeeping, plus those added since.
-    pub(super) waitlist: u64,
-    pub(super) bound: WaitlistBound,
+    /// Entries in the deferred queue: counted by housekeeping, plus those added since.
+    pub(super) deferred_queue: u64,
+    pub(super) bound: DeferredBound,
     /// The database's clock at the latest housekeeping, milliseconds since 1970.
     pub(super) now_ms: u64,
     /// Cursors that are decided in SQL and not yet trimmed in Redis.
@@ -34,8 +34,8 @@ pub(super) struct AllocatedConcert {
     pub(super) untrimmed_batches: usize,
     /// When the last batch began, if its size was limited.
     pub(super) slowed_at: Option<Instant>,
-    /// When the queue was last searched for requests to move to the waitlist.
-    pub(super) waitlisted_at: Option<Instant>,
+    /// When the queue was last searched for requests to move to the deferred queue.
+    pub(super) deferred_at: Option<Instant>,
 }
 
 impl AllocatedConcert {
@@ -54,13 +54,13 @@ impl AllocatedConcert {
             busy_buyers: BusyBuyers::default(),
             no_stock: false,
             notified_arbiters: false,
-            waitlist: 0,
-            bound: WaitlistBound::default(),
+            deferred_queue: 0,
+            bound: DeferredBound::default(),
             now_ms: 0,
             to_trim: Vec::new(),
             untrimmed_batches: 0,
             slowed_at: None,
-            waitlisted_at: None,
+            deferred_at: None,
         }
     }
 

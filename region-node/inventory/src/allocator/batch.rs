@@ -6,13 +6,13 @@ use super::allocate::{CursorMove, StockPreview};
 use super::allocated_concert::AllocatedConcert;
 use super::announcer::BuyerAnnouncer;
 use super::buyer_check::{
-    BuyerCheck, ServableRequests, check_buyers, end_check, waitlist_entries_needed,
+    BuyerCheck, ServableRequests, check_buyers, deferred_queue_entries_needed, end_check,
 };
 use super::connections::SpareConnections;
 use super::lanes::TurnSlot;
 use super::prepared_batch::PreparedBatch;
 use super::shared_transactions::SharedTransactions;
-use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction};
+use super::transaction::{BatchInput, BatchResult, DeferredLimit, run_transaction};
 use super::won_seats::WonSeats;
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
@@ -41,7 +41,7 @@ pub(super) struct BatchDecider {
     pub(super) announcer: Option<BuyerAnnouncer>,
     pub(super) connections: Arc<SpareConnections>,
     pub(super) shared: SharedTransactions,
-    pub(super) waitlist_max: u64,
+    pub(super) deferred_queue_max: u64,
     /// See [`sale::presence::QUEUE_WAIT_MAX_MS`].
     pub(super) queue_wait_max_ms: u64,
 }
@@ -64,7 +64,7 @@ struct CheckedBatch {
     check: BuyerCheck,
     /// Requests to decide at most.
     size_max: usize,
-    only_waitlists: bool,
+    only_defers: bool,
 }
 
 /// Result of [`BatchDecider::decide_batch`].
@@ -82,8 +82,8 @@ impl BatchProgress {
 }
 
 impl BatchDecider {
-    /// Decides one batch of a concert. If no tickets are left, moves requests to the waitlist.
-    /// After an error, drop `state`.
+    /// Decides one batch of a concert. If no tickets are left, moves requests to the deferred
+    /// queue. After an error, drop `state`.
     pub(super) async fn decide_batch(
         &self,
         state: &mut AllocatedConcert,
@@ -91,17 +91,17 @@ impl BatchDecider {
     ) -> Result<BatchProgress, RegionServicesError> {
         let progress = self.serve(state, slot).await?;
         let may_write = !state.concert.sale_paused && self.services.may_allocate();
-        let is_due = state.waitlisted_at.is_none_or(|at| at.elapsed() >= limits::WAITLISTING_PAUSE);
+        let is_due = state.deferred_at.is_none_or(|at| at.elapsed() >= limits::DEFERRING_PAUSE);
         if state.no_stock && !state.is_idle() && may_write && is_due {
-            state.waitlisted_at = Some(Instant::now());
-            Box::pin(self.move_to_waitlist(state, slot)).await?;
+            state.deferred_at = Some(Instant::now());
+            Box::pin(self.move_to_deferred_queue(state, slot)).await?;
         }
         Ok(progress)
     }
 
     /// Moves requests that have waited for some time into the table, which notes their buyers'
     /// signs of life. Those without a place there stay in the queue. An overloaded node waits.
-    async fn move_to_waitlist(
+    async fn move_to_deferred_queue(
         &self,
         state: &mut AllocatedConcert,
         slot: &mut TurnSlot<'_>,
@@ -118,11 +118,8 @@ impl BatchDecider {
         state.merged_queue.refill(&self.services.queue).await?;
         let mut taken = state.merged_queue.take(BATCH_MAX);
         state.merged_queue.put_back(taken.split_off(taken.partition_point(is_old)));
-        let check = CheckedBatch {
-            check: BuyerCheck::of_nobody(),
-            size_max: BATCH_MAX,
-            only_waitlists: true,
-        };
+        let check =
+            CheckedBatch { check: BuyerCheck::of_nobody(), size_max: BATCH_MAX, only_defers: true };
         self.decide_taken(state, PreparedBatch::of(taken), check, slot).await.map(drop)
     }
 
@@ -145,15 +142,15 @@ impl BatchDecider {
             state.merged_queue.refill(&services.queue).await?;
         }
         let is_gate = state.concert.definition.gate.is_some();
-        let (available, waitlist) = if state.no_stock || state.is_idle() || is_gate {
-            self.check_stock_and_waitlist(&state.concert).await?
+        let (available, deferred_queue) = if state.no_stock || state.is_idle() || is_gate {
+            self.check_stock_and_deferred_queue(&state.concert).await?
         } else {
             (BATCH_MAX, true)
         };
         if available == 0 {
             state.no_stock = true;
             trim_all(services, state).await?;
-            self.notify_arbiters(state, waitlist || !state.is_idle());
+            self.notify_arbiters(state, deferred_queue || !state.is_idle());
             return Ok(BatchProgress::none(NextBatch::AfterChange));
         }
         // A few returned tickets need only the head of a long queue. The surplus is for requests
@@ -169,7 +166,7 @@ impl BatchDecider {
             state.merged_queue.refill(&services.queue).await?;
             batch = PreparedBatch::of(state.merged_queue.take(size));
         }
-        if batch.taken.is_empty() && !waitlist {
+        if batch.taken.is_empty() && !deferred_queue {
             if std::mem::take(&mut state.no_stock) {
                 // Tickets were returned and no request here needs them; another region may.
                 services.arbiter_lease.request_report();
@@ -212,22 +209,22 @@ impl BatchDecider {
         &self,
         state: &mut AllocatedConcert,
         PreparedBatch { taken, requests, prefetched }: PreparedBatch,
-        CheckedBatch { check, size_max, only_waitlists }: CheckedBatch,
+        CheckedBatch { check, size_max, only_defers }: CheckedBatch,
         slot: &mut TurnSlot<'_>,
     ) -> Result<BatchProgress, RegionServicesError> {
-        let full = taken.len() >= BATCH_MAX / 2 && !only_waitlists;
+        let full = taken.len() >= BATCH_MAX / 2 && !only_defers;
         let (concert, products) = (state.concert.clone(), state.products.clone());
-        let waitlist_limit =
-            WaitlistLimit { taken: state.bound.taken.clone(), extra_max: self.waitlist_max };
+        let deferred_queue_limit =
+            DeferredLimit { taken: state.bound.taken.clone(), extra_max: self.deferred_queue_max };
         let input = Arc::new(BatchInput {
             concert,
             products,
             check,
             requests,
             prefetched,
-            waitlist_limit,
+            deferred_queue_limit,
             size_max,
-            only_waitlists,
+            only_defers,
         });
         let written = self.write_batch(state, &input, full, slot).await;
         if !written.as_ref().is_ok_and(|(batch, _)| batch.is_committed) {
@@ -247,16 +244,16 @@ impl BatchDecider {
             state.merged_queue.put_back(taken.into_iter().skip(decided).collect());
         }
         state.next = next;
-        state.waitlist += batch.waitlisted as u64;
+        state.deferred_queue += batch.deferred as u64;
         if batch.is_committed {
             state.bound.taken = batch.places_taken;
             self.allocator.hold_pace.note_holds(state.concert.concert_id, batch.holds);
         }
         state.no_stock = batch.no_stock;
-        if batch.no_stock || batch.waitlisted == 0 {
+        if batch.no_stock || batch.deferred == 0 {
             state.notified_arbiters = false;
         }
-        self.notify_arbiters(state, batch.waitlisted > 0 || (batch.no_stock && !state.is_idle()));
+        self.notify_arbiters(state, batch.deferred > 0 || (batch.no_stock && !state.is_idle()));
         let next = if batch.definition_changed {
             NextBatch::AfterHousekeeping
         } else if batch.no_stock {
@@ -281,11 +278,7 @@ impl BatchDecider {
         slot: &mut TurnSlot<'_>,
     ) -> Result<CheckedBatch, RegionServicesError> {
         let Some(announcer) = &self.announcer else {
-            return Ok(CheckedBatch {
-                check: BuyerCheck::default(),
-                size_max,
-                only_waitlists: false,
-            });
+            return Ok(CheckedBatch { check: BuyerCheck::default(), size_max, only_defers: false });
         };
         let id = state.concert.concert_id;
         let connection = self.connections.take().await?;
@@ -294,23 +287,24 @@ impl BatchDecider {
         if WonSeats::apply_to(&state.concert) {
             stock.available = vec![u64::MAX];
         }
-        let needed = waitlist_entries_needed(&stock, &state.busy_buyers);
-        let waitlist = match stock.has_waitlist {
-            true => connection.preview_waitlist(id, needed as i64).await?,
+        let needed = deferred_queue_entries_needed(&stock, &state.busy_buyers);
+        let deferred_queue = match stock.has_deferred_queue {
+            true => connection.preview_deferred_queue(id, needed as i64).await?,
             false => Vec::new(),
         };
         self.connections.put_back(connection);
         // The queue must not overtake the entries that were not read.
-        if waitlist.len() >= needed {
+        if deferred_queue.len() >= needed {
             size_max = size_max.min(needed);
         }
         let (products, busy) = (&state.products, &mut state.busy_buyers);
-        let servable = ServableRequests::find(&stock, products, &waitlist, &batch.requests, busy);
+        let servable =
+            ServableRequests::find(&stock, products, &deferred_queue, &batch.requests, busy);
         let decided_now = servable.queued;
         let check = check_buyers(announcer, slot, busy, &state.concert, &servable).await?;
         batch.requests.truncate(decided_now);
         state.merged_queue.put_back(batch.taken.split_off(decided_now));
-        Ok(CheckedBatch { check, size_max, only_waitlists: false })
+        Ok(CheckedBatch { check, size_max, only_defers: false })
     }
 
     /// Writes one batch: together with others if it is small and they wait too, otherwise alone.
@@ -321,9 +315,9 @@ impl BatchDecider {
         full: bool,
         slot: &mut TurnSlot<'_>,
     ) -> Result<(BatchResult, Option<PreparedBatch>), RegionServicesError> {
-        // A waitlist can fill a batch, or leave it with nothing to write.
+        // A deferred queue can fill a batch, or leave it with nothing to write.
         let is_small =
-            (1..limits::HOT_BATCH_MIN).contains(&input.requests.len()) && state.waitlist == 0;
+            (1..limits::HOT_BATCH_MIN).contains(&input.requests.len()) && state.deferred_queue == 0;
         if is_small && slot.is_lane_crowded() {
             let shared = self.shared.try_write(input.clone());
             let meanwhile = trim_all(&self.services, state);
@@ -391,15 +385,16 @@ impl BatchDecider {
         state.notified_arbiters = buyers_wait;
     }
 
-    /// Returns the number of available tickets, and whether the waitlist has entries.
-    async fn check_stock_and_waitlist(
+    /// Returns the number of available tickets, and whether the deferred queue has entries.
+    async fn check_stock_and_deferred_queue(
         &self,
         concert: &ConcertRow,
     ) -> Result<(usize, bool), RegionServicesError> {
         let connection = self.connections.take().await?;
-        let StockPreview { available, has_waitlist, .. } = connection.preview_of(concert).await?;
+        let StockPreview { available, has_deferred_queue, .. } =
+            connection.preview_of(concert).await?;
         self.connections.put_back(connection);
-        Ok((available.iter().sum::<u64>() as usize, has_waitlist))
+        Ok((available.iter().sum::<u64>() as usize, has_deferred_queue))
     }
 }
 

@@ -79,11 +79,12 @@ impl BusyBuyers {
     }
 }
 
-/// The entries of the waitlist that a batch reads. Each takes at least one ticket, so a few
-/// returned tickets need only the head of a long waitlist, unless busy buyers have to be passed.
-pub(super) fn waitlist_entries_needed(stock: &StockPreview, busy: &BusyBuyers) -> usize {
+/// The entries of the deferred queue that a batch reads. Each takes at least one ticket, so a few
+/// returned tickets need only the head of a long deferred queue, unless busy buyers have to be
+/// passed.
+pub(super) fn deferred_queue_entries_needed(stock: &StockPreview, busy: &BusyBuyers) -> usize {
     let tickets = if busy.any() { u64::MAX } else { stock.available.iter().sum() };
-    tickets.clamp(limits::WAITLIST_READ_MIN, BATCH_MAX as u64) as usize
+    tickets.clamp(limits::DEFERRED_QUEUE_READ_MIN, BATCH_MAX as u64) as usize
 }
 
 /// The part of a batch that the available tickets can serve.
@@ -99,18 +100,18 @@ impl<'a> ServableRequests<'a> {
     pub(super) fn find(
         StockPreview { available, largest_orders, .. }: &StockPreview,
         products: &SaleProducts,
-        waitlist: &'a [QueuedRequest],
+        deferred_queue: &'a [QueuedRequest],
         queued: &'a [QueuedRequest],
         busy: &BusyBuyers,
     ) -> Self {
         let total: u64 = available.iter().sum();
         let largest_orders = products.stock(largest_orders.iter().copied());
         let (mut found, mut wanted) = (Self::default(), 0);
-        for (n, request) in waitlist.iter().chain(queued).enumerate() {
+        for (n, request) in deferred_queue.iter().chain(queued).enumerate() {
             if wanted >= total && total > 0 {
                 break;
             }
-            found.queued = (n + 1).saturating_sub(waitlist.len());
+            found.queued = (n + 1).saturating_sub(deferred_queue.len());
             let need = u64::from(request.min_quantity());
             let has_tickets = |product| largest_orders.in_product(product) >= need;
             if unpack_products(&request.tiers).any(has_tickets) && !busy.contains(request) {
@@ -164,7 +165,7 @@ mod tests {
     use super::*;
     use crate::allocator::allocate::BatchSnapshot;
     use crate::allocator::decide::{HoldTerms, decide};
-    use crate::allocator::waitlist_places::WaitlistPlaces;
+    use crate::allocator::deferred_queue_places::DeferredPlaces;
     use region_api::{Entry, IdentityHash, Timestamp, UserHash};
     use std::time::Duration;
     use store::concerts::concert_lock::ConcertLock;
@@ -193,14 +194,14 @@ mod tests {
         let stock = |available: &[u64]| StockPreview {
             available: available.to_vec(),
             largest_orders: available.to_vec(),
-            has_waitlist: false,
+            has_deferred_queue: false,
         };
         let products = &SaleProducts::default();
-        let find = |available: &[u64], waitlist: &[QueuedRequest]| {
+        let find = |available: &[u64], deferred_queue: &[QueuedRequest]| {
             let found = ServableRequests::find(
                 &stock(available),
                 products,
-                waitlist,
+                deferred_queue,
                 &queued,
                 &BusyBuyers::default(),
             );
@@ -226,13 +227,13 @@ mod tests {
         let stock = |available: &[u64]| StockPreview {
             available: available.to_vec(),
             largest_orders: available.to_vec(),
-            has_waitlist: true,
+            has_deferred_queue: true,
         };
         let mut busy = BusyBuyers::default();
-        assert_eq!(waitlist_entries_needed(&stock(&[30, 40]), &busy), 70);
-        assert_eq!(waitlist_entries_needed(&stock(&[u64::MAX]), &busy), BATCH_MAX);
+        assert_eq!(deferred_queue_entries_needed(&stock(&[30, 40]), &busy), 70);
+        assert_eq!(deferred_queue_entries_needed(&stock(&[u64::MAX]), &busy), BATCH_MAX);
         busy.0.insert(USER.to_uuid(), Instant::now() + Duration::from_secs(9));
-        assert_eq!(waitlist_entries_needed(&stock(&[30, 40]), &busy), BATCH_MAX);
+        assert_eq!(deferred_queue_entries_needed(&stock(&[30, 40]), &busy), BATCH_MAX);
     }
 
     #[test]
@@ -275,7 +276,7 @@ mod tests {
             rejected_ranges: vec![],
             reservations: vec![],
             identities: vec![],
-            waitlist: vec![],
+            deferred_queue: vec![],
             gate: None,
             won_seats: Default::default(),
             from_middle: Default::default(),
@@ -283,11 +284,16 @@ mod tests {
         let requests = [request(None), next];
         let products = &SaleProducts::new(&definition);
         let terms = HoldTerms { definition: &definition, products, jitter: 0.0 };
-        for from_waitlist in [0, 2] {
-            let places = &mut WaitlistPlaces::new(&definition, &products.table, &snapshot.stock, 9);
-            let batch = decide(terms, &snapshot, &check, &requests, from_waitlist, false, places);
+        for from_deferred_queue in [0, 2] {
+            let places = &mut DeferredPlaces::new(&definition, &products.table, &snapshot.stock, 9);
+            let batch =
+                decide(terms, &snapshot, &check, &requests, from_deferred_queue, false, places);
             let held = batch.decided.holds.iter().map(|hold| hold.request_index);
-            assert_eq!(held.collect::<Vec<_>>(), [1], "{from_waitlist} from the waitlist");
+            assert_eq!(
+                held.collect::<Vec<_>>(),
+                [1],
+                "{from_deferred_queue} from the deferred queue"
+            );
         }
     }
 }

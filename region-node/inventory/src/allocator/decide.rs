@@ -1,8 +1,8 @@
 //! Decides a batch: turns queued requests and a [`BatchSnapshot`] read under the concert lock into
 //! the rows to write. Pure, without I/O.
 //!
-//! Requests from the waitlist come first, then those from the queue, each ordered by arrival. The
-//! crate `sale` applies stock and limits. This module handles the requests that need no such
+//! Requests from the deferred queue come first, then those from the queue, each ordered by arrival.
+//! The crate `sale` applies stock and limits. This module handles the requests that need no such
 //! decision: their reservation exists already, the same buyer has another one here or in another
 //! region, or a rejected range covers them.
 
@@ -11,9 +11,9 @@ use super::allocate::{
     UserReservation,
 };
 use super::buyer_check::BuyerCheck;
+use super::deferred_queue_places::DeferredPlaces;
 use super::past_days::PastDays;
 use super::sale_products::SaleProducts;
-use super::waitlist_places::WaitlistPlaces;
 use foldhash::{HashMap, HashMapExt as _};
 use region_api::wire::ConcertDefinition;
 use region_api::{Entry, IdentityHash, ProductNo, TierNo, UserHash};
@@ -43,15 +43,15 @@ pub(crate) struct HoldTerms<'a> {
     pub(crate) jitter: f64,
 }
 
-/// Decides `requests`. The first `from_waitlist` of them come from the waitlist.
+/// Decides `requests`. The first `from_deferred_queue` of them come from the deferred queue.
 pub(crate) fn decide(
     terms @ HoldTerms { definition, products, .. }: HoldTerms<'_>,
     snapshot: &BatchSnapshot,
     check: &BuyerCheck,
     requests: &[QueuedRequest],
-    from_waitlist: usize,
-    only_waitlists: bool,
-    places: &mut WaitlistPlaces,
+    from_deferred_queue: usize,
+    only_defers: bool,
+    places: &mut DeferredPlaces,
 ) -> DecidedBatch {
     let reservations_by_user = ReservationsByUser::of(&snapshot.reservations);
     let mut first_of_user: HashMap<UserHash, usize> = HashMap::new();
@@ -64,7 +64,7 @@ pub(crate) fn decide(
         let step = match reservations_by_user.existing_for(request) {
             Some(ExistingReservation::Itself) => DecisionStep::Nothing,
             Some(ExistingReservation::Other(entry)) => DecisionStep::Alias(entry),
-            None if n >= from_waitlist
+            None if n >= from_deferred_queue
                 && snapshot.rejected_ranges.iter().any(|range| {
                     let need = request.min_quantity();
                     range.rejects_products(request.entry, need, &request.tiers, &products.table)
@@ -129,9 +129,9 @@ pub(crate) fn decide(
                 let first_seat = if may_hold { first_seats.next().flatten() } else { None };
                 let decision = match next {
                     Some(decision) => decision,
-                    // Stays on the waitlist.
-                    None if !may_hold && n < from_waitlist => AllocationDecision::Wait,
-                    None if only_waitlists => AllocationDecision::Wait,
+                    // Stays in the deferred queue.
+                    None if !may_hold && n < from_deferred_queue => AllocationDecision::Wait,
+                    None if only_defers => AllocationDecision::Wait,
                     None => break,
                 };
                 let is_postponed = !may_hold && decision.held().is_some();
@@ -139,9 +139,9 @@ pub(crate) fn decide(
                 let earlier_hold = earlier.filter(|&earlier| held[earlier]);
                 match (decision, earlier_hold) {
                     // A buyer has one hold at a time: a second request in the same batch becomes an
-                    // alias of the first. The same entry can also occur twice, on the waitlist and
-                    // in the queue: it was reclaimed, and then its generation turned out to have
-                    // survived.
+                    // alias of the first. The same entry can also occur twice, in the deferred
+                    // queue and in the queue: it was reclaimed, and then its generation turned out
+                    // to have survived.
                     (_, Some(earlier_hold))
                         if requests[earlier_hold].entry == requests[n].entry => {}
                     (_, Some(earlier_hold)) => {
@@ -171,19 +171,19 @@ pub(crate) fn decide(
                             quantity,
                         ));
                     }
-                    (AllocationDecision::Wait, None) if n < from_waitlist => {
+                    (AllocationDecision::Wait, None) if n < from_deferred_queue => {
                         result.taken = n + 1;
                         continue;
                     }
                     (AllocationDecision::Wait, None) => {
                         let request = &requests[n];
-                        let is_owed_place = is_postponed && !only_waitlists;
+                        let is_owed_place = is_postponed && !only_defers;
                         if places.take(&request.tiers, request.min_quantity(), 1) || is_owed_place {
-                            decided.waitlisted.push(n);
-                        } else if only_waitlists {
+                            decided.deferred.push(n);
+                        } else if only_defers {
                             break;
                         } else {
-                            decided.add_non_hold(n, NonHoldOutcome::RejectedWaitlistFull);
+                            decided.add_non_hold(n, NonHoldOutcome::RejectedDeferredQueueFull);
                         }
                     }
                     (AllocationDecision::RejectLimit, None) => {
@@ -200,15 +200,17 @@ pub(crate) fn decide(
                 }
             }
         }
-        if n < from_waitlist {
-            decided.leaving_waitlist.push(requests[n].entry);
+        if n < from_deferred_queue {
+            decided.leaving_deferred_queue.push(requests[n].entry);
             places.leave(&requests[n].tiers);
         }
         result.taken = n + 1;
     }
     result.decided.hold_intent = check.hold_intent();
-    result.decided.cursors =
-        cursors(&requests[from_waitlist.min(result.taken)..result.taken], &snapshot.generations);
+    result.decided.cursors = cursors(
+        &requests[from_deferred_queue.min(result.taken)..result.taken],
+        &snapshot.generations,
+    );
     result
 }
 
@@ -226,7 +228,7 @@ enum DecisionStep {
         /// Index of an earlier request of the same buyer in this batch.
         earlier: Option<usize>,
         /// `false` while it is open what the buyer gets in another region: then the request waits
-        /// on the waitlist instead of getting tickets.
+        /// in the deferred queue instead of getting tickets.
         may_hold: bool,
     },
 }

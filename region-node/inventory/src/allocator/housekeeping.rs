@@ -1,15 +1,16 @@
 //! The allocator's work about once a second beside its batches: early rejections, the limit of the
-//! waitlist, and closing the sale.
+//! deferred queue, and closing the sale.
 //!
 //! Invariant: a request is rejected only if each of its tiers can no longer serve it, or has a full
-//! waitlist and no free tickets for it. This is decided under the concert lock, and unpaid holds
-//! count as unsold. A range has the stock of tiers only: one of them is enough to reject a pass.
+//! deferred queue and no free tickets for it. This is decided under the concert lock, and unpaid
+//! holds count as unsold. A range has the stock of tiers only: one of them is enough to reject a
+//! pass.
 
+use super::deferred_queue;
+use super::deferred_queue_bound::{DeferredBound, QueueOverflow, largest_free_order};
 use super::past_days::PastDays;
 use super::rejected_ranges::{self, ShardRange};
 use super::sale_products::SaleProducts;
-use super::waitlist;
-use super::waitlist_bound::{QueueOverflow, WaitlistBound, largest_free_order};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use deadpool_postgres::Transaction;
 use futures::try_join;
@@ -21,8 +22,8 @@ use store::concerts::snapshot::{self, QueueGeneration, RangeReason, RejectedRang
 use store::db::{DbError, db_fail_point, query, query_one, to_u64};
 use tokio_postgres::types::ToSql;
 
-/// Waitlist entries rejected per transaction, so that the concert lock is not held for long.
-const WAITLIST_REJECTIONS_MAX: i64 = 5_000;
+/// Deferred entries rejected per transaction, so that the concert lock is not held for long.
+const DEFERRED_QUEUE_REJECTIONS_MAX: i64 = 5_000;
 /// The highest number of unsold tickets in a range. It rejects nobody.
 const ENOUGH_TICKETS: u16 = i16::MAX.unsigned_abs();
 
@@ -33,10 +34,10 @@ pub(crate) struct HousekeepingResult {
     pub(crate) commit_seq: Option<u64>,
     /// Cursors moved: the queue has to be read again from there.
     pub(crate) cursors_advanced: bool,
-    /// Waitlist entries that were rejected; there may be more to reject.
+    /// Deferred entries that were rejected; there may be more to reject.
     pub(crate) rejected: u64,
-    /// Entries on the waitlist before this run.
-    pub(crate) waitlist: u64,
+    /// Entries in the deferred queue before this run.
+    pub(crate) deferred_queue: u64,
     /// The database's clock, milliseconds since 1970.
     pub(crate) now_ms: u64,
 }
@@ -47,15 +48,15 @@ pub(crate) async fn run(
     concert: &ConcertRow,
     products: &SaleProducts,
     tails: &[ShardState],
-    bound: &mut WaitlistBound,
-    waitlist_max: u64,
+    bound: &mut DeferredBound,
+    deferred_queue_max: u64,
 ) -> Result<HousekeepingResult, RegionServicesError> {
     let id = concert.concert_id;
     // First without the concert lock, because usually there is nothing to do.
     let asked = std::time::Instant::now();
     let now = snapshot::load_snapshot(&services.db, id).await?;
-    let (stock, waitlist) = (&now.stock, now.waitlist.entries());
-    let unchanged = HousekeepingResult { waitlist, now_ms: now.now_ms, ..Default::default() };
+    let (stock, deferred_queue) = (&now.stock, now.deferred_queue.entries());
+    let unchanged = HousekeepingResult { deferred_queue, now_ms: now.now_ms, ..Default::default() };
     if !services.db.clock().accepts(asked, now.now_ms) {
         return Ok(unchanged);
     }
@@ -68,17 +69,19 @@ pub(crate) async fn run(
         true => Vec::new(),
         false => {
             let table = &products.table;
-            bound.find_overflows(services, concert, table, &now, &generations, waitlist_max).await?
+            bound
+                .find_overflows(services, concert, table, &now, &generations, deferred_queue_max)
+                .await?
         }
     };
     let plan = plan(concert, now.now_ms, stock, &generations, &now.rejected_ranges, &overflows);
-    let reject_waitlist = match &plan.waitlist {
-        Some(rejection) if waitlist > 0 => (rejection.unsold(products))
+    let reject_deferred_queue = match &plan.deferred_queue {
+        Some(rejection) if deferred_queue > 0 => (rejection.unsold(products))
             .is_none_or(|unsold| bound.groups.iter().any(|group| group.is_unservable(&unsold))),
         _ => false,
     };
     let close = sale_ended && concert.closed_at_ms.is_none();
-    if plan.is_empty() && !reject_waitlist && !close {
+    if plan.is_empty() && !reject_deferred_queue && !close {
         return Ok(unchanged);
     }
     fail_point_before_lock()?;
@@ -98,12 +101,13 @@ pub(crate) async fn run(
         rule.store(&tx, id, locked.commit_seq).await?;
         result.cursors_advanced |= rule.advances_cursor();
     }
-    if let Some(rejection) = &plan.waitlist {
-        let (unsold, most) = (rejection.unsold(products), WAITLIST_REJECTIONS_MAX);
-        result.rejected = waitlist::remove_unservable(&tx, id, unsold.as_deref(), most).await?;
+    if let Some(rejection) = &plan.deferred_queue {
+        let (unsold, most) = (rejection.unsold(products), DEFERRED_QUEUE_REJECTIONS_MAX);
+        result.rejected =
+            deferred_queue::remove_unservable(&tx, id, unsold.as_deref(), most).await?;
     }
-    if close && result.rejected < WAITLIST_REJECTIONS_MAX as u64 {
-        tx.execute(waitlist::CLOSE_SALE_IF_EMPTY.sql, &[&id]).await.map_err(DbError::from)?;
+    if close && result.rejected < DEFERRED_QUEUE_REJECTIONS_MAX as u64 {
+        tx.execute(deferred_queue::CLOSE_SALE_IF_EMPTY.sql, &[&id]).await.map_err(DbError::from)?;
     }
     before_commit()?;
     tx.commit().await.map_err(DbError::from)?;
@@ -189,19 +193,19 @@ fn with_tails(generations: &[QueueGeneration], tails: &[ShardState]) -> Vec<Queu
 #[derive(Debug, Default, PartialEq, Eq)]
 struct HousekeepingPlan {
     rules: Vec<RejectionRule>,
-    waitlist: Option<WaitlistRejection>,
+    deferred_queue: Option<DeferredRejection>,
 }
 
-/// The waitlist entries to reject.
+/// The deferred entries to reject.
 #[derive(Debug, PartialEq, Eq)]
-enum WaitlistRejection {
+enum DeferredRejection {
     /// All of them.
     All,
     /// The entries that this many unsold tickets per tier cannot serve.
     Unservable(Vec<u16>),
 }
 
-impl WaitlistRejection {
+impl DeferredRejection {
     /// The unsold tickets by tier and pass; `None` rejects every entry.
     fn unsold(&self, products: &SaleProducts) -> Option<Vec<u16>> {
         match self {
@@ -222,13 +226,13 @@ struct RejectionRule {
 enum RejectionCause {
     SaleClosed,
     TooFewTickets,
-    WaitlistFull,
+    DeferredQueueFull,
 }
 
 impl RejectionRule {
     /// Whether every undecided entry is rejected, so that the cursors move to the ranges' ends.
     fn advances_cursor(&self) -> bool {
-        self.unsold.is_none() && self.cause != RejectionCause::WaitlistFull
+        self.unsold.is_none() && self.cause != RejectionCause::DeferredQueueFull
     }
 
     async fn store(&self, tx: &Transaction<'_>, id: i32, commit_seq: i64) -> Result<(), DbError> {
@@ -237,7 +241,7 @@ impl RejectionRule {
         let reason = if is_closed { RangeReason::SaleClosed } else { RangeReason::SoldOut };
         rejected_ranges::store(tx, id, commit_seq, ranges, reason, unsold).await?;
         if !is_closed {
-            let is_full = self.cause == RejectionCause::WaitlistFull;
+            let is_full = self.cause == RejectionCause::DeferredQueueFull;
             rejected_ranges::record_decision(tx, id, commit_seq, ranges, unsold, is_full).await?;
         }
         if self.advances_cursor() {
@@ -311,17 +315,17 @@ fn plan(
         }
         if largest != capped {
             let unsold = largest.iter().any(|&left| left > 0).then_some(&largest[..]);
-            reject(shard_ranges, RejectionCause::WaitlistFull, unsold);
+            reject(shard_ranges, RejectionCause::DeferredQueueFull, unsold);
         }
     }
     if capped.iter().any(|&left| left < ENOUGH_TICKETS) {
         reject(&whole, RejectionCause::TooFewTickets, Some(&capped));
-        plan.waitlist = Some(WaitlistRejection::Unservable(capped.clone()));
+        plan.deferred_queue = Some(DeferredRejection::Unservable(capped.clone()));
     }
     // Last, so that the buyers of a day that is sold out get that reason.
     let on_sale = past_days.leave_out(capped.iter().copied());
     if on_sale != capped && reject(&whole, RejectionCause::SaleClosed, Some(&on_sale)) {
-        plan.waitlist = Some(WaitlistRejection::Unservable(on_sale));
+        plan.deferred_queue = Some(DeferredRejection::Unservable(on_sale));
     }
     plan
 }
@@ -333,7 +337,7 @@ fn plan_for_all(
     ranges: &[RejectedRange],
     cause: RejectionCause,
 ) -> HousekeepingPlan {
-    // The range of a full waitlist may cover a whole shard, but has not moved its cursor.
+    // The range of a full deferred queue may cover a whole shard, but has not moved its cursor.
     let behind = generations.iter().filter(|it| it.cursor_seq < it.tail_seq);
     let mut shard_ranges = without_rejection(whole, ranges, None);
     for range in behind.filter_map(rejected_ranges::whole_generation) {
@@ -343,7 +347,7 @@ fn plan_for_all(
     }
     let rule = RejectionRule { shard_ranges, cause, unsold: None };
     let rules = if rule.shard_ranges.is_empty() { Vec::new() } else { vec![rule] };
-    HousekeepingPlan { rules, waitlist: Some(WaitlistRejection::All) }
+    HousekeepingPlan { rules, deferred_queue: Some(DeferredRejection::All) }
 }
 
 /// Of a tier with seats, only those count that one order may get.

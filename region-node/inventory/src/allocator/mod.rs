@@ -21,7 +21,8 @@
 //! compares, so at most the one that is running then still writes its batch. The scheduler sees the
 //! end of the pause within a second.
 //!
-//! Until a concert's draw is done, only its waitlist is decided, and nobody is rejected early.
+//! Until a concert's draw is done, only its deferred queue is decided, and nobody is rejected
+//! early.
 //!
 //! Buyers who are away are passed, see [`crate::presence`].
 //!
@@ -44,6 +45,9 @@ mod buyer_check;
 mod concert_share;
 mod connections;
 mod decide;
+pub mod deferred_queue;
+mod deferred_queue_bound;
+mod deferred_queue_places;
 pub(crate) mod gate_pace;
 pub mod hold_pace;
 mod housekeeping;
@@ -60,9 +64,6 @@ mod scheduler;
 mod shared_transactions;
 mod transaction;
 mod turn;
-pub mod waitlist;
-mod waitlist_bound;
-mod waitlist_places;
 pub(crate) mod won_seats;
 
 pub use batch::{BATCH_MAX, BATCH_WAIT};

@@ -24,7 +24,7 @@ use uuid::Uuid;
 
 statements! {
     /// `$2` is this region. Only the entries of a draw have `joined_ms`.
-    EMPTY_WAITLIST finds [
+    EMPTY_DEFERRED_QUEUE finds [
         "waitlist_pkey(concert_id)", "draw_place_entry(concert_id, region, entry)",
     ] = "
 WITH removed AS (
@@ -130,9 +130,9 @@ async fn commit_end(
     rejected_ranges::store_queue_end(&tx, id, commit_seq, &rejected).await?;
     rejected_ranges::advance_cursors(&tx, id, &assigned).await?;
     execute(&tx, KEEP_UNSEEN_HOLDS.sql, &[&id]).await?;
-    let waitlisted = empty_waitlist(services, &tx, id).await?;
+    let deferred = empty_deferred_queue(services, &tx, id).await?;
 
-    details["entries"] = json!(waitlisted + ended.iter().map(|it| it.undecided()).sum::<u64>());
+    details["entries"] = json!(deferred + ended.iter().map(|it| it.undecided()).sum::<u64>());
     concert_lock::record_operator_action(&tx, operator, "end queue", &details).await?;
     tx.commit().await?;
     services.note_commit_seq(id, to_u64(commit_seq));
@@ -147,13 +147,13 @@ fn range_to_reject(known: &QueueGeneration) -> Option<ShardRange> {
 
 /// Returns the number of removed entries. Reserves get the mail of a draw's losers, because they
 /// were told that they may leave.
-async fn empty_waitlist(
+async fn empty_deferred_queue(
     services: &RegionServices,
     tx: &Transaction<'_>,
     concert_id: i32,
 ) -> Result<u64, DbError> {
     let region = services.region.as_str();
-    let row = query_one(tx, EMPTY_WAITLIST.sql, &[&concert_id, &region]).await?;
+    let row = query_one(tx, EMPTY_DEFERRED_QUEUE.sql, &[&concert_id, &region]).await?;
     let entries: Vec<i64> = row.get("reserves");
     let reserves =
         Vec::from_iter(entries.iter().map(|&entry| NotificationSubject::order(concert_id, entry)));

@@ -1,10 +1,10 @@
 //! Rejects whole ranges of queue entries with one row per shard, instead of one row per entry.
 //!
-//! Invariants: an entry on the waitlist is only rejected together with its waitlist row, and no
-//! cursor passes an entry that no range covers.
+//! Invariants: an entry in the deferred queue is only rejected together with its deferred row, and
+//! no cursor passes an entry that no range covers.
 //!
-//! A range rejects a pass if one of its pools is short or has a full waitlist. A request beyond the
-//! pass's own bound is rejected at its turn.
+//! A range rejects a pass if one of its pools is short or has a full deferred queue. A request
+//! beyond the pass's own bound is rejected at its turn.
 
 use store::concerts::snapshot::{QueueGeneration, RangeReason};
 use store::db::{DbError, to_i16, to_i64, to_smallints};

@@ -12,7 +12,7 @@ use super::connections::SpareConnections;
 use super::lanes::TurnLanes;
 use super::shared_transactions::SharedTransactions;
 use super::turn::ScheduledConcert;
-use super::{AllocatorState, BATCH_WAIT, inspection, waitlist};
+use super::{AllocatorState, BATCH_WAIT, deferred_queue, inspection};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
 use foldhash::HashMap;
@@ -69,7 +69,7 @@ impl Allocator {
         allocator: Arc<AllocatorState>,
     ) -> Result<Self, RegionServicesError> {
         let connections = SpareConnections::connect(services.db.clone(), allocator.lease()).await?;
-        let (connections, waitlist_max) = (Arc::new(connections), limits::WAITLIST_MAX);
+        let (connections, deferred_queue_max) = (Arc::new(connections), limits::DEFERRED_QUEUE_MAX);
         let shared =
             SharedTransactions::spawn(services.clone(), allocator.clone(), connections.clone());
         let announcer = services.buyer_limits.get().map(|buyer_limits| {
@@ -85,7 +85,7 @@ impl Allocator {
                 announcer,
                 connections,
                 shared,
-                waitlist_max,
+                deferred_queue_max,
                 queue_wait_max_ms: sale::presence::QUEUE_WAIT_MAX_MS,
             },
             lanes: Arc::default(),
@@ -98,14 +98,14 @@ impl Allocator {
         })
     }
 
-    /// Replaces the waitlist limit, [`limits::WAITLIST_MAX`].
+    /// Replaces the deferred queue limit, [`limits::DEFERRED_QUEUE_MAX`].
     #[must_use]
-    pub fn with_waitlist_max(mut self, waitlist_max: u64) -> Self {
-        self.decider.waitlist_max = waitlist_max;
+    pub fn with_deferred_queue_max(mut self, deferred_queue_max: u64) -> Self {
+        self.decider.deferred_queue_max = deferred_queue_max;
         self
     }
 
-    /// Moves requests to the waitlist as soon as no tickets are left. For tests.
+    /// Moves requests to the deferred queue as soon as no tickets are left. For tests.
     #[must_use]
     pub fn without_queue_wait(mut self) -> Self {
         self.decider.queue_wait_max_ms = 0;
@@ -294,7 +294,7 @@ impl Allocator {
             self.due_elsewhere.extend(due.iter().filter(|id| !self.share.contains(**id)));
         }
         if searches {
-            due.extend(waitlist::concerts_with_waiting_buyers(db).await?);
+            due.extend(deferred_queue::concerts_with_waiting_buyers(db).await?);
         }
         for concert_id in due {
             if let Some(concert) = self.schedule(concert_id) {

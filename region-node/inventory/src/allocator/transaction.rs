@@ -6,8 +6,8 @@ use super::allocate::{
     PrefetchedReservations, QueuedRequest, UserReservation,
 };
 use super::buyer_check::BuyerCheck;
+use super::deferred_queue_places::{DeferredPlaces, TakenPlaces};
 use super::sale_products::SaleProducts;
-use super::waitlist_places::{TakenPlaces, WaitlistPlaces};
 use super::{BATCH_MAX, decide};
 use crate::fencing::services::RegionServices;
 use futures::future::BoxFuture;
@@ -21,9 +21,9 @@ use store::payment_pace::opening_delay;
 use store::seat_maps::filled_from_middle;
 use tokio::sync::Notify;
 
-/// Limit of the waitlist.
+/// Limit of the deferred queue.
 #[derive(Debug)]
-pub(super) struct WaitlistLimit {
+pub(super) struct DeferredLimit {
     /// Places that are taken now, by tier.
     pub(super) taken: Vec<TakenPlaces>,
     /// Entries allowed in addition to the number of unsold tickets.
@@ -40,23 +40,23 @@ pub(super) struct BatchInput {
     pub(super) requests: Vec<QueuedRequest>,
     /// The buyers' reservations, if they were prefetched.
     pub(super) prefetched: Option<PrefetchedReservations>,
-    pub(super) waitlist_limit: WaitlistLimit,
-    /// Requests to decide at most, from the waitlist and the queue together.
+    pub(super) deferred_queue_limit: DeferredLimit,
+    /// Requests to decide at most, from the deferred queue and the queue together.
     pub(super) size_max: usize,
-    /// The batch holds nothing, and only moves requests from the queue to the waitlist.
-    pub(super) only_waitlists: bool,
+    /// The batch holds nothing, and only moves requests from the queue to the deferred queue.
+    pub(super) only_defers: bool,
 }
 
 /// Result of one batch.
 #[derive(Default)]
 pub(super) struct BatchResult {
-    /// Requests that were put on hold, rejected or added to the waitlist.
+    /// Requests that were put on hold, rejected or added to the deferred queue.
     pub(super) decided: usize,
     /// Requests that were put on hold.
     pub(super) holds: usize,
-    /// Requests that were added to the waitlist.
-    pub(super) waitlisted: usize,
-    /// Places on the waitlist that are taken afterwards, by tier.
+    /// Requests that were added to the deferred queue.
+    pub(super) deferred: usize,
+    /// Places in the deferred queue that are taken afterwards, by tier.
     pub(super) places_taken: Vec<TakenPlaces>,
     /// Requests that stay in the queue, counted from the end of the batch.
     pub(super) undecided: usize,
@@ -76,7 +76,7 @@ pub(super) struct BatchResult {
 /// A batch that is decided under its concert lock, and not yet written.
 struct PendingBatch {
     snapshot: BatchSnapshot,
-    /// Requests from the waitlist, then those from the queue.
+    /// Requests from the deferred queue, then those from the queue.
     requests: Vec<QueuedRequest>,
     decided: BatchDecision,
     result: BatchResult,
@@ -102,10 +102,10 @@ pub(super) async fn run_transaction(
     writing.notify_one();
     let results = done?;
     let committed = results.iter().filter(|batch| batch.is_committed);
-    let waitlisted = committed.clone().map(|it| it.waitlisted as u64);
+    let deferred = committed.clone().map(|it| it.deferred as u64);
     let decided = committed.map(|it| it.decided as u64);
     histogram!("boxoffice_allocator_batch_duration_seconds").record(began.elapsed());
-    counter!("boxoffice_allocator_waitlisted_total").increment(waitlisted.sum());
+    counter!("boxoffice_allocator_waitlisted_total").increment(deferred.sum());
     counter!("boxoffice_allocator_decided_total").increment(decided.sum());
     Ok(results)
 }
@@ -181,8 +181,8 @@ impl BatchInput {
     }
 
     fn decide(&self, mut snapshot: BatchSnapshot, may_hold: bool) -> PendingBatch {
-        let Self { concert, products, check, requests: queued, waitlist_limit, .. } = self;
-        let mut requests = std::mem::take(&mut snapshot.waitlist);
+        let Self { concert, products, check, requests: queued, deferred_queue_limit, .. } = self;
+        let mut requests = std::mem::take(&mut snapshot.deferred_queue);
         let definition_changed = snapshot.version != concert.version;
         if definition_changed || snapshot.sale_ended || !may_hold {
             let result = BatchResult {
@@ -193,26 +193,26 @@ impl BatchInput {
             };
             return PendingBatch { snapshot, requests, decided: BatchDecision::default(), result };
         }
-        if self.only_waitlists {
+        if self.only_defers {
             requests.clear();
         } else if self.size_max < BATCH_MAX {
             requests.truncate(self.size_max);
         }
-        let from_waitlist = requests.len();
-        // If the waitlist fills the batch, the queue has its turn in the next one.
-        let room = self.size_max.saturating_sub(from_waitlist).min(queued.len());
+        let from_deferred_queue = requests.len();
+        // If the deferred queue fills the batch, the queue has its turn in the next one.
+        let room = self.size_max.saturating_sub(from_deferred_queue).min(queued.len());
         requests.extend_from_slice(&queued[..room]);
-        let (definition, extra_max) = (&concert.definition, waitlist_limit.extra_max);
+        let (definition, extra_max) = (&concert.definition, deferred_queue_limit.extra_max);
         let mut places =
-            WaitlistPlaces::new(definition, &products.table, &snapshot.stock, extra_max)
-                .with_taken(&waitlist_limit.taken);
+            DeferredPlaces::new(definition, &products.table, &snapshot.stock, extra_max)
+                .with_taken(&deferred_queue_limit.taken);
         let decide::DecidedBatch { mut decided, taken, no_stock } = decide::decide(
             decide::HoldTerms { definition, products, jitter: rand::random() },
             &snapshot,
             check,
             &requests,
-            from_waitlist,
-            self.only_waitlists,
+            from_deferred_queue,
+            self.only_defers,
             &mut places,
         );
         let held = decided.holds.iter().map(|hold| hold.request_index);
@@ -221,12 +221,12 @@ impl BatchInput {
         let result = BatchResult {
             decided: decided.holds.len()
                 + decided.non_holds.len()
-                + decided.waitlisted.len()
+                + decided.deferred.len()
                 + decided.rejected_by_range.len(),
             holds: decided.holds.len(),
-            waitlisted: decided.waitlisted.len(),
+            deferred: decided.deferred.len(),
             places_taken: places.taken(),
-            undecided: queued.len() - taken.saturating_sub(from_waitlist),
+            undecided: queued.len() - taken.saturating_sub(from_deferred_queue),
             no_stock,
             ..BatchResult::default()
         };

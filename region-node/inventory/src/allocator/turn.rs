@@ -2,9 +2,9 @@
 
 use super::allocated_concert::AllocatedConcert;
 use super::batch::{BatchDecider, NextBatch};
+use super::deferred_queue_bound::DeferredBound;
 use super::lanes::{TurnLanes, TurnSlot};
 use super::sale_products::SaleProducts;
-use super::waitlist_bound::WaitlistBound;
 use super::{BATCH_WAIT, housekeeping};
 use crate::fencing::generations::{self, QueueState};
 use crate::fencing::services::{RegionServicesError, backoff};
@@ -211,7 +211,7 @@ impl ScheduledConcert {
             return Ok(NextBatch::AfterChange);
         };
         let progress = decider.decide_batch(state, slot).await?;
-        self.has_work |= !state.is_idle() || state.waitlist > 0;
+        self.has_work |= !state.is_idle() || state.deferred_queue > 0;
         self.needs_batch = progress.next != NextBatch::AfterChange || !state.to_trim.is_empty();
         if progress.decided >= limits::HOT_BATCH_MIN {
             self.hot_until = Instant::now() + HOT_FOR;
@@ -268,29 +268,30 @@ impl ScheduledConcert {
             AllocatedConcert::new(concert.clone(), products.clone(), &generations)
         });
         self.has_work = housekeeping::has_undecided_entries(&generations, &tails)
-            || done.waitlist > 0
+            || done.deferred_queue > 0
             || !state.to_trim.is_empty();
         let opens_in_ms = concert.definition.sale_opens_at.ms().checked_sub(done.now_ms);
         let opens_in = opens_in_ms.map(Duration::from_millis);
         self.prepared_until = (opens_in.filter(|opens_in| *opens_in <= limits::QUEUE_LEAD))
             .map(|opens_in| Instant::now() + opens_in + PREPARED_AFTER_OPENING);
-        let housekeeping::HousekeepingResult { waitlist, now_ms, .. } = done;
-        self.state = Some(AllocatedConcert { concert, products, waitlist, bound, now_ms, ..state });
+        let housekeeping::HousekeepingResult { deferred_queue, now_ms, .. } = done;
+        self.state =
+            Some(AllocatedConcert { concert, products, deferred_queue, bound, now_ms, ..state });
         Ok(())
     }
 }
 
 /// Repeats housekeeping until nobody is left to reject.
 async fn reject_all_unservable(
-    BatchDecider { services, waitlist_max, .. }: &BatchDecider,
+    BatchDecider { services, deferred_queue_max, .. }: &BatchDecider,
     concert: &ConcertRow,
     products: &SaleProducts,
     tails: &[queue::ShardState],
-    bound: &mut WaitlistBound,
+    bound: &mut DeferredBound,
 ) -> Result<housekeeping::HousekeepingResult, RegionServicesError> {
     let mut cursors_advanced = false;
     loop {
-        let run = housekeeping::run(services, concert, products, tails, bound, *waitlist_max);
+        let run = housekeeping::run(services, concert, products, tails, bound, *deferred_queue_max);
         let done = match run.await {
             Err(RegionServicesError::Db(error)) => {
                 services.halt_if_rolled_back(&concert.concert, &error).await?;

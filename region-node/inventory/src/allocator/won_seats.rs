@@ -1,5 +1,5 @@
-//! The seats that a draw has given to the winners on the waitlist. Until the draw is done, the
-//! region asks the arbiters for these seats, and the allocator holds no others for a winner.
+//! The seats that a draw has given to the winners in the deferred queue. Until the draw is done,
+//! the region asks the arbiters for these seats, and the allocator holds no others for a winner.
 
 use foldhash::HashMap;
 use region_api::{Entry, SeatRun, SeatSet};

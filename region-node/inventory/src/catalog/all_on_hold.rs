@@ -61,11 +61,11 @@ impl ConcertView {
         Some(Timestamp::from_ms(last_ms.next_multiple_of(MINUTE_MS)))
     }
 
-    /// Whether most buyers wait for holds to end: they are on the waitlist, or the last free
+    /// Whether most buyers wait for holds to end: they are in the deferred queue, or the last free
     /// tickets do not fit every order.
     pub(super) fn waits_for_holds(&self) -> bool {
         let order_max = u64::from(self.parts().concert.definition.order_limit());
-        2 * self.parts().snapshot.waitlist.count > self.waiting()
+        2 * self.parts().snapshot.deferred_queue.count > self.waiting()
             || self.products().listed().all(|it| self.free_tickets(it.number) < order_max)
     }
 

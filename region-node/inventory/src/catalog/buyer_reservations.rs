@@ -59,7 +59,7 @@ impl EarlierReservation {
 }
 
 /// Finds the buyer's reservation for the same request, or else the one that is on hold. The
-/// waitlist is not searched.
+/// deferred queue is not searched.
 pub async fn find_earlier(
     db: &Db,
     concert_id: i32,

@@ -24,7 +24,7 @@ use store::concerts::ConcertRow;
 use store::concerts::snapshot::{ConcertSnapshot, RangeReason, TierStock};
 
 use super::all_on_hold::LastHoldEnd;
-use super::waitlist_fronts::WaitlistFront;
+use super::deferred_queue_fronts::DeferredFront;
 
 /// Availability is `few` below this many tickets, or below a twentieth of the granted ones.
 pub(super) const FEW_TICKETS: u64 = 20;
@@ -47,7 +47,7 @@ pub struct ConcertViewParts {
     pub region: RegionName,
     /// Definition of the concert.
     pub concert: ConcertRow,
-    /// Stock, rejected ranges, waitlist and generations from the database.
+    /// Stock, rejected ranges, deferred queue and generations from the database.
     pub snapshot: ConcertSnapshot,
     /// Progress of each shard.
     pub shards: Vec<ShardProgress>,
@@ -80,7 +80,7 @@ pub struct ConcertView {
     waiting: u64,
     as_of: Timestamp,
     seat_map: Option<SeatMap>,
-    pub(super) fronts: Vec<WaitlistFront>,
+    pub(super) fronts: Vec<DeferredFront>,
     pub(super) hold_ends: Vec<LastHoldEnd>,
     /// Built for the first request with a code.
     codes: OnceLock<CodeTable>,
@@ -113,7 +113,7 @@ impl ConcertView {
             .enumerate()
             .map(|(no, shard)| rejected_in_queue(&parts, no as u16, shard))
             .sum();
-        let waiting = undecided.saturating_sub(rejected) + parts.snapshot.waitlist.count;
+        let waiting = undecided.saturating_sub(rejected) + parts.snapshot.deferred_queue.count;
         let as_of = Timestamp::from_ms(parts.snapshot.now_ms);
         let (codes, used) = (OnceLock::new(), AtomicBool::new(false));
         Self {
@@ -193,13 +193,13 @@ impl ConcertView {
     pub fn queue(&self) -> ConcertQueue {
         self.parts.concert.queue()
     }
-    /// Undecided reservations in the queue, and those on the waitlist whose buyers are there.
+    /// Undecided reservations in the queue, and those in the deferred queue whose buyers are there.
     pub fn waiting(&self) -> u64 {
         self.waiting
     }
     /// The other undecided reservations.
     pub fn away(&self) -> u64 {
-        self.parts.snapshot.waitlist.away
+        self.parts.snapshot.deferred_queue.away
     }
     /// Whether any reservation is undecided.
     pub fn has_undecided(&self) -> bool {
@@ -316,23 +316,23 @@ impl ConcertView {
 
     /// Number of undecided entries ahead of a queued reservation.
     pub fn entries_ahead(&self, id: &ReservationId) -> u64 {
-        self.parts.positions.ahead(id.entry, id.arrival_ms) + self.waitlisted_before(id.arrival_ms)
+        self.parts.positions.ahead(id.entry, id.arrival_ms) + self.deferred_before(id.arrival_ms)
     }
 
     /// Number of undecided entries that arrived before a time.
     pub fn entries_before(&self, time_ms: u64) -> u64 {
-        self.parts.positions.before(time_ms) + self.waitlisted_before(time_ms)
+        self.parts.positions.before(time_ms) + self.deferred_before(time_ms)
     }
 
     /// Pairs of a size of orders, and the arrival up to which such orders are next in a tier. Empty
     /// unless the tier has passed a crowd.
-    pub fn waitlist_fronts(&self, tier: ProductNo) -> Vec<[u64; 2]> {
+    pub fn deferred_queue_fronts(&self, tier: ProductNo) -> Vec<[u64; 2]> {
         let fronts = self.fronts.iter().filter(|front| front.tier == tier);
         fronts.map(|front| [front.min_quantity, front.arrival_ms]).collect()
     }
 
-    pub(super) fn waitlisted_before(&self, time_ms: u64) -> u64 {
-        self.parts.snapshot.waitlist.before(time_ms)
+    pub(super) fn deferred_before(&self, time_ms: u64) -> u64 {
+        self.parts.snapshot.deferred_queue.before(time_ms)
     }
 
     /// Estimated time until `ahead` entries are decided, milliseconds. `None` while nothing is

@@ -14,6 +14,7 @@ pub mod concert_lists;
 mod concert_products;
 mod concert_seats;
 pub mod concert_view;
+pub(crate) mod deferred_queue_fronts;
 mod kept_tickets;
 pub mod known_buyers;
 mod loader;
@@ -22,6 +23,5 @@ pub mod revocations;
 pub mod status;
 pub mod status_reader;
 mod view_builder;
-pub(crate) mod waitlist_fronts;
 
 pub use concert_catalog::{CatalogError, ConcertCatalog, ConcertViews, run};

@@ -208,8 +208,8 @@ impl ReservationRow {
 pub enum StoredReservation {
     /// Decided, or cancelled while queued.
     Decided(Box<ReservationRow>),
-    /// On the waitlist; buyers see it as queued.
-    Waitlisted {
+    /// In the deferred queue; buyers see it as queued.
+    Deferred {
         /// Arrival time, milliseconds since 1970.
         arrival_ms: u64,
         /// The buyer.
@@ -231,7 +231,7 @@ impl StoredReservation {
         Ok(match row.number_or_null("waitlisted_since_ms") {
             Some(arrival_ms) => {
                 let there_until_ms = row.number_or_null("there_until_ms");
-                Self::Waitlisted {
+                Self::Deferred {
                     arrival_ms,
                     user: row.user(),
                     there_until_ms,

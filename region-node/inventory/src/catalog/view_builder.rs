@@ -16,7 +16,7 @@ use store::seat_maps;
 
 use super::all_on_hold;
 use super::concert_view::{ConcertView, ConcertViewParts, ShardProgress};
-use super::waitlist_fronts;
+use super::deferred_queue_fronts;
 
 /// Cancelled queue entries of a concert that are read for one view. The next view continues.
 const CANCELLED_MAX: u32 = 200_000;
@@ -89,7 +89,7 @@ impl ViewBuilder {
         let mut views = join_all(views).await;
         for view in &mut views {
             view.hold_ends = all_on_hold::load(&self.db, view).await?;
-            view.fronts = waitlist_fronts::load(&self.db, view).await?;
+            view.fronts = deferred_queue_fronts::load(&self.db, view).await?;
         }
         Ok(views)
     }
@@ -129,9 +129,9 @@ impl ViewBuilder {
                 s.generation == entry.generation() && s.cursor_seq < entry.sequence()
             })
         });
-        // A move to the waitlist brings nobody nearer to a hold.
+        // A move to the deferred queue brings nobody nearer to a hold.
         let read: u64 = snapshot.generations.iter().map(|g| g.cursor_seq).sum();
-        memory.rate.observe(snapshot.now_ms, read.saturating_sub(snapshot.waitlist.count));
+        memory.rate.observe(snapshot.now_ms, read.saturating_sub(snapshot.deferred_queue.count));
         ConcertView::new(ConcertViewParts {
             region: self.region.clone(),
             concert,

@@ -58,7 +58,7 @@ LEFT JOIN LATERAL (
 ) c ON true
 ORDER BY e.entry");
 
-    MOVE_TO_WAITLIST finds ["draw_entry_pkey(concert_id)"] = "
+    MOVE_TO_DEFERRED_QUEUE finds ["draw_entry_pkey(concert_id)"] = "
 WITH moved AS (DELETE FROM draw_entry WHERE concert_id = $1 RETURNING *)
 INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash, request_id,
     identity_hash, quantity, any_quantity, tiers, there_until)
@@ -177,10 +177,10 @@ pub(crate) async fn insert(
     Ok(to_u64(query_one(tx, INSERT, &values).await?.get(0)))
 }
 
-/// Moves the entries of a concert that no longer has a draw to its waitlist. The arbiters may have
-/// removed the draw just before its opening, while this region had no contact. Idempotent.
-pub(crate) async fn move_to_waitlist(db: &Db, concert_id: i32) -> Result<(), DbError> {
-    db.execute(MOVE_TO_WAITLIST.sql, &[&concert_id]).await.map(drop)
+/// Moves the entries of a concert that no longer has a draw to its deferred queue. The arbiters may
+/// have removed the draw just before its opening, while this region had no contact. Idempotent.
+pub(crate) async fn move_to_deferred_queue(db: &Db, concert_id: i32) -> Result<(), DbError> {
+    db.execute(MOVE_TO_DEFERRED_QUEUE.sql, &[&concert_id]).await.map(drop)
 }
 
 /// Ends the state `open`. All joins from before the close must be copied.

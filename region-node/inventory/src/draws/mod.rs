@@ -6,10 +6,10 @@
 //! 2. `closed`: [`lists`] seals them.
 //! 3. `sealed`: `exchange` fetches the other regions' lists, and [`beacon`] the random value.
 //!    `agreement` says when the lists are final.
-//! 4. `drawn`: `places` has put this region's winners on the waitlist. The quota policy brings
-//!    their tickets here, and the allocator holds them.
-//! 5. `done`: the reserves are on the waitlist, all other entries are rejected, and the allocator
-//!    reads the queue again.
+//! 4. `drawn`: `places` has put this region's winners in the deferred queue. The quota policy
+//!    brings their tickets here, and the allocator holds them.
+//! 5. `done`: the reserves are in the deferred queue, all other entries are rejected, and the
+//!    allocator reads the queue again.
 //!
 //! Invariants: a step is one transaction that compares and sets the state under the concert locks,
 //! so it happens once, also with two coordinators. The winners depend only on the stored lists and

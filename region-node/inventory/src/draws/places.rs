@@ -1,10 +1,11 @@
-//! Computes the winners and reserves of a draw, puts them on the waitlist, and rejects the rest.
+//! Computes the winners and reserves of a draw, puts them in the deferred queue, and rejects the
+//! rest.
 //!
-//! On the waitlist, a place is a time just before the close: one millisecond for each place, the
-//! same in all regions. So winners and reserves stand before all later buyers, and the waiting
+//! In the deferred queue, a place is a time just before the close: one millisecond for each place,
+//! the same in all regions. So winners and reserves stand before all later buyers, and the waiting
 //! times that the arbiters compare follow the order of the draw.
 //!
-//! An entry keeps its true arrival in `joined_ms`. The waitlist needs no second index for the
+//! An entry keeps its true arrival in `joined_ms`. The deferred queue needs no second index for the
 //! places.
 
 use super::entries::is_in_rejected_range;
@@ -30,7 +31,7 @@ use uuid::Uuid;
 
 statements! {
     /// `$3` is the time of place 0. `$4` chooses winners and substitutes, otherwise the reserves.
-    ADD_TO_WAITLIST finds [
+    ADD_TO_DEFERRED_QUEUE finds [
         "reservation_pkey(concert_id, entry)", "draw_entry_pkey(concert_id, entry)",
         "draw_place_entry(concert_id, region)", "draw_wish_pkey(concert_id, entry, user_hash)",
     ] = concat!("
@@ -180,7 +181,7 @@ pub(super) async fn draw_winners(
     }
 
     let locked = transition::lock_concerts(services, &tx, draw).await?;
-    add_to_waitlist(services, &tx, draw, &locked, true).await?;
+    add_to_deferred_queue(services, &tx, draw, &locked, true).await?;
     let values: [&(dyn ToSql + Sync); 7] = [
         &draw.name(),
         &missing,
@@ -225,7 +226,8 @@ impl ComputedDraw {
         let with_unused = (used < lists.len()).then(|| DrawOrder::new(terms, &lists, seed));
         let awards = order.awards(&ended);
         let served = awards.winners.iter().chain(&awards.substitutes).map(|award| &award.winner);
-        let (all, most) = (with_unused.as_ref().unwrap_or(&order), limits::WAITLIST_MAX as usize);
+        let (all, most) =
+            (with_unused.as_ref().unwrap_or(&order), limits::DEFERRED_QUEUE_MAX as usize);
         let reserves = all.reserves_without(&ended, served, room, most);
 
         let numbers: Vec<_> = order.numbers().collect();
@@ -294,7 +296,7 @@ async fn insert_places(
 }
 
 /// Adds this region's winners and substitutes, or else its reserves, unless they have cancelled.
-async fn add_to_waitlist(
+async fn add_to_deferred_queue(
     services: &RegionServices,
     tx: &Transaction<'_>,
     draw: &StoredDraw,
@@ -305,12 +307,12 @@ async fn add_to_waitlist(
     let first_ms = to_i64(draw.settings.entry_closes_at.ms()) - i64::from(places);
     let region = services.region.as_str();
     for LockedConcert { concert_id, .. } in locked {
-        execute(tx, ADD_TO_WAITLIST.sql, &[concert_id, &region, &first_ms, &winners]).await?;
+        execute(tx, ADD_TO_DEFERRED_QUEUE.sql, &[concert_id, &region, &first_ms, &winners]).await?;
     }
     Ok(())
 }
 
-/// Puts the reserves on the waitlist, rejects all other entries, and ends the state `drawn`.
+/// Puts the reserves in the deferred queue, rejects all other entries, and ends the state `drawn`.
 pub(super) async fn finish(
     services: &RegionServices,
     draw: &StoredDraw,
@@ -322,7 +324,7 @@ pub(super) async fn finish(
         return Ok(());
     }
     let locked = transition::lock_concerts(services, &tx, draw).await?;
-    add_to_waitlist(services, &tx, draw, &locked, false).await?;
+    add_to_deferred_queue(services, &tx, draw, &locked, false).await?;
     for concert in &locked {
         reject_others(&tx, concert).await?;
     }
@@ -332,7 +334,7 @@ pub(super) async fn finish(
     transition::commit(services, tx, &locked).await
 }
 
-/// Rejects all entries up to the cursors. A range does not apply to those on the waitlist.
+/// Rejects all entries up to the cursors. A range does not apply to those in the deferred queue.
 async fn reject_others(
     tx: &Transaction<'_>,
     &LockedConcert { concert_id, commit_seq }: &LockedConcert,

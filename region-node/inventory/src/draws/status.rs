@@ -90,8 +90,8 @@ pub(super) async fn find_running(
     rows.iter().map(|row| row.get::<_, &str>(0).parse().map_err(corrupt)).collect()
 }
 
-/// While `drawn`, the waitlist has only winners. Those who still wait at `done` are counted only if
-/// a region was skipped, because that one may return with their tickets.
+/// While `drawn`, the deferred queue has only winners. Those who still wait at `done` are counted
+/// only if a region was skipped, because that one may return with their tickets.
 pub(super) async fn count_waiting_winners(db: &Db, draw: &StoredDraw) -> Result<u64, DbError> {
     let count = match draw.state {
         Some(DrawState::Drawn) => WAITING.sql,

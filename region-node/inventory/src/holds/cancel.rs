@@ -9,7 +9,7 @@
 
 use super::release::{LOCK_RESERVATIONS, RELEASE_HOLDS};
 use crate::allocator::allocate::QueuedRequest;
-use crate::allocator::waitlist::LOCK_ENTRIES;
+use crate::allocator::deferred_queue::LOCK_ENTRIES;
 use crate::catalog::status::{ChosenPrices, ReservationRow};
 use crate::limits;
 use deadpool_postgres::Transaction;

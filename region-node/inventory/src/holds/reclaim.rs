@@ -1,5 +1,5 @@
-//! Restores entries of a lost queue from their signed ids. They are added to the waitlist with
-//! their original arrival time.
+//! Restores entries of a lost queue from their signed ids. They are added to the deferred queue
+//! with their original arrival time.
 //!
 //! An entry of a draw returns to the draw while that is open. Afterwards it has to wait until the
 //! draw is done, and is then added behind the reserves.
@@ -24,7 +24,7 @@ use tokio_postgres::Statement;
 use tokio_postgres::types::ToSql;
 
 statements! {
-    ADD_TO_WAITLIST finds ["reservation_pkey(concert_id, entry)"] = "
+    ADD_TO_DEFERRED_QUEUE finds ["reservation_pkey(concert_id, entry)"] = "
 INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash, request_id,
     identity_hash, quantity, any_quantity, tiers, joined_ms)
 SELECT $1, $2, t.tier, $3, greatest($4::bigint, $11::bigint), $5, $6, $7, $8, $9, $10::smallint[],
@@ -49,7 +49,7 @@ WHERE concert_id = $1 AND shard = $2 AND generation = $3";
 /// Result of a reclaim.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReclaimResult {
-    /// The entry is on the waitlist, or in its draw.
+    /// The entry is in the deferred queue, or in its draw.
     Requeued,
     /// Nothing to do: the entry was not lost, has a reservation, or was rejected.
     Unchanged,
@@ -141,9 +141,10 @@ async fn reclaim_all(
     let added = if let Some(draw) = open_draw {
         draws::entries::insert(&tx, draw, concert_id, &requests).await?
     } else {
-        let (insert, mut inserts) = (tx.prepare_cached(ADD_TO_WAITLIST.sql).await?, Vec::new());
+        let (insert, mut inserts) =
+            (tx.prepare_cached(ADD_TO_DEFERRED_QUEUE.sql).await?, Vec::new());
         for request in &requests {
-            inserts.push(add_to_waitlist(&tx, &insert, concert_id, request, closes_at_ms));
+            inserts.push(add_to_deferred_queue(&tx, &insert, concert_id, request, closes_at_ms));
         }
         try_join_all(inserts).await?.iter().sum()
     };
@@ -188,7 +189,7 @@ async fn keep_lost(
 }
 
 /// Returns the number of new rows. The entry stands as if it had not arrived before `earliest_ms`.
-async fn add_to_waitlist(
+async fn add_to_deferred_queue(
     tx: &Transaction<'_>,
     insert: &Statement,
     concert_id: i32,

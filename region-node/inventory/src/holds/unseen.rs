@@ -1,5 +1,5 @@
 //! Holds that nobody has seen give way: their tickets are released, and their buyers return to
-//! their places on the waitlist, as away.
+//! their places in the deferred queue, as away.
 //!
 //! The ledger keeps the hold and its release. The reservation's row is deleted, because its entry
 //! is undecided again. Redis hears nothing, so the hold does not count as unpaid.

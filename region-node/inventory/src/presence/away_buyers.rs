@@ -1,8 +1,8 @@
 //! Marks silent buyers as away, and does what they are still owed: a mail while they have a chance,
 //! and tickets that nobody else wants. A full table loses those who are away longest.
 //!
-//! No statement here waits for a row of the waitlist. One that is locked has its turn in the next
-//! round.
+//! No statement here waits for a row of the deferred queue. One that is locked has its turn in the
+//! next round.
 
 use crate::allocator::allocate::QueuedRequest;
 use crate::allocator::sale_products::SaleProducts;

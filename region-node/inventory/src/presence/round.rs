@@ -1,4 +1,4 @@
-//! The coordinator's rounds over the concerts with a waitlist or unseen holds.
+//! The coordinator's rounds over the concerts with a deferred queue or unseen holds.
 //!
 //! Every round begins with the state in SQL. What is kept between rounds can only delay a step.
 
@@ -7,7 +7,7 @@ use super::poll_clock;
 use crate::allocator::sale_products::SaleProducts;
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::holds::unseen;
-use crate::limits::{PRESENCE_INTERVAL, TIME_AFTER_SILENCE, WAITLIST_MAX};
+use crate::limits::{DEFERRED_QUEUE_MAX, PRESENCE_INTERVAL, TIME_AFTER_SILENCE};
 use crate::peers::peer_tls::PeerClient;
 use crate::waiting_list::{self, ListContext};
 use foldhash::HashMap;
@@ -52,8 +52,8 @@ async fn run_round(
 /// State that is kept between rounds.
 #[derive(Debug)]
 pub struct PresenceRounds {
-    /// Entries of a waitlist beyond its unsold tickets. Tests lower it.
-    pub waitlist_max: u64,
+    /// Entries of a deferred queue beyond its unsold tickets. Tests lower it.
+    pub deferred_queue_max: u64,
     /// Time for which tickets stay free before away buyers get them. Tests shorten it.
     pub unwanted_after: Duration,
     concerts: HashMap<i32, ConcertMemory>,
@@ -62,7 +62,11 @@ pub struct PresenceRounds {
 impl Default for PresenceRounds {
     fn default() -> Self {
         let unwanted_after = Duration::from_millis(UNWANTED_AFTER_MS);
-        Self { waitlist_max: WAITLIST_MAX, unwanted_after, concerts: HashMap::default() }
+        Self {
+            deferred_queue_max: DEFERRED_QUEUE_MAX,
+            unwanted_after,
+            concerts: HashMap::default(),
+        }
     }
 }
 
@@ -139,10 +143,10 @@ impl PresenceRounds {
 
         let now = snapshot::load_snapshot(db, id).await?;
         let unwanted = memory.take_unwanted(&now.stock, self.unwanted_after);
-        if now.waitlist.away > 0 {
+        if now.deferred_queue.away > 0 {
             sale.offer(unwanted).await?;
             sale.remind(&now.stock).await?;
-            sale.make_room(&now, self.waitlist_max).await?;
+            sale.make_room(&now, self.deferred_queue_max).await?;
         }
         Ok(())
     }
@@ -208,7 +212,7 @@ impl ConcertRound<'_> {
     async fn make_room(&self, now: &ConcertSnapshot, extra_max: u64) -> Result<(), DbError> {
         let unsold = |tier: &TierStock| tier.unsold_anywhere().unwrap_or(tier.unsold());
         let bound = now.stock.iter().map(unsold).sum::<u64>() + extra_max;
-        match now.waitlist.entries().saturating_sub(bound) {
+        match now.deferred_queue.entries().saturating_sub(bound) {
             0 => Ok(()),
             excess => self.away.reject_longest_away(self.services, excess).await,
         }

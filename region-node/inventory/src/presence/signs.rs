@@ -26,7 +26,7 @@ UPDATE waitlist w SET is_away = false, there_until = greatest(w.there_until, fou
 FROM found WHERE w.ctid = found.ctid RETURNING found.n";
 }
 
-/// A request about an entry of the waitlist.
+/// A request about an entry of the deferred queue.
 #[derive(Debug, Clone, Copy)]
 pub struct SignOfLife {
     /// The entry's concert.

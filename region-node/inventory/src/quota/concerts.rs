@@ -186,7 +186,7 @@ async fn apply_sale(
         let hash_key = order.hash_key;
         let row = concerts::define(db, concert, &definition, shards, hash_key, operator).await?;
         if row.draw.is_none() {
-            draws::entries::move_to_waitlist(db, row.concert_id).await?;
+            draws::entries::move_to_deferred_queue(db, row.concert_id).await?;
         }
     } else {
         let row = concerts::set_details(db, concert, &order.definition, operator).await?;

@@ -3,10 +3,10 @@
 //!
 //! The sync task owns the [`DemandMeter`], which only reads.
 //!
-//! Sources are the waitlist in SQL and the queue in Redis. The first entries of each shard are read
-//! individually and the rest is extrapolated. While a queue is longer than that, each report reads
-//! further entries to find the smallest quantity: near the end of a sale, a single ticket must
-//! reach the buyer who wants just one.
+//! Sources are the deferred queue in SQL and the queue in Redis. The first entries of each shard
+//! are read individually and the rest is extrapolated. While a queue is longer than that, each
+//! report reads further entries to find the smallest quantity: near the end of a sale, a single
+//! ticket must reach the buyer who wants just one.
 
 use foldhash::HashMap;
 use futures::future::join_all;
@@ -24,11 +24,13 @@ use store::concerts::snapshot::QueueGeneration;
 use store::db::DbError;
 use store::holder::pool_id;
 
-use super::limits::{HEAD_ENTRIES_MAX, JOINS_SEEN_AFTER, LONG_WAITLIST_MIN, SCAN_ENTRIES_MAX};
+use super::deferred_queue_counts::DeferredCounts;
+use super::limits::{
+    HEAD_ENTRIES_MAX, JOINS_SEEN_AFTER, LONG_DEFERRED_QUEUE_MIN, SCAN_ENTRIES_MAX,
+};
 use super::pool_tables::ReportedPools;
 use super::tier_queues::{TierQueue, TierQueues, WaitingGroup};
-use super::waitlist_counts::WaitlistCounts;
-use crate::allocator::waitlist::WaitlistDemand;
+use crate::allocator::deferred_queue::DeferredDemand;
 use crate::allocator::won_seats::WonSeats;
 use crate::catalog::ConcertCatalog;
 use crate::catalog::concert_view::ConcertView;
@@ -44,7 +46,7 @@ const RATE_SMOOTHING: f64 = 0.2;
 #[derive(Default)]
 pub(super) struct DemandMeter {
     scans: HashMap<(i32, u16, u16), QueueScan>,
-    waitlists: WaitlistCounts,
+    deferred_queues: DeferredCounts,
     rates: BTreeMap<PoolId, DemandRate>,
     /// By concert id.
     passes: HashMap<i32, PassDemand>,
@@ -99,7 +101,7 @@ struct DemandRate {
 
 /// The data of a concert that is read before its queue entries.
 struct DemandSources {
-    waitlists: Vec<WaitlistDemand>,
+    deferred_queues: Vec<DeferredDemand>,
     generations: Vec<QueueGeneration>,
     tails: Result<Vec<ShardState>, QueueError>,
 }
@@ -109,19 +111,19 @@ impl DemandSources {
     async fn load(
         services: &RegionServices,
         views: &[Arc<ConcertView>],
-        counts: &mut WaitlistCounts,
+        counts: &mut DeferredCounts,
         reported: &ReportedPools,
     ) -> Result<Vec<Self>, DbError> {
         if views.is_empty() {
             return Ok(Vec::new());
         }
         let ids: Vec<i32> = views.iter().map(|view| view.concert_id()).collect();
-        let (db, long) = (&services.db.reserved(), long_waitlists(views, reported)?);
-        let mut waitlists = counts.load(db, &ids, &long).await?;
+        let (db, long) = (&services.db.reserved(), long_deferred_queues(views, reported)?);
+        let mut deferred_queues = counts.load(db, &ids, &long).await?;
         let mut generations = generations::sql::load_each(db, &ids).await?;
         let tails: Vec<_> = views.iter().map(|view| services.queue.shards(view.queue())).collect();
         let sources = |(id, tails)| Self {
-            waitlists: waitlists.remove(id).unwrap_or_default(),
+            deferred_queues: deferred_queues.remove(id).unwrap_or_default(),
             generations: generations.remove(id).unwrap_or_default(),
             tails,
         };
@@ -138,7 +140,7 @@ impl DemandMeter {
         reported: &ReportedPools,
     ) -> Result<BTreeMap<PoolId, QueueDemand>, DbError> {
         let mut all = BTreeMap::new();
-        // Without Redis, only the waitlists are reported.
+        // Without Redis, only the deferred queues are reported.
         let marks = services.queue.marks(None).await;
         self.is_redis_unreachable = marks.is_err();
         let marks = marks.unwrap_or_default();
@@ -157,7 +159,8 @@ impl DemandMeter {
             });
         let mut measured =
             Vec::from_iter(served.iter().map(|view| TierQueues::new(view, catalog.now_ms())));
-        let read = DemandSources::load(services, &waiting, &mut self.waitlists, reported).await?;
+        let read =
+            DemandSources::load(services, &waiting, &mut self.deferred_queues, reported).await?;
         for (view, sources) in waiting.iter().zip(read) {
             let mut queues = TierQueues::new(view, catalog.now_ms());
             if view.products().has_passes() {
@@ -220,25 +223,25 @@ impl DemandMeter {
         &mut self,
         services: &RegionServices,
         queues: &mut TierQueues<'_>,
-        DemandSources { mut waitlists, generations, tails }: DemandSources,
+        DemandSources { mut deferred_queues, generations, tails }: DemandSources,
     ) {
         let view = queues.view;
-        // Buyers on the waitlist arrived before those in the queue.
-        waitlists.sort_by_key(|waitlist| waitlist.first_ms);
-        for WaitlistDemand { tiers, tickets, least, first_ms, head } in waitlists {
+        // Buyers in the deferred queue arrived before those in the queue.
+        deferred_queues.sort_by_key(|deferred_queue| deferred_queue.first_ms);
+        for DeferredDemand { tiers, tickets, least, first_ms, head } in deferred_queues {
             let tickets = tickets as f64;
             queues.add(&WaitingGroup { wishes: &tiers, tickets, least, first_ms, head: &head });
         }
         // Spare tickets must reach the winners in other regions, not those who came later here.
         // The same holds for the reserves of a gate.
         let concert = &view.parts().concert;
-        let has_reserves = concert.draw.is_some() && view.parts().snapshot.waitlist.count > 0;
+        let has_reserves = concert.draw.is_some() && view.parts().snapshot.deferred_queue.count > 0;
         if concert.awaits_draw() || (view.is_gate() && has_reserves) {
             return;
         }
         let shards = match self.read_shards(services, view, generations, tails).await {
             Ok(shards) => shards,
-            // Without Redis, the waitlist is still reported.
+            // Without Redis, the deferred queue is still reported.
             Err(error) => {
                 tracing::debug!(%error, "quota.queue_unreadable");
                 queues.by_tier.iter_mut().for_each(|tier_queue| tier_queue.is_incomplete = true);
@@ -328,16 +331,17 @@ impl DemandMeter {
     }
 }
 
-/// The concerts with a long waitlist, and all tickets that each has put on hold. A draw adds its
-/// entries by place and a gate is served by exact times, so these are left out.
-fn long_waitlists(
+/// The concerts with a long deferred queue, and all tickets that each has put on hold. A draw adds
+/// its entries by place and a gate is served by exact times, so these are left out.
+fn long_deferred_queues(
     views: &[Arc<ConcertView>],
     reported: &ReportedPools,
 ) -> Result<HashMap<i32, u64>, DbError> {
     let mut long: HashMap<i32, u64> = HashMap::default();
     for view in views {
-        let (concert, entries) = (&view.parts().concert, view.parts().snapshot.waitlist.count);
-        if entries < LONG_WAITLIST_MIN || concert.awaits_draw() || view.is_gate() {
+        let (concert, entries) =
+            (&view.parts().concert, view.parts().snapshot.deferred_queue.count);
+        if entries < LONG_DEFERRED_QUEUE_MIN || concert.awaits_draw() || view.is_gate() {
             continue;
         }
         for tier in &concert.definition.tiers {

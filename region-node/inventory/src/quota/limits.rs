@@ -45,13 +45,14 @@ pub(super) const BACKOFF_MAX: Duration = Duration::from_secs(1);
 pub(super) const HEAD_ENTRIES_MAX: usize = 200;
 /// Further entries of a long shard that are read with each report.
 pub(super) const SCAN_ENTRIES_MAX: usize = 1_000;
-/// Entries from which a waitlist is not read for every report: about a millisecond of the database.
-pub(super) const LONG_WAITLIST_MIN: u64 = 1_000;
-/// Such a waitlist is counted again when one in so many of its tickets may have changed. Seats are
-/// granted in as many portions.
-pub(super) const WAITLIST_RECOUNT_ONE_IN: u64 = 20;
+/// Entries from which a deferred queue is not read for every report: about a millisecond of the
+/// database.
+pub(super) const LONG_DEFERRED_QUEUE_MIN: u64 = 1_000;
+/// Such a deferred queue is counted again when one in so many of its tickets may have changed.
+/// Seats are granted in as many portions.
+pub(super) const DEFERRED_QUEUE_RECOUNT_ONE_IN: u64 = 20;
 /// The same after this time, for which a region may keep tickets for a buyer who has left.
-pub(super) const WAITLIST_COUNT_LIFE: Duration = Duration::from_secs(3);
+pub(super) const DEFERRED_QUEUE_COUNT_LIFE: Duration = Duration::from_secs(3);
 /// A refresh of the catalog that ends this long after a mark has seen the joins of that mark. They
 /// arrive within three seconds; the rest is for a slow refresh.
 pub(super) const JOINS_SEEN_AFTER: Duration = Duration::from_secs(10);

@@ -12,7 +12,7 @@
 //! The sync task also uses these modules, which can be read separately:
 //!
 //! - `demand` measures the queues for a report, and `tier_queues` sums them by tier.
-//!   `waitlist_counts` keeps the sums of long waitlists.
+//!   `deferred_queue_counts` keeps the sums of long deferred queues.
 //!   `staff_demand` adds the box office, and `seat_wishes` the seats that buyers have chosen.
 //! - `concert_feed` takes the concerts of an answer and fetches their seat maps; `concerts` stores
 //!   each one.
@@ -27,6 +27,7 @@
 pub mod arbiter_client;
 mod concert_feed;
 mod concerts;
+mod deferred_queue_counts;
 mod demand;
 pub(crate) mod gate_returns;
 mod limits;
@@ -38,7 +39,6 @@ pub(crate) mod seat_wishes;
 pub mod staff_demand;
 mod sync;
 mod tier_queues;
-mod waitlist_counts;
 
 pub use arbiter_client::{ArbiterClient, ArbiterClientError};
 pub use sync::{SyncContext, run};

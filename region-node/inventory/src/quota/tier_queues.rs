@@ -25,7 +25,7 @@ pub(super) struct TierQueue {
     pub(super) first_ms: Option<u64>,
     /// The smallest order that accepts this tier after another one.
     later_wish: Option<LaterWish>,
-    /// The queue could not be read, so this is only the demand on the waitlist.
+    /// The queue could not be read, so this is only the demand in the deferred queue.
     pub(super) is_incomplete: bool,
 }
 

@@ -118,5 +118,5 @@ async fn read_held_seats(db: &Db, view: &ConcertView) -> Result<Option<SeatSet>,
 /// Whether an undecided entry has waited long. Its tiers are unknown, so it counts for all.
 fn has_slow_queue(view: &ConcertView) -> bool {
     let (parts, long_ago_ms) = (view.parts(), view.as_of().ms().saturating_sub(QUIET_WAIT_MAX_MS));
-    view.waiting() > parts.snapshot.waitlist.count && parts.positions.before(long_ago_ms) > 0
+    view.waiting() > parts.snapshot.deferred_queue.count && parts.positions.before(long_ago_ms) > 0
 }

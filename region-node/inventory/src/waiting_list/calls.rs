@@ -247,7 +247,7 @@ impl ConcertCalls<'_> {
                 !self.find_rejections(other.entry, &other.item).await?.is_empty()
             }
             // A buyer who has left the queue's page for the list gets the offer in its place.
-            Some(StoredReservation::Waitlisted { is_away: true, .. }) => {
+            Some(StoredReservation::Deferred { is_away: true, .. }) => {
                 let AcceptedJoin { entry, arrival_ms, .. } = *other;
                 let queued = queue::QueueEntry { entry, arrival_ms, item: other.item.clone() };
                 self.cancel_queued(queued).await? == CancelResult::LeftQueue

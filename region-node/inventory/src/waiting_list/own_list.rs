@@ -56,7 +56,7 @@ SELECT e.* FROM share, kinds k CROSS JOIN LATERAL (
 ) e";
 
     /// The first buyers who are there, and the smallest order of each tier, which they may hide.
-    FIRST_WAITLISTED finds ["waitlist_arrival(concert_id)", "waitlist_there(concert_id, tier)"] = "
+    FIRST_DEFERRED finds ["waitlist_arrival(concert_id)", "waitlist_there(concert_id, tier)"] = "
 SELECT DISTINCT entry, arrival_ms, user_hash, request_id, identity_hash, quantity, any_quantity,
        tiers
 FROM (
@@ -85,7 +85,7 @@ SELECT EXISTS (SELECT FROM global_stock WHERE concert_id = $1 AND is_recovering)
 struct StoredList {
     list: RegionList,
     hindered: Vec<HinderedEntry>,
-    waitlisted: Vec<QueuedRequest>,
+    deferred: Vec<QueuedRequest>,
     generations: Vec<QueueGeneration>,
 }
 
@@ -106,7 +106,7 @@ pub(super) async fn load(
     concert: &ConcertRow,
     products: &Products,
 ) -> Result<OwnList, RegionServicesError> {
-    let StoredList { mut list, hindered, waitlisted, generations } =
+    let StoredList { mut list, hindered, deferred, generations } =
         load_stored(&services.db, concert, products).await?;
     if concert.halted.is_some() {
         // Its tickets cannot move, and its entries must not keep those of other regions.
@@ -120,7 +120,7 @@ pub(super) async fn load(
     let queued = load_queued(services, concert, products, &generations).await?;
     let calls = list.wishes.iter().filter(|wish| wish.stage == WishStage::Called);
     let called: HashSet<[u8; 16]> = calls.map(|wish| wish.user).collect();
-    let joins = waitlisted.into_iter().chain(queued).filter(|it| !called.contains(&it.user.0));
+    let joins = deferred.into_iter().chain(queued).filter(|it| !called.contains(&it.user.0));
     list.wishes.extend(joins.map(|request| ListWish {
         stage: WishStage::Queued,
         place_ms: request.arrival_ms,
@@ -147,7 +147,7 @@ async fn load_stored(
     let (of_all, of_kind) = (LIST_WISHES_MAX, LIST_WISHES_OF_KIND_MIN);
     let rows = query(&tx, FIRST_ENTRIES.sql, &[&id, &of_all, &of_kind]).await?;
     let calls = query(&tx, OPEN_CALLS.sql, &[&id]).await?;
-    let waitlisted = query(&tx, FIRST_WAITLISTED.sql, &[&id, &LIST_WISHES_MAX]).await?;
+    let deferred = query(&tx, FIRST_DEFERRED.sql, &[&id, &LIST_WISHES_MAX]).await?;
     let generations = query(&tx, snapshot::GENERATIONS, &[&id]).await?;
     tx.commit().await?;
 
@@ -177,7 +177,7 @@ async fn load_stored(
     Ok(StoredList {
         list,
         hindered,
-        waitlisted: waitlisted.iter().map(QueuedRequest::read).collect::<Result<_, _>>()?,
+        deferred: deferred.iter().map(QueuedRequest::read).collect::<Result<_, _>>()?,
         generations: generations.iter().map(QueueGeneration::read).collect(),
     })
 }

@@ -78,7 +78,7 @@ fn op() -> impl Strategy<Value = SaleOperation> {
 enum QueuePosition {
     /// In Redis, after the cursor.
     Queue,
-    /// On the waitlist.
+    /// In the deferred queue.
     Waiting,
     /// In a lost generation of the queue.
     Lost,
@@ -339,7 +339,7 @@ impl DatabaseAndModel {
                 .iter()
                 .any(|&tier| i64::from(request.min_quantity()) <= self.largest_order(tier))
         };
-        // The allocator reads only those waitlist entries that the available tickets can serve.
+        // The allocator reads only those deferred entries that the available tickets can serve.
         waiting.retain(|&n| fitting(n));
         waiting.sort_by_key(|&n| (self.rows[n].request.arrival_ms, self.rows[n].request.entry));
         let all: Vec<usize> = waiting.iter().chain(&queue).copied().collect();
@@ -373,7 +373,7 @@ impl DatabaseAndModel {
             }
         }
         // The cursor stops at the first undecided entry, and does not move at all if that entry is
-        // on the waitlist.
+        // in the deferred queue.
         let left = &all[allocation.decisions.len()..];
         if left.iter().any(|&n| self.rows[n].at == QueuePosition::Waiting) {
             return;

@@ -1,8 +1,9 @@
-//! Tests of a region's sale with a real PostgreSQL and Redis: the order of holds, waitlists, early
-//! rejections, races, crashes, lost queues and older databases.
+//! Tests of a region's sale with a real PostgreSQL and Redis: the order of holds, deferred queues,
+//! early rejections, races, crashes, lost queues and older databases.
 
 mod busy_region;
 mod cancel_batches;
+mod deferred_queue_bound;
 mod failing_provider;
 mod former_limits;
 mod hold_clock;
@@ -19,7 +20,6 @@ mod sale_region;
 mod seats;
 mod shared_transactions;
 mod waiting_list;
-mod waitlist_bound;
 
 use inventory::allocator::Allocator;
 use inventory::catalog::status::{ReservationState, StoredReservation, load_statuses};
@@ -65,7 +65,7 @@ async fn the_first_buyer_of_a_quiet_concert_is_served_at_once() {
 }
 
 #[tokio::test]
-async fn an_entry_whose_tier_has_no_stock_is_waitlisted_once_and_served_before_the_queue() {
+async fn an_entry_whose_tier_has_no_stock_is_deferred_once_and_served_before_the_queue() {
     let region = SaleRegion::new(&definition(&[1, 5])).await;
     let first = region.join(1, 1, &[0], false).await;
     let passed_over = region.join(2, 1, &[0], false).await;
@@ -75,7 +75,7 @@ async fn an_entry_whose_tier_has_no_stock_is_waitlisted_once_and_served_before_t
     assert_eq!(region.state(&served).await, "held");
     let found =
         load_statuses(&region.services.db, &[(region.id(), passed_over.entry)]).await.unwrap();
-    assert!(matches!(found[0], StoredReservation::Waitlisted { .. }), "{found:?}");
+    assert!(matches!(found[0], StoredReservation::Deferred { .. }), "{found:?}");
     let later = region.join(4, 1, &[0], false).await;
     region.allocate(4).await.unwrap();
     let ended = cancel::cancel_reservation(
@@ -92,7 +92,7 @@ async fn an_entry_whose_tier_has_no_stock_is_waitlisted_once_and_served_before_t
     assert_eq!(
         region.state(&passed_over).await,
         "held",
-        "the waitlist is served before later entries"
+        "the deferred queue is served before later entries"
     );
     assert_ne!(region.state(&later).await, "held");
     region.audit(&[first, passed_over, served, later]).await;
@@ -198,7 +198,7 @@ async fn early_rejections_are_certain_and_take_one_row_per_shard() {
         "two tickets can no longer be served"
     );
     assert!(!now.rejected_ranges.iter().any(|range| range.rejects(two.entry, 1, &[0])));
-    assert_eq!(now.waitlist.count, 0);
+    assert_eq!(now.deferred_queue.count, 0);
     let late = region.join(4, 1, &[0], false).await;
     assert!(region.sell(one.entry).await);
     region.allocate(3).await.unwrap();
@@ -248,7 +248,7 @@ async fn closing_a_sale_rejects_waiting_and_later_entries() {
             request.entry
         );
     }
-    assert_eq!(now.waitlist.count, 0);
+    assert_eq!(now.deferred_queue.count, 0);
     region.audit(&[held, waits, late, later]).await;
 }
 
@@ -438,8 +438,8 @@ async fn a_crash_between_the_copies_of_a_large_batch_leaves_nothing_behind() {
     scenario.teardown();
 }
 
-/// One ticket is left and everybody wants two. The waitlist must stay bounded, because such entries
-/// are unlikely to be served.
+/// One ticket is left and everybody wants two. The deferred queue must stay bounded, because such
+/// entries are unlikely to be served.
 #[tokio::test]
 async fn entries_that_exceed_the_remaining_stock_wait_up_to_a_bound() {
     let region = SaleRegion::new(&definition(&[3])).await;
@@ -452,7 +452,7 @@ async fn entries_that_exceed_the_remaining_stock_wait_up_to_a_bound() {
     let mut allocator = inventory::allocator::Allocator::without_lock(&region.services)
         .await
         .unwrap()
-        .with_waitlist_max(2);
+        .with_deferred_queue_max(2);
     for _ in 0..4 {
         allocator.round().await.unwrap();
     }

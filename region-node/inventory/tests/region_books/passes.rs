@@ -1,4 +1,5 @@
-//! Passes and trips in the books: holds, the waitlist, releases and early rejection by their pools.
+//! Passes and trips in the books: holds, the deferred queue, releases and early rejection by their
+//! pools.
 
 use super::sale_region::{SaleRegion, definition, festival};
 use inventory::allocator::allocate::QueuedRequest;

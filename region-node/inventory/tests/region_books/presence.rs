@@ -4,7 +4,7 @@ use super::sale_region::{SaleRegion, definition, festival};
 use super::waiting_list::with_list;
 use harness::StateWait;
 use inventory::allocator::allocate::QueuedRequest;
-use inventory::allocator::{Allocator, waitlist};
+use inventory::allocator::{Allocator, deferred_queue};
 use inventory::fencing::services::RegionServices;
 use inventory::holds::cancel::{CancelReason, cancel_reservation};
 use inventory::holds::{mailed_holds, recycler};
@@ -171,9 +171,9 @@ async fn an_away_buyer_is_passed_and_not_counted_and_comes_back_ahead_of_later_o
     assert_eq!(sale.round().await, "haaww");
 
     let id = sale.region.id();
-    let sample = load_snapshot(sale.db(), id).await.unwrap().waitlist;
+    let sample = load_snapshot(sale.db(), id).await.unwrap().deferred_queue;
     assert_eq!((sample.count, sample.away, sample.before(sale.joined[4].arrival_ms)), (2, 2, 1));
-    assert_eq!(waitlist::load_demand(sale.db(), &[id], 10).await.unwrap()[&id][0].tickets, 2);
+    assert_eq!(deferred_queue::load_demand(sale.db(), &[id], 10).await.unwrap()[&id][0].tickets, 2);
 
     sale.cancel(0).await;
     sale.allocate("caahw").await;
@@ -431,9 +431,9 @@ async fn a_full_table_rejects_those_who_are_away_longest() {
     let mut sale = RushedSale::of(&definition(&[1]), "hwwwww").await;
     sale.stay_silent(&[1, 2, 3], 5).await;
     sale.stay_silent(&[2], 5).await;
-    sale.rounds.waitlist_max = 3;
+    sale.rounds.deferred_queue_max = 3;
     assert_eq!(sale.round().await, "haraww");
-    sale.rounds.waitlist_max = 0;
+    sale.rounds.deferred_queue_max = 0;
     assert_eq!(sale.round().await, "hrrrww");
 
     let explained = "SELECT count(*) FROM reservation JOIN outbox USING (entry)
@@ -481,7 +481,7 @@ async fn positions_are_exact_near_the_head_and_within_two_percent_far_back() {
         FROM concert, generate_series(0, 19999) n";
     region.exec(insert).await;
 
-    let sample = load_snapshot(&region.services.db, region.id()).await.unwrap().waitlist;
+    let sample = load_snapshot(&region.services.db, region.id()).await.unwrap().deferred_queue;
     assert_eq!((sample.count, sample.away), (10_000, 10_000));
     for ahead in 0..=10_000 {
         let most = if ahead <= 512 { ahead } else { ahead * 102 / 100 };

@@ -34,8 +34,8 @@ impl SaleRegion {
     }
 }
 
-/// One hold of three tickets, and three buyers on the waitlist who cannot use the fourth.
-async fn region_with_waitlist() -> (SaleRegion, Vec<QueuedRequest>) {
+/// One hold of three tickets, and three buyers in the deferred queue who cannot use the fourth.
+async fn region_with_deferred_queue() -> (SaleRegion, Vec<QueuedRequest>) {
     let (region, mut joined) = (SaleRegion::new(&definition(&[4])).await, Vec::new());
     for user in 0..4 {
         joined.push(region.join(user, 3, &[0], false).await);
@@ -47,7 +47,7 @@ async fn region_with_waitlist() -> (SaleRegion, Vec<QueuedRequest>) {
 
 #[tokio::test]
 async fn the_end_locks_unseen_holds_in_the_order_of_a_batch_of_polls() {
-    let (region, _) = region_with_waitlist().await;
+    let (region, _) = region_with_deferred_queue().await;
     let insert = "INSERT INTO unseen_hold
         SELECT concert_id, n, 1, false, '{0}' FROM concert, generate_series(2, 1, -1) n";
     region.exec(insert).await;
@@ -71,7 +71,7 @@ async fn the_end_locks_unseen_holds_in_the_order_of_a_batch_of_polls() {
 
 #[tokio::test]
 async fn the_end_turns_all_who_wait_away_once_and_the_sale_goes_on() {
-    let (region, mut joined) = region_with_waitlist().await;
+    let (region, mut joined) = region_with_deferred_queue().await;
     let (db, name) = (&region.services.db, &region.concert.concert);
     set_sale_paused(db, name, true, "ann").await.unwrap();
     joined.push(region.join(4, 1, &[0], false).await);
@@ -93,7 +93,7 @@ async fn the_end_turns_all_who_wait_away_once_and_the_sale_goes_on() {
         USING (concert_id, shard, generation, commit_seq) WHERE ends_queue IS NOT TRUE";
     assert_eq!(region.count(unmarked).await, 0);
 
-    // One loser was on the waitlist, and one in Redis.
+    // One loser was in the deferred queue, and one in Redis.
     outbox::round(&region.services).await.unwrap();
     let again = [region.join(1, 1, &[0], false).await, region.join(4, 1, &[0], false).await];
     assert!(!region.end_queue(request_id).await, "a repeat");
@@ -154,7 +154,7 @@ async fn an_entry_that_redis_lost_is_not_reclaimed_into_an_ended_queue() {
 
 #[tokio::test]
 async fn the_reserves_of_a_draw_get_a_mail_and_a_waiting_winner_keeps_the_place() {
-    let (region, joined) = region_with_waitlist().await;
+    let (region, joined) = region_with_deferred_queue().await;
     let (winner, reserve) = (joined[1].entry.to_i64(), joined[2].entry.to_i64());
     region
         .exec(&format!(

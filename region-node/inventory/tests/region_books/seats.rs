@@ -69,7 +69,7 @@ async fn a_party_waits_until_an_ended_hold_joins_its_neighbours_to_a_run() {
 
     // Three seats are free, but the allocator reads nobody and writes nothing.
     let connection = AllocatorConnection::connect(&region.services.db, 0).await.unwrap();
-    assert_eq!(connection.preview_waitlist(region.id(), 10).await.unwrap(), []);
+    assert_eq!(connection.preview_deferred_queue(region.id(), 10).await.unwrap(), []);
     let commit_seq = "SELECT commit_seq FROM concert_lock";
     let before = region.count(commit_seq).await;
     region.allocate(2).await.unwrap();

@@ -232,7 +232,7 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
         }
         return Ok(Some(history));
     }
-    if is_waitlisted(&place) {
+    if is_deferred(&place) {
         let rows = db.query(STEPS.sql, &[&concert_id, &entry]).await?;
         history.steps.extend(rows.iter().map(read_step).filter(|it| it.step == "hold.gave_way"));
         return Ok(Some(history));
@@ -290,7 +290,7 @@ fn name_seats(steps: &mut [OrderStep], seats: &[TicketSeat]) {
     }
 }
 
-fn is_waitlisted(place: &Row) -> bool {
+fn is_deferred(place: &Row) -> bool {
     place.get::<_, Option<bool>>("waitlisted") == Some(true)
 }
 
@@ -309,8 +309,8 @@ fn joined_step(id: &ReservationId, place: &Row, in_draw: Option<&Row>) -> OrderS
     }
     if place.get::<_, Option<i64>>("alias_of").is_some() {
         text.push_str("; repeats an earlier join, whose steps follow");
-    } else if is_waitlisted(place) {
-        text.push_str("; now on the waitlist");
+    } else if is_deferred(place) {
+        text.push_str("; now in the deferred queue");
     }
     let (at, step) = (Timestamp::from_ms(id.arrival_ms), OrderStep::JOINED.to_owned());
     OrderStep { at, step, text, granted_by: None }

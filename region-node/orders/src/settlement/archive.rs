@@ -92,7 +92,7 @@ SELECT count(*) FROM batch";
     TRACES finds [] = delete_batch!("trace", by_name!());
     /// The outbox has only the rows of the last seconds.
     OUTBOX finds ["outbox"] = delete_batch!("outbox");
-    WAITLIST finds ["waitlist_pkey(concert_id)"] = delete_batch!("waitlist");
+    DEFERRED_QUEUE finds ["waitlist_pkey(concert_id)"] = delete_batch!("waitlist");
     UNSEEN_HOLDS finds ["unseen_hold_pkey(concert_id)"] = delete_batch!("unseen_hold");
     RESERVATIONS finds ["reservation_pkey(concert_id)"] = delete_batch!("reservation");
     SALES_TO_ROLL_UP finds ["sale_to_roll_up_pkey(concert_id)"] = delete_batch!("sale_to_roll_up");
@@ -178,7 +178,7 @@ const DELETIONS: &[SaleStatement] = &[
     NOTIFICATIONS,
     MESSAGES,
     OUTBOX,
-    WAITLIST,
+    DEFERRED_QUEUE,
     UNSEEN_HOLDS,
     RESERVATIONS,
     INVOICES_DUE,

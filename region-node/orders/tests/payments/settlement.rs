@@ -263,7 +263,7 @@ async fn a_late_payment_is_refunded_when_the_tickets_are_gone() {
 }
 
 #[tokio::test]
-async fn a_late_payment_is_refunded_when_the_waitlist_has_demand() {
+async fn a_late_payment_is_refunded_when_the_deferred_queue_has_demand() {
     let region = PaymentRegion::new(10).await;
     let insert =
         "INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash,

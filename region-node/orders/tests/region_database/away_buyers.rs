@@ -14,7 +14,8 @@ const LEAVE: &str = "
     INSERT INTO reservation (concert_id, entry, user_hash, arrival_ms, state, quantity)
     SELECT concert_id, entry, user_hash, arrival_ms, 'cancelled', quantity FROM waitlist";
 
-/// The sale of `sale.sql`, in which the buyer of entry 4 is on the waitlist and has an address.
+/// The sale of `sale.sql`, in which the buyer of entry 4 is in the deferred queue and has an
+/// address.
 async fn waiting_buyer() -> (TestDatabase, Db, Entry) {
     let database = testing::database().await.unwrap();
     let db = connect(&database).await;

@@ -154,7 +154,7 @@ async fn a_sale_in_progress_is_read_as_it_was_stored_before_an_upgrade() {
     assert_eq!((all.len(), all[0].commit_seq), (1, 4));
     let snapshot = load_snapshot(&db, all[0].concert_id).await.unwrap();
     assert_eq!((snapshot.stock[0].available(), snapshot.stock[0].held()), (94, 2));
-    assert_eq!((snapshot.stock[0].unsold(), snapshot.waitlist.count), (96, 1));
+    assert_eq!((snapshot.stock[0].unsold(), snapshot.deferred_queue.count), (96, 1));
     assert_eq!(snapshot.stock[0].unsold_anywhere(), Some(4000));
     let entries: Vec<_> =
         [1, 2, 4, 9].map(|n| (all[0].concert_id, Entry::new(0, 1, n).unwrap())).into();
@@ -163,7 +163,7 @@ async fn a_sale_in_progress_is_read_as_it_was_stored_before_an_upgrade() {
             if row.state == ReservationState::Held));
     assert!(matches!(&found[1], StoredReservation::Decided(row)
             if row.tickets.len() == 4 && row.quantity == 4));
-    assert!(matches!(found[2], StoredReservation::Waitlisted { arrival_ms: 1004, .. }));
+    assert!(matches!(found[2], StoredReservation::Deferred { arrival_ms: 1004, .. }));
     assert_eq!(found[3], StoredReservation::NotStored);
     assert_eq!(
         walk(&db, 2).await,

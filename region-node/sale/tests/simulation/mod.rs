@@ -42,7 +42,7 @@ struct SimulatedReservation {
     tiers: Vec<u8>,
     state: ReservationState,
     /// Queued, and passed over by the allocator because no wanted tier had enough tickets.
-    waitlisted: bool,
+    deferred: bool,
     /// Tier of the hold; `None` before it.
     tier: Option<u8>,
     /// Tickets of the hold.
@@ -87,7 +87,7 @@ impl SimulatedSale {
             any_quantity,
             tiers: tiers.to_vec(),
             state: ReservationState::Queued,
-            waitlisted: false,
+            deferred: false,
             tier: None,
             tickets: 0,
             held_at_ms: 0,
@@ -99,12 +99,12 @@ impl SimulatedSale {
         });
     }
 
-    /// The reservations to decide: the waitlist, then at most `queue_max` from the queue.
+    /// The reservations to decide: the deferred queue, then at most `queue_max` from the queue.
     fn next_batch(&self, queue_max: usize) -> Vec<usize> {
-        let queued = |waitlisted: bool| {
+        let queued = |deferred: bool| {
             let all = self.reservations.iter().enumerate();
             all.filter(move |(_, other)| {
-                other.state == ReservationState::Queued && other.waitlisted == waitlisted
+                other.state == ReservationState::Queued && other.deferred == deferred
             })
             .map(|(index, _)| index)
         };

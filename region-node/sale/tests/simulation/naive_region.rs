@@ -70,7 +70,7 @@ impl NaiveRegion {
         if tiers.iter().all(|&tier| self.unsold(tier) < i64::from(fewest)) {
             self.sale.reservations[reservation].state = State::Rejected;
         } else {
-            self.sale.reservations[reservation].waitlisted = true;
+            self.sale.reservations[reservation].deferred = true;
         }
     }
 

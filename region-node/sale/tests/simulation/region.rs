@@ -267,7 +267,7 @@ impl SaleVersion for SimulatedRegion {
                     self.apply(reservation, LifecycleEvent::Hold);
                 }
                 AllocationDecision::HoldPass { .. } => unreachable!("the stock has no passes"),
-                AllocationDecision::Wait => self.sale.reservations[reservation].waitlisted = true,
+                AllocationDecision::Wait => self.sale.reservations[reservation].deferred = true,
                 AllocationDecision::RejectLimit | AllocationDecision::RejectSoldOut => {
                     self.apply(reservation, LifecycleEvent::Reject);
                 }

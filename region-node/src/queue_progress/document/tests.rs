@@ -112,8 +112,8 @@ fn buyers_who_wait_for_holds_get_no_estimate() {
         ("one free ticket", |it| it.snapshot.stock[0].granted = 101, false, false),
         ("another tier is free", |it| it.snapshot.stock[1].granted = 200, true, false),
         (
-            "most are on the waitlist",
-            |it| (it.snapshot.stock[1].granted, it.snapshot.waitlist.count) = (200, 70_000),
+            "most are in the deferred queue",
+            |it| (it.snapshot.stock[1].granted, it.snapshot.deferred_queue.count) = (200, 70_000),
             false,
             false,
         ),
@@ -188,7 +188,7 @@ fn a_hidden_tier_is_left_out_and_its_buyers_poll() {
 }
 
 #[test]
-fn on_the_waitlist_only_the_arrival_counts() {
+fn in_the_deferred_queue_only_the_arrival_counts() {
     let (view, id) = (view(|_| ()), buyer(7));
     assert_eq!(link(&view, &id, Some(ARRIVAL_MS)).unwrap().sequence, None);
     assert_eq!(link(&view, &id, Some(ARRIVAL_MS - 1)), None, "the place of an earlier join");

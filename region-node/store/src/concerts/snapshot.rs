@@ -29,7 +29,7 @@ WHERE q.concert_id = $1 ORDER BY q.tier";
 
     /// Reads one row per entry, that of its first tier. The sample has the first 512 buyers who are
     /// there, and then ever fewer: each gap is about a hundredth of its position, or less.
-    SAMPLE_WAITLIST finds ["waitlist_arrival(concert_id)"] = "
+    SAMPLE_DEFERRED_QUEUE finds ["waitlist_arrival(concert_id)"] = "
 SELECT there::bigint, entries - there AS away, sample.*
 FROM (
     SELECT count(*) AS entries,
@@ -84,8 +84,8 @@ pub struct ConcertSnapshot {
     pub generations: Vec<QueueGeneration>,
     /// Ranges of rejected entries.
     pub rejected_ranges: Vec<RejectedRange>,
-    /// Entries on the waitlist.
-    pub waitlist: WaitlistSample,
+    /// Entries in the deferred queue.
+    pub deferred_queue: DeferredSample,
 }
 
 /// The region's quota of one tier, and its sales that are not rolled up yet. All counters only
@@ -359,9 +359,9 @@ pub fn is_unservable(unsold: &[u16], need: u16, tiers: &[TierNo]) -> bool {
     tiers.iter().all(|&tier| unsold.get(usize::from(tier)).is_some_and(|&left| left < need))
 }
 
-/// Size of the waitlist, with a sample of the arrivals of those who are there.
+/// Size of the deferred queue, with a sample of the arrivals of those who are there.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct WaitlistSample {
+pub struct DeferredSample {
     /// Entries whose buyers are there.
     pub count: u64,
     /// Entries whose buyers are away.
@@ -370,7 +370,7 @@ pub struct WaitlistSample {
     sample: Vec<(u64, u64)>,
 }
 
-impl WaitlistSample {
+impl DeferredSample {
     fn read(row: &Row) -> Self {
         let numbers = |column| row.get::<_, Vec<i64>>(column).into_iter().map(to_u64);
         let sample = numbers("arrivals_ms").zip(numbers("ahead")).collect();
@@ -419,17 +419,17 @@ pub async fn load_snapshots(
 ) -> Result<HashMap<i32, ConcertSnapshot>, DbError> {
     let client = db.client().await?;
     let ids: [&(dyn ToSql + Sync); 1] = [&concert_ids];
-    let (concerts, stock, generations, rejected_ranges, waitlists) = try_join!(
+    let (concerts, stock, generations, rejected_ranges, deferred_queues) = try_join!(
         query_each_concert(&client, CONCERT, &ids),
         query_each_concert(&client, STOCK, &ids),
         query_each_concert(&client, GENERATIONS, &ids),
         query_each_concert(&client, REJECTED_RANGES, &ids),
-        query_each_concert(&client, SAMPLE_WAITLIST.sql, &ids),
+        query_each_concert(&client, SAMPLE_DEFERRED_QUEUE.sql, &ids),
     )?;
     let mut snapshots = HashMap::default();
     for (id, concert) in concerts.iter().filter_map(|(id, rows)| Some((id, rows.first()?))) {
-        let [stock, generations, rejected_ranges, mut waitlist] =
-            [&stock, &generations, &rejected_ranges, &waitlists]
+        let [stock, generations, rejected_ranges, mut deferred_queue] =
+            [&stock, &generations, &rejected_ranges, &deferred_queues]
                 .map(|rows| rows.get(id).into_iter().flatten());
         let snapshot = ConcertSnapshot {
             now_ms: concert.number("now_ms"),
@@ -439,7 +439,7 @@ pub async fn load_snapshots(
             stock: stock.map(TierStock::read).collect(),
             generations: generations.map(QueueGeneration::read).collect(),
             rejected_ranges: rejected_ranges.map(RejectedRange::read).collect::<Result<_, _>>()?,
-            waitlist: waitlist.next().map(WaitlistSample::read).unwrap_or_default(),
+            deferred_queue: deferred_queue.next().map(DeferredSample::read).unwrap_or_default(),
         };
         snapshots.insert(*id, snapshot);
     }

@@ -92,8 +92,8 @@ async fn check_pollers(walk: &Walk) -> Checked {
     Ok(())
 }
 
-/// A buyer on the waitlist whose tickets are on sale. Entrants of a draw are never away, and a node
-/// remembers a pause for minutes that SQL cannot shorten.
+/// A buyer in the deferred queue whose tickets are on sale. Entrants of a draw are never away, and
+/// a node remembers a pause for minutes that SQL cannot shorten.
 async fn choose_leaver(walk: &mut Walk) -> Checked<Option<usize>> {
     let mut leavers = Vec::new();
     for at in walk.orders_where(|it| it.is_queued() && !walk.setup.has(Feature::Draw)) {
@@ -191,7 +191,7 @@ async fn miss_hold(walk: &mut Walk, leaver: usize, holder: usize, rival: usize) 
     })
     .await?;
     run_for(walk, leaver, AGE_HOLD).await?;
-    // A full waitlist may still refuse the rival.
+    // A full deferred queue may still refuse the rival.
     eventually(async || {
         run_for(walk, leaver, END_SILENCE).await?;
         walk.poll(vec![rival]).await?;

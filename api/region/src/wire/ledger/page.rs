@@ -110,7 +110,7 @@ pub enum LedgerTable {
     SaleToRollUp,
     /// Decided reservations.
     Reservation,
-    /// Waitlist.
+    /// Deferred queue.
     Waitlist,
     /// Rejected ranges of queue entries.
     RejectedRange,
@@ -197,7 +197,7 @@ pub enum LedgerRows {
     /// Key: `entry`.
     Reservation(Vec<ReservationRow>),
     /// Key: `entry.tier`.
-    Waitlist(Vec<WaitlistRow>),
+    Waitlist(Vec<DeferredRow>),
     /// Key: `shard.generation.commit_seq.from_seq`.
     RejectedRange(Vec<RejectedRangeRow>),
     /// Key: `intent`.

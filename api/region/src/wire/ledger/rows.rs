@@ -236,13 +236,13 @@ pub struct RefusalRecord {
     pub tiers: Vec<i16>,
     /// Fewest tickets that the buyer accepted.
     pub min_quantity: i16,
-    /// Whether it lacked a place on the waitlist, and not unsold tickets.
+    /// Whether it lacked a place in the deferred queue, and not unsold tickets.
     pub waitlist_full: bool,
 }
 
-/// A waitlisted entry: one row for each tier that it accepts.
+/// A deferred entry: one row for each tier that it accepts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct WaitlistRow {
+pub struct DeferredRow {
     /// Queue entry.
     pub entry: i64,
     /// Tier number.
@@ -297,8 +297,8 @@ pub struct RejectedRangeRow {
 /// up to 0.1.2 record none.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct RangeDecision {
-    /// Whether the entries lacked places on the waitlist. `unsold` of the range then has only the
-    /// free tickets of each full tier.
+    /// Whether the entries lacked places in the deferred queue. `unsold` of the range then has only
+    /// the free tickets of each full tier.
     pub waitlist_full: bool,
     /// Commit sequence of the first.
     pub first_seq: i64,

@@ -14,7 +14,8 @@ use store::db::{DbError, ReadColumns as _, to_i16};
 use tokio_postgres::Row;
 use uuid::Uuid;
 
-/// A buyer's request for tickets with its place in the queue, from the queue or from the waitlist.
+/// A buyer's request for tickets with its place in the queue, from the queue or from the deferred
+/// queue.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueuedRequest {
     /// Place in the queue.
@@ -41,7 +42,7 @@ impl QueuedRequest {
         sale::early_rejection::min_quantity(self.quantity, self.any_quantity)
     }
 
-    /// Reads a row of the waitlist, or an entry of a draw.
+    /// Reads a row of the deferred queue, or an entry of a draw.
     pub(crate) fn read(row: &Row) -> Result<Self, DbError> {
         Ok(Self {
             entry: row.entry()?,
@@ -162,8 +163,8 @@ pub enum NonHoldOutcome {
     AliasOf(Entry),
     /// Ended: the buyer got tickets in another region.
     HeldElsewhere,
-    /// Rejected as sold out: none of its tiers has a place on the waitlist.
-    RejectedWaitlistFull,
+    /// Rejected as sold out: none of its tiers has a place in the deferred queue.
+    RejectedDeferredQueueFull,
     /// Rejected as closed: it asks for a day that is over, and nothing else can serve it.
     RejectedPastDay,
 }
@@ -181,10 +182,10 @@ pub struct BatchDecision {
     pub unseen: Vec<usize>,
     /// Rejections and aliases.
     pub non_holds: Vec<NonHoldRow>,
-    /// Requests to add to the waitlist, as indexes.
-    pub waitlisted: Vec<usize>,
-    /// Entries whose waitlist rows are deleted.
-    pub leaving_waitlist: Vec<Entry>,
+    /// Requests to add to the deferred queue, as indexes.
+    pub deferred: Vec<usize>,
+    /// Entries whose deferred rows are deleted.
+    pub leaving_deferred_queue: Vec<Entry>,
     /// Requests covered by a rejected range, as indexes. They get no row, but an outbox message, so
     /// that their buyers can join again.
     pub rejected_by_range: Vec<usize>,
@@ -193,7 +194,7 @@ pub struct BatchDecision {
 impl BatchDecision {
     /// Whether there is nothing to write.
     pub fn is_empty(&self) -> bool {
-        self.cursors.is_empty() && self.leaving_waitlist.is_empty()
+        self.cursors.is_empty() && self.leaving_deferred_queue.is_empty()
     }
 
     /// Adds a rejection or an alias.
@@ -301,8 +302,8 @@ pub struct BatchSnapshot {
     pub reservations: Vec<UserReservation>,
     /// Tickets held or sold per identity in the batch.
     pub identities: Vec<(IdentityHash, u16)>,
-    /// Waitlist entries that may be served now, by arrival.
-    pub waitlist: Vec<QueuedRequest>,
+    /// Deferred entries that may be served now, by arrival.
+    pub deferred_queue: Vec<QueuedRequest>,
     /// What limits the holds of a gate.
     pub(in crate::allocator) gate: Option<GatePace>,
     /// Empty unless a draw with seats serves its winners.
@@ -327,5 +328,5 @@ pub(in crate::allocator) struct StockPreview {
     pub(in crate::allocator) available: Vec<u64>,
     /// The most tickets that one order can get, by tier.
     pub(in crate::allocator) largest_orders: Vec<u64>,
-    pub(in crate::allocator) has_waitlist: bool,
+    pub(in crate::allocator) has_deferred_queue: bool,
 }

@@ -1,6 +1,6 @@
 //! The SQL statements of the allocator's transaction, prepared on the allocator's connection.
 
-use crate::allocator::waitlist;
+use crate::allocator::deferred_queue;
 use futures::future::BoxFuture;
 use store::concerts::{concert_lock, snapshot};
 use store::db::DbError;
@@ -22,7 +22,7 @@ pub(super) struct AllocatorStatements {
     pub(super) rejected_ranges: Statement,
     pub(super) reservations: Statement,
     pub(super) identities: Statement,
-    pub(super) waitlist: Statement,
+    pub(super) deferred_queue: Statement,
     pub(super) move_cursors: Statement,
     pub(super) copy_ledger: Statement,
     pub(super) count_held_tickets: Statement,
@@ -30,10 +30,10 @@ pub(super) struct AllocatorStatements {
     pub(super) insert_holds: Statement,
     pub(super) find_conflicts: Statement,
     pub(super) insert_non_holds: Statement,
-    pub(super) insert_waitlisted: Statement,
+    pub(super) insert_deferred: Statement,
     pub(super) insert_unseen: Statement,
-    pub(super) lock_waitlisted: Statement,
-    pub(super) delete_waitlisted: Statement,
+    pub(super) lock_deferred: Statement,
+    pub(super) delete_deferred: Statement,
     pub(super) send_range_rejections: Statement,
     pub(super) store_notifications: Statement,
 }
@@ -89,7 +89,7 @@ GROUP BY i.concert_id, i.identity_hash";
     /// For each tier or pass with stock, and for each number of tickets that the stock can serve,
     /// the first buyers who are there, by arrival or by their places in a draw. A train has
     /// hundreds of trips, so the numbers end at the largest order that waits for each.
-    SERVABLE_WAITLIST finds [
+    SERVABLE_DEFERRED_QUEUE finds [
         "waitlist_pkey(concert_id)",
         "waitlist_there(concert_id, tier)",
         "waitlist_there(concert_id, tier, min_quantity)",
@@ -222,7 +222,7 @@ WITH seen AS (
 INSERT INTO outbox (concert_id, entry, user_hash, state)
 SELECT $1, entry, user_hash, state FROM decided";
 
-    INSERT_WAITLISTED finds [] = "
+    INSERT_DEFERRED finds [] = "
 INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash, request_id,
     identity_hash, quantity, any_quantity, tiers)
 SELECT $1, w.entry, t.tier, w.min_quantity, w.arrival_ms, w.user_hash, w.request_id,
@@ -241,8 +241,8 @@ FROM unnest($2::bigint[], $3::smallint[], $4::boolean[], $5::text[])
     u (entry, quantity, any_quantity, tiers)
 ON CONFLICT DO NOTHING";
 
-    /// Follows `waitlist::LOCK_ENTRIES`.
-    DELETE_WAITLISTED finds ["waitlist_pkey(concert_id, entry)"] = "
+    /// Follows `deferred_queue::LOCK_ENTRIES`.
+    DELETE_DEFERRED finds ["waitlist_pkey(concert_id, entry)"] = "
 WITH rows AS MATERIALIZED (
     SELECT w.ctid FROM unnest($1::integer[], $2::bigint[]) decided (concert_id, entry)
     CROSS JOIN LATERAL (
@@ -296,7 +296,9 @@ impl AllocatorStatements {
                     .await?,
                 reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
                 identities: client.prepare(IDENTITIES.sql).await?,
-                waitlist: client.prepare(&for_each_concert(SERVABLE_WAITLIST.sql)).await?,
+                deferred_queue: client
+                    .prepare(&for_each_concert(SERVABLE_DEFERRED_QUEUE.sql))
+                    .await?,
                 move_cursors: client.prepare(MOVE_CURSORS.sql).await?,
                 copy_ledger: client.prepare(COPY_LEDGER.sql).await?,
                 count_held_tickets: client.prepare(COUNT_HELD_TICKETS.sql).await?,
@@ -304,10 +306,10 @@ impl AllocatorStatements {
                 insert_holds: client.prepare(INSERT_HOLDS.sql).await?,
                 find_conflicts: client.prepare(FIND_CONFLICTS.sql).await?,
                 insert_non_holds: client.prepare(INSERT_NON_HOLDS.sql).await?,
-                insert_waitlisted: client.prepare(INSERT_WAITLISTED.sql).await?,
+                insert_deferred: client.prepare(INSERT_DEFERRED.sql).await?,
                 insert_unseen: client.prepare(INSERT_UNSEEN.sql).await?,
-                lock_waitlisted: client.prepare(waitlist::LOCK_ENTRIES.sql).await?,
-                delete_waitlisted: client.prepare(DELETE_WAITLISTED.sql).await?,
+                lock_deferred: client.prepare(deferred_queue::LOCK_ENTRIES.sql).await?,
+                delete_deferred: client.prepare(DELETE_DEFERRED.sql).await?,
                 send_range_rejections: client.prepare(SEND_RANGE_REJECTIONS.sql).await?,
                 store_notifications: client.prepare(notifications::store::STORE.sql).await?,
             })

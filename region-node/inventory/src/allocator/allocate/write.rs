@@ -81,20 +81,21 @@ impl AllocatorConnection {
         Ok(())
     }
 
-    pub(super) async fn delete_waitlisted(
+    pub(super) async fn delete_deferred(
         &self,
         batches: &[BatchToWrite<'_>],
     ) -> Result<(), DbError> {
-        let leaving = batches.iter().flat_map(|batch| &batch.decided.leaving_waitlist);
+        let leaving = batches.iter().flat_map(|batch| &batch.decided.leaving_deferred_queue);
         let entries: Vec<i64> = leaving.map(|entry| entry.to_i64()).collect();
         if !entries.is_empty() {
-            let concerts =
-                for_each_row(batches, |it| (it.concert_id, it.decided.leaving_waitlist.len()));
+            let concerts = for_each_row(batches, |it| {
+                (it.concert_id, it.decided.leaving_deferred_queue.len())
+            });
             let (client, statements) = (&self.dedicated.client, &self.statements);
             let values: [Parameter<'_>; 2] = [&concerts, &entries];
             try_join!(
-                client.execute(&statements.lock_waitlisted, &values),
-                client.execute(&statements.delete_waitlisted, &values),
+                client.execute(&statements.lock_deferred, &values),
+                client.execute(&statements.delete_deferred, &values),
             )?;
         }
         Ok(())
@@ -251,7 +252,7 @@ impl AllocatorConnection {
         try_join!(
             self.write_unseen(batch),
             self.write_non_holds(batch, &decided.non_holds),
-            self.write_waitlisted(concert_id, requests, &decided.waitlisted),
+            self.write_deferred(concert_id, requests, &decided.deferred),
             self.send_range_rejections(concert_id, requests, &decided.rejected_by_range),
         )?;
         Ok(())
@@ -300,7 +301,7 @@ impl AllocatorConnection {
         for other in non_holds {
             let (state, reason, alias) = match other.outcome {
                 NonHoldOutcome::RejectedLimit => ("rejected", Some("limit"), None),
-                NonHoldOutcome::RejectedSoldOut | NonHoldOutcome::RejectedWaitlistFull => {
+                NonHoldOutcome::RejectedSoldOut | NonHoldOutcome::RejectedDeferredQueueFull => {
                     ("rejected", Some("sold_out"), None)
                 }
                 NonHoldOutcome::RejectedPastDay => ("rejected", Some("sale_closed"), None),
@@ -317,7 +318,7 @@ impl AllocatorConnection {
                     commit_seq: snapshot.locked.commit_seq,
                     tiers: unpack_products(&request.tiers).map(to_i16).collect(),
                     min_quantity: to_i16(request.min_quantity()),
-                    waitlist_full: other.outcome == NonHoldOutcome::RejectedWaitlistFull,
+                    waitlist_full: other.outcome == NonHoldOutcome::RejectedDeferredQueueFull,
                 })
             }));
         }
@@ -338,20 +339,20 @@ impl AllocatorConnection {
         Ok(())
     }
 
-    async fn write_waitlisted(
+    async fn write_deferred(
         &self,
         concert_id: i32,
         requests: &[QueuedRequest],
-        waitlisted: &[usize],
+        deferred: &[usize],
     ) -> Result<(), DbError> {
-        if waitlisted.is_empty() {
+        if deferred.is_empty() {
             return Ok(());
         }
-        let waitlist = || waitlisted.iter().map(|&n| &requests[n]);
-        let columns = RequestColumns::of(waitlist());
+        let deferred_queue = || deferred.iter().map(|&n| &requests[n]);
+        let columns = RequestColumns::of(deferred_queue());
         let min_quantities: Vec<i16> =
-            waitlist().map(|request| to_i16(request.min_quantity())).collect();
-        let WishColumns { quantities, any, tiers } = WishColumns::of(waitlist());
+            deferred_queue().map(|request| to_i16(request.min_quantity())).collect();
+        let WishColumns { quantities, any, tiers } = WishColumns::of(deferred_queue());
         let values: [Parameter<'_>; 10] = [
             &concert_id,
             &columns.entries,
@@ -364,7 +365,7 @@ impl AllocatorConnection {
             &any,
             &tiers,
         ];
-        self.dedicated.client.execute(&self.statements.insert_waitlisted, &values).await?;
+        self.dedicated.client.execute(&self.statements.insert_deferred, &values).await?;
         Ok(())
     }
 

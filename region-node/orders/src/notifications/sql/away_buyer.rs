@@ -3,7 +3,8 @@
 use store::db::statements::statements;
 
 statements! {
-    /// No row if the buyer has come back or left. One who leaves may stay on the waitlist a while.
+    /// No row if the buyer has come back or left. One who leaves may stay in the deferred queue a
+    /// while.
     AWAY_BUYER finds [
         "waitlist_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
         "reservation_pkey(concert_id, entry)",

@@ -108,7 +108,7 @@ impl ConvertedSale {
         .await;
     }
 
-    /// The orders on the waitlist and in Redis get the tickets of cancelled holds.
+    /// The orders in the deferred queue and in Redis get the tickets of cancelled holds.
     pub(super) async fn queues_move_on(&self) {
         for names in [["held_pair", "waiting"], ["held_single", "queued"]] {
             let [held, next] = names.map(|name| self.order(name));

@@ -8,7 +8,7 @@ use store::db::{Db, DbError, ReadColumns as _, to_smallints};
 use uuid::Uuid;
 
 statements! {
-    /// The order keeps PostgreSQL from reading the whole waitlist of the concert.
+    /// The order keeps PostgreSQL from reading the whole deferred queue of the concert.
     FIRST_OF_PRODUCTS finds ["waitlist_there(concert_id, tier)"] = "
 SELECT min(w.min_quantity) FROM unnest($2::smallint[]) product CROSS JOIN LATERAL (
     SELECT min_quantity FROM waitlist WHERE concert_id = $1 AND tier = product AND NOT is_away
@@ -27,7 +27,8 @@ CROSS JOIN LATERAL unnest(returned.seats + q.free_seats) run
 WHERE run && returned.seats";
 }
 
-/// The fewest tickets that somebody on the waitlist accepts, of any of these tiers and passes.
+/// The fewest tickets that somebody in the deferred queue accepts, of any of these tiers and
+/// passes.
 pub async fn load_smallest_order_of_any(
     db: &Db,
     concert_id: i32,

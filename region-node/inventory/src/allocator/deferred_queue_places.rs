@@ -1,20 +1,20 @@
-//! The places on the waitlist of each tier. Pure, without I/O.
+//! The places in the deferred queue of each tier. Pure, without I/O.
 //!
 //! Invariant: a tier is full only by requests that accept it. A request takes one place, in the
 //! first of its tiers that has one and may still serve it. A request that is smaller than all
 //! others always gets one: another region may have tickets that only it can use.
 //!
 //! A pass has places of its own. Otherwise buyers who wait for one of its pools would fill the
-//! waitlists of the others.
+//! deferred queues of the others.
 
 use region_api::wire::{ConcertDefinition, Product, Products};
 use region_api::{FIRST_PASS, ProductNo, unpack_products};
-use sale::early_rejection::waitlist_capacity;
+use sale::early_rejection::deferred_queue_capacity;
 use store::concerts::snapshot::TierStock;
 
 /// Places of the tiers and passes, in the order of their numbers.
 #[derive(Debug)]
-pub(crate) struct WaitlistPlaces(Vec<TierPlaces>);
+pub(crate) struct DeferredPlaces(Vec<TierPlaces>);
 
 #[derive(Debug)]
 struct TierPlaces {
@@ -44,7 +44,7 @@ impl TierPlaces {
     }
 }
 
-impl WaitlistPlaces {
+impl DeferredPlaces {
     /// Empty places: `waitlist_factor` for each ticket that is unsold in any region. The products
     /// have equal shares of at most `extra_max` places beyond these tickets.
     pub(super) fn new(
@@ -59,7 +59,7 @@ impl WaitlistPlaces {
             let unsold = tier.unsold_anywhere();
             let most = unsold.unwrap_or(product.body.total).saturating_add(extra_max / count);
             let capacity = match definition.waitlist_factor.zip(unsold) {
-                Some((factor, unsold)) => waitlist_capacity(factor, unsold).min(most),
+                Some((factor, unsold)) => deferred_queue_capacity(factor, unsold).min(most),
                 None => most,
             };
             let largest_future_order = tier

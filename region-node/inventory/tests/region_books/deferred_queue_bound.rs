@@ -1,4 +1,4 @@
-//! The bound of the waitlist: a request is rejected only if all of its own tiers are full.
+//! The bound of the deferred queue: a request is rejected only if all of its own tiers are full.
 
 use super::sale_region::{SaleRegion, definition, festival};
 use inventory::allocator::Allocator;
@@ -75,7 +75,7 @@ impl BoundedSale {
 }
 
 #[tokio::test]
-async fn a_full_waitlist_rejects_nobody_whose_tickets_are_free() {
+async fn a_full_deferred_queue_rejects_nobody_whose_tickets_are_free() {
     let mut sale = BoundedSale::new(&[3, 2], Some(1.0)).await;
     sale.join(2, &[A; 8]).await;
     sale.decide_until("hqqqrrrr").await;
@@ -88,7 +88,7 @@ async fn a_full_waitlist_rejects_nobody_whose_tickets_are_free() {
 }
 
 #[tokio::test]
-async fn while_all_tickets_are_on_hold_each_waitlist_keeps_its_first_requests() {
+async fn while_all_tickets_are_on_hold_each_deferred_queue_keeps_its_first_requests() {
     let mut sale = BoundedSale::new(&[2, 2], Some(1.0)).await;
     sale.join(1, &[A, A, B, B]).await;
     sale.decide_until("hhhh").await;
@@ -106,15 +106,15 @@ async fn while_all_tickets_are_on_hold_each_waitlist_keeps_its_first_requests() 
 }
 
 #[tokio::test]
-async fn without_a_factor_a_crowded_tier_leaves_the_others_their_waitlists() {
+async fn without_a_factor_a_crowded_tier_leaves_the_others_their_deferred_queues() {
     let mut sale = BoundedSale::new(&[1, 1, 1], None).await;
-    sale.allocator = sale.allocator.with_waitlist_max(3);
+    sale.allocator = sale.allocator.with_deferred_queue_max(3);
     sale.join(1, &[A, B, A, A, A, A, A, A, B, A_OR_B, B]).await;
     sale.decide_until("hhqqrrrrqqr").await;
 }
 
 #[tokio::test]
-async fn the_last_sale_empties_shards_that_a_full_waitlist_has_rejected_as_a_whole() {
+async fn the_last_sale_empties_shards_that_a_full_deferred_queue_has_rejected_as_a_whole() {
     let mut sale = BoundedSale::new(&[1], Some(1.0)).await;
     sale.join(1, &[A; 12]).await;
     sale.decide_until("hqrrrrrrrrrr").await;
@@ -126,7 +126,7 @@ async fn the_last_sale_empties_shards_that_a_full_waitlist_has_rejected_as_a_who
 }
 
 #[tokio::test]
-async fn a_waitlist_that_is_full_of_pairs_takes_the_first_single_buyer() {
+async fn a_deferred_queue_that_is_full_of_pairs_takes_the_first_single_buyer() {
     // The queue moves only while the second tier has tickets.
     for totals in [&[2][..], &[2, 1]] {
         let mut sale = BoundedSale::new(totals, Some(1.0)).await;
@@ -138,7 +138,7 @@ async fn a_waitlist_that_is_full_of_pairs_takes_the_first_single_buyer() {
 }
 
 #[tokio::test]
-async fn passes_leave_each_day_its_waitlist_and_are_rejected_when_one_day_is_sold() {
+async fn passes_leave_each_day_its_deferred_queue_and_are_rejected_when_one_day_is_sold() {
     // The queue moves only while the third tier has tickets.
     let definition = ConcertDefinition { waitlist_factor: Some(1.0), ..festival(&[1, 1, 1]) };
     let mut sale = BoundedSale::of(&definition).await;

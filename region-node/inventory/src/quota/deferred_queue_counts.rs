@@ -1,4 +1,4 @@
-//! The demand on waitlists, without reading a long one for every report.
+//! The demand in deferred queues, without reading a long one for every report.
 //!
 //! A rush has several reports a second, and tens of thousands of entries for each stadium. So a
 //! report reads only the entries that have arrived since the last count. New buyers are reported at
@@ -9,14 +9,14 @@ use quota_protocol::limits::HEAD_QUANTITIES_MAX;
 use std::time::Instant;
 use store::db::{Db, DbError};
 
-use super::limits::{WAITLIST_COUNT_LIFE, WAITLIST_RECOUNT_ONE_IN};
-use crate::allocator::waitlist::{self, ArrivedDemand, WaitlistDemand};
+use super::limits::{DEFERRED_QUEUE_COUNT_LIFE, DEFERRED_QUEUE_RECOUNT_ONE_IN};
+use crate::allocator::deferred_queue::{self, ArrivedDemand, DeferredDemand};
 
-/// The latest counts of long waitlists, by concert id.
+/// The latest counts of long deferred queues, by concert id.
 #[derive(Default)]
-pub(super) struct WaitlistCounts(HashMap<i32, CountedWaitlist>);
+pub(super) struct DeferredCounts(HashMap<i32, CountedDeferredQueue>);
 
-struct CountedWaitlist {
+struct CountedDeferredQueue {
     demand: ArrivedDemand,
     at: Instant,
     /// All tickets that the concert had put on hold by then.
@@ -25,15 +25,15 @@ struct CountedWaitlist {
     added: u64,
 }
 
-impl CountedWaitlist {
+impl CountedDeferredQueue {
     fn is_current(&self, held_in: u64, now: Instant) -> bool {
         let changed = held_in.abs_diff(self.held_in) + self.added;
-        now - self.at < WAITLIST_COUNT_LIFE
-            && changed < self.demand.tickets() / WAITLIST_RECOUNT_ONE_IN
+        now - self.at < DEFERRED_QUEUE_COUNT_LIFE
+            && changed < self.demand.tickets() / DEFERRED_QUEUE_RECOUNT_ONE_IN
     }
 }
 
-impl WaitlistCounts {
+impl DeferredCounts {
     /// Returns the demand by concert id. `long` has the concerts whose count may be used again,
     /// each with all tickets that it has put on hold.
     pub(super) async fn load(
@@ -41,10 +41,10 @@ impl WaitlistCounts {
         db: &Db,
         concert_ids: &[i32],
         long: &HashMap<i32, u64>,
-    ) -> Result<HashMap<i32, Vec<WaitlistDemand>>, DbError> {
+    ) -> Result<HashMap<i32, Vec<DeferredDemand>>, DbError> {
         let now = Instant::now();
         let (after_ms, head) = (self.keep_current(long, now), HEAD_QUANTITIES_MAX as u32);
-        let read = waitlist::load_demand_after(db, concert_ids, head, &after_ms).await?;
+        let read = deferred_queue::load_demand_after(db, concert_ids, head, &after_ms).await?;
         Ok(self.add(read, long, now))
     }
 
@@ -59,15 +59,15 @@ impl WaitlistCounts {
         read: HashMap<i32, ArrivedDemand>,
         long: &HashMap<i32, u64>,
         at: Instant,
-    ) -> HashMap<i32, Vec<WaitlistDemand>> {
-        let mut all: HashMap<i32, Vec<WaitlistDemand>> =
+    ) -> HashMap<i32, Vec<DeferredDemand>> {
+        let mut all: HashMap<i32, Vec<DeferredDemand>> =
             self.0.iter().map(|(id, it)| (*id, it.demand.groups.clone())).collect();
         for (id, demand) in read {
             all.entry(id).or_default().extend_from_slice(&demand.groups);
             if let Some(counted) = self.0.get_mut(&id) {
                 counted.added = demand.tickets();
             } else if let Some(&held_in) = long.get(&id) {
-                self.0.insert(id, CountedWaitlist { demand, at, held_in, added: 0 });
+                self.0.insert(id, CountedDeferredQueue { demand, at, held_in, added: 0 });
             }
         }
         all
@@ -80,7 +80,7 @@ mod tests {
     use std::time::Duration;
 
     fn read(tickets: u64, last_ms: i64) -> HashMap<i32, ArrivedDemand> {
-        let group = WaitlistDemand { tiers: vec![0], tickets, least: 1, first_ms: 1, head: vec![] };
+        let group = DeferredDemand { tiers: vec![0], tickets, least: 1, first_ms: 1, head: vec![] };
         HashMap::from_iter([(7, ArrivedDemand { groups: vec![group], last_ms })])
     }
 
@@ -89,15 +89,15 @@ mod tests {
     }
 
     #[test]
-    fn a_long_waitlist_is_counted_again_only_after_many_changes_or_some_time() {
+    fn a_long_deferred_queue_is_counted_again_only_after_many_changes_or_some_time() {
         for (added, later, age, is_kept) in [
             (200, long(299), Duration::ZERO, true),
             (200, long(300), Duration::ZERO, false),
             (500, long(0), Duration::ZERO, false),
-            (1, long(0), WAITLIST_COUNT_LIFE, false),
+            (1, long(0), DEFERRED_QUEUE_COUNT_LIFE, false),
             (1, HashMap::default(), Duration::ZERO, false),
         ] {
-            let (mut counts, now) = (WaitlistCounts::default(), Instant::now());
+            let (mut counts, now) = (DeferredCounts::default(), Instant::now());
             counts.add(read(10_000, 50), &long(0), now);
             let reported = counts.add(read(added, 60), &long(0), now);
             assert_eq!(Vec::from_iter(reported[&7].iter().map(|it| it.tickets)), [10_000, added]);

@@ -1,4 +1,5 @@
-//! Counts the waiting requests of each tier, and finds where in the queue its waitlist is full.
+//! Counts the waiting requests of each tier, and finds where in the queue its deferred queue is
+//! full.
 //!
 //! While all tickets are on hold, the queue moves only as far as the table has places. So this
 //! reads ahead of the cursors: only with a `waitlist_factor`, while the queue could fill a tier.
@@ -8,12 +9,12 @@
 //! table. While only some tiers are full, the displayed length of the queue includes their rejected
 //! requests.
 
+use super::deferred_queue_places::{DeferredPlaces, TakenPlaces};
 use super::merged_queue::MergedQueue;
 use super::rejected_ranges::ShardRange;
-use super::waitlist_places::{TakenPlaces, WaitlistPlaces};
-use super::{BATCH_MAX, waitlist};
+use super::{BATCH_MAX, deferred_queue};
 use crate::fencing::services::{RegionServices, RegionServicesError};
-use crate::limits::{LATE_ROWS_MS, WAITLIST_SCAN_BATCHES_MAX};
+use crate::limits::{DEFERRED_QUEUE_SCAN_BATCHES_MAX, LATE_ROWS_MS};
 use foldhash::{HashMap, HashSet};
 use queue::QueueEntry;
 use region_api::wire::Products;
@@ -27,11 +28,11 @@ type ShardPositions = HashMap<(u16, u16), u64>;
 
 /// The waiting requests of one concert, kept between runs of housekeeping.
 #[derive(Debug, Default)]
-pub(crate) struct WaitlistBound {
+pub(crate) struct DeferredBound {
     /// Places that the table `waitlist` takes, by product. Batches update them.
     pub(super) taken: Vec<TakenPlaces>,
     /// The entries of that table at the latest count.
-    pub(super) groups: Vec<waitlist::WaitlistGroup>,
+    pub(super) groups: Vec<deferred_queue::DeferredGroup>,
     /// The queued requests that were read, by arrival. One without a place stays until a range
     /// rejects it, because it may have passed for free tickets that others then took.
     queued: Vec<CountedRequest>,
@@ -53,18 +54,18 @@ struct CountedRequest {
 #[derive(Debug)]
 pub(super) struct QueueOverflow {
     pub(super) shard_ranges: Vec<ShardRange>,
-    /// See [`WaitlistPlaces::limits`].
+    /// See [`DeferredPlaces::limits`].
     pub(super) limits: Vec<Option<u16>>,
 }
 
-/// The largest request that passes a full waitlist, because its tickets are free here. The free
-/// places of a gate wait for its rate.
+/// The largest request that passes a full deferred queue, because its tickets are free here. The
+/// free places of a gate wait for its rate.
 pub(super) fn largest_free_order(concert: &ConcertRow, tier: &TierStock) -> u16 {
     let free = if concert.definition.gate.is_some() { 0 } else { tier.largest_order() };
     u16::try_from(free).unwrap_or(u16::MAX)
 }
 
-impl WaitlistBound {
+impl DeferredBound {
     /// Counts again. Each overflow begins after the one before, and has lower limits.
     /// `generations` have their latest tails.
     pub(super) async fn find_overflows(
@@ -76,14 +77,14 @@ impl WaitlistBound {
         generations: &[QueueGeneration],
         extra_max: u64,
     ) -> Result<Vec<QueueOverflow>, RegionServicesError> {
-        let groups = match now.waitlist.entries() {
+        let groups = match now.deferred_queue.entries() {
             0 => Vec::new(),
-            _ => waitlist::load_groups(&services.db, concert.concert_id).await?,
+            _ => deferred_queue::load_groups(&services.db, concert.concert_id).await?,
         };
         // `extra_max` protects the table, so it does not apply to the queue.
         let [of_table, places] = [extra_max, u64::MAX].map(|extra_max| {
             let mut places =
-                WaitlistPlaces::new(&concert.definition, products, &now.stock, extra_max);
+                DeferredPlaces::new(&concert.definition, products, &now.stock, extra_max);
             for group in &groups {
                 places.take(&group.tiers, group.min_quantity, group.requests);
             }
@@ -125,7 +126,7 @@ impl WaitlistBound {
     ) -> Result<(), RegionServicesError> {
         let unread = Vec::from_iter(count.generations.iter().map(|it| self.unread(it, rejected)));
         let mut merged = MergedQueue::new(concert.queue(), &unread);
-        for _ in 0..WAITLIST_SCAN_BATCHES_MAX {
+        for _ in 0..DEFERRED_QUEUE_SCAN_BATCHES_MAX {
             if count.places.limits().all(|limit| limit == Some(0)) {
                 break;
             }
@@ -168,7 +169,7 @@ impl WaitlistBound {
 /// One pass over the queue in the order of arrival.
 struct QueueCount<'a> {
     products: &'a Products,
-    places: WaitlistPlaces,
+    places: DeferredPlaces,
     generations: Vec<QueueGeneration>,
     /// The last entries that are decided or have a place.
     placed_to: ShardPositions,
@@ -177,7 +178,7 @@ struct QueueCount<'a> {
 
 impl<'a> QueueCount<'a> {
     fn new(
-        places: WaitlistPlaces,
+        places: DeferredPlaces,
         products: &'a Products,
         generations: Vec<QueueGeneration>,
     ) -> Self {

@@ -1,4 +1,4 @@
-//! The waitlist: the demand of buyers who are there, for the report to the arbiters, and the
+//! The deferred queue: the demand of buyers who are there, for the report to the arbiters, and the
 //! removal of entries that can no longer be served.
 //!
 //! With seats, most losers of a rush end up in the table. So in a region with others, a batch reads
@@ -65,7 +65,7 @@ UPDATE concert SET closed_at = now(), version = version + 1
 WHERE concert_id = $1 AND closed_at IS NULL
     AND NOT EXISTS (SELECT FROM waitlist WHERE concert_id = $1)";
 
-    /// `OFFSET 0` keeps PostgreSQL from reading the whole waitlist into a hash table.
+    /// `OFFSET 0` keeps PostgreSQL from reading the whole deferred queue into a hash table.
     CONCERTS_WITH_WAITING_BUYERS finds ["waitlist_pkey(concert_id)"] = "
 SELECT c.concert_id
 FROM (SELECT concert_id FROM concert WHERE closed_at IS NULL AND has_queue ORDER BY concert_id) c
@@ -74,9 +74,9 @@ WHERE EXISTS (SELECT FROM waitlist w WHERE w.concert_id = c.concert_id OFFSET 0)
                    AND g.cursor_seq < coalesce(g.survived_seq, g.tail_seq) OFFSET 0)";
 }
 
-/// Demand of all waitlist entries with the same tiers in the same order of preference.
+/// Demand of all deferred entries with the same tiers in the same order of preference.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct WaitlistDemand {
+pub struct DeferredDemand {
     /// Tiers in order of preference.
     pub tiers: Vec<TierNo>,
     /// Sum of the requested tickets.
@@ -89,7 +89,7 @@ pub struct WaitlistDemand {
     pub head: Vec<u64>,
 }
 
-impl WaitlistDemand {
+impl DeferredDemand {
     fn read(row: &Row) -> Self {
         Self {
             tiers: row.tiers(),
@@ -103,7 +103,7 @@ impl WaitlistDemand {
 
 /// The demand of a concert's entries up to an arrival.
 pub(crate) struct ArrivedDemand {
-    pub(crate) groups: Vec<WaitlistDemand>,
+    pub(crate) groups: Vec<DeferredDemand>,
     pub(crate) last_ms: i64,
 }
 
@@ -113,9 +113,9 @@ impl ArrivedDemand {
     }
 }
 
-/// Waitlist entries that accept the same tickets.
+/// Deferred entries that accept the same tickets.
 #[derive(Debug)]
-pub struct WaitlistGroup {
+pub struct DeferredGroup {
     /// Packed tiers and passes in order of preference.
     pub tiers: TierPreferences,
     /// The fewest tickets that each accepts.
@@ -124,7 +124,7 @@ pub struct WaitlistGroup {
     pub requests: u64,
 }
 
-impl WaitlistGroup {
+impl DeferredGroup {
     /// Whether these unsold tickets, by tier and pass, are too few. An unknown number has enough.
     pub(super) fn is_unservable(&self, unsold: &[u16]) -> bool {
         let mut left = unpack_products(&self.tiers).map(|number| unsold.get(usize::from(number)));
@@ -132,9 +132,9 @@ impl WaitlistGroup {
     }
 }
 
-/// Counts the entries of a waitlist. Those with the fewest tiers come first.
-pub async fn load_groups(db: &Db, concert_id: i32) -> Result<Vec<WaitlistGroup>, DbError> {
-    let read = |row: &Row| WaitlistGroup {
+/// Counts the entries of a deferred queue. Those with the fewest tiers come first.
+pub async fn load_groups(db: &Db, concert_id: i32) -> Result<Vec<DeferredGroup>, DbError> {
+    let read = |row: &Row| DeferredGroup {
         tiers: row.tiers(),
         min_quantity: row.small("min_quantity"),
         requests: row.number("requests"),
@@ -150,13 +150,13 @@ pub async fn concerts_with_waiting_buyers(db: &Db) -> Result<Vec<i32>, DbError> 
     Ok(rows.iter().map(|row| row.get(0)).collect())
 }
 
-/// Loads the demand on the waitlists of these concerts by tier preference, with details of at most
-/// `head` entries each. Concerts with an empty waitlist are missing.
+/// Loads the demand in the deferred queues of these concerts by tier preference, with details of at
+/// most `head` entries each. Concerts with an empty deferred queue are missing.
 pub async fn load_demand(
     db: &Db,
     concert_ids: &[i32],
     head: u32,
-) -> Result<HashMap<i32, Vec<WaitlistDemand>>, DbError> {
+) -> Result<HashMap<i32, Vec<DeferredDemand>>, DbError> {
     let all = load_demand_after(db, concert_ids, head, &[]).await?;
     Ok(all.into_iter().map(|(id, demand)| (id, demand.groups)).collect())
 }
@@ -173,7 +173,7 @@ pub(crate) async fn load_demand_after(
     let rows = query_each_concert(&client, DEMAND.sql, &[&concert_ids, &head, &counted, &after_ms])
         .await?;
     let read = |rows: Vec<Row>| ArrivedDemand {
-        groups: rows.iter().map(WaitlistDemand::read).collect(),
+        groups: rows.iter().map(DeferredDemand::read).collect(),
         last_ms: rows.iter().map(|row| row.get::<_, i64>("last_ms")).max().unwrap_or(0),
     };
     Ok(rows.into_iter().map(|(id, rows)| (id, read(rows))).collect())

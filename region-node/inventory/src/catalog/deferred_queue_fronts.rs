@@ -1,4 +1,4 @@
-//! Finds the buyers who are next on a waitlist that smaller orders have passed.
+//! Finds the buyers who are next in a deferred queue that smaller orders have passed.
 //!
 //! The latest arrival that a tier has served then says nothing about its next hold. Orders of one
 //! size are still served by arrival, so a buyer behind the front of that size has no hold.
@@ -13,7 +13,7 @@ use crate::limits;
 statements! {
     /// The arrival behind `$4` others, for the tiers `$2` and each size of an order up to `$3`.
     FRONTS finds ["waitlist_there(concert_id, tier, min_quantity)"]
-    returns WaitlistFrontRow { tier: i16, need: i32, arrival_ms: i64 } = "
+    returns DeferredFrontRow { tier: i16, need: i32, arrival_ms: i64 } = "
 SELECT t.tier, n.need, front.arrival_ms
 FROM unnest($2::smallint[]) t (tier) CROSS JOIN generate_series(1, $3::integer) n (need)
 CROSS JOIN LATERAL (
@@ -25,18 +25,18 @@ CROSS JOIN LATERAL (
 }
 
 /// The end of the first waiting orders of one tier or pass, and one size.
-pub(super) struct WaitlistFront {
+pub(super) struct DeferredFront {
     pub(super) tier: ProductNo,
     pub(super) min_quantity: u64,
     pub(super) arrival_ms: u64,
 }
 
 /// Reads the fronts of the tiers that have passed a crowd. Usually there is none, and no query.
-pub(super) async fn load(db: &Db, view: &ConcertView) -> Result<Vec<WaitlistFront>, DbError> {
+pub(super) async fn load(db: &Db, view: &ConcertView) -> Result<Vec<DeferredFront>, DbError> {
     let parts = view.parts();
     let pools = parts.snapshot.stock.iter().map(|it| ProductNo::from(it.tier));
     let passes = (FIRST_PASS..).take(parts.concert.definition.passes.len());
-    let passed = |it| view.waitlisted_before(view.product_stock(it).last_served_arrival_ms);
+    let passed = |it| view.deferred_before(view.product_stock(it).last_served_arrival_ms);
     let tiers: Vec<i16> =
         pools.chain(passes).filter(|&it| passed(it) >= limits::PASSED_CROWD).map(to_i16).collect();
     if tiers.is_empty() {
@@ -44,8 +44,9 @@ pub(super) async fn load(db: &Db, view: &ConcertView) -> Result<Vec<WaitlistFron
     }
 
     let (id, order_max) = (view.concert_id(), i32::from(parts.concert.definition.max_per_order));
-    let rows = db.query(FRONTS.sql, &[&id, &tiers, &order_max, &limits::WAITLIST_FRONT]).await?;
-    let fronts = rows.iter().map(WaitlistFrontRow::read).map(|row| WaitlistFront {
+    let rows =
+        db.query(FRONTS.sql, &[&id, &tiers, &order_max, &limits::DEFERRED_QUEUE_FRONT]).await?;
+    let fronts = rows.iter().map(DeferredFrontRow::read).map(|row| DeferredFront {
         tier: row.tier.unsigned_abs(),
         min_quantity: to_u64(row.need.into()),
         arrival_ms: to_u64(row.arrival_ms),
