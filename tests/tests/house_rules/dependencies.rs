@@ -339,6 +339,21 @@ fn pure_crates_are_built_without_a_runtime_or_io() {
 }
 
 #[test]
+fn the_product_s_commands_build_without_demo_and_load_generator() {
+    let metadata = metadata();
+    let mut breaches = Vec::new();
+    for product in ["operator", "install", "doctor", "verify"] {
+        let with = built_with(&metadata, product);
+        for trial in ["starter", "local", "sandbox", "load"] {
+            if with.contains(trial) {
+                breaches.push(format!("{product} is built with {trial}"));
+            }
+        }
+    }
+    no_breaches("move what they need to `cluster`, or the command to `commands`:", &breaches);
+}
+
+#[test]
 fn ops_builds_without_raft_and_protoc() {
     let with = built_with(&metadata(), "ops");
     let breaches: Vec<String> = ["raft", "raft-proto", "protobuf-build", "prost-build"]

@@ -33,7 +33,7 @@ fn anchors(text: &str) -> Vec<String> {
 }
 
 /// Resolves `..` and `.`: `a/b/../c` becomes `a/c`.
-fn normalized(path: &Path) -> PathBuf {
+pub(super) fn normalized(path: &Path) -> PathBuf {
     path.components().fold(PathBuf::new(), |mut path, part| {
         match part {
             Component::ParentDir => drop(path.pop()),

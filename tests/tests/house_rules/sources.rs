@@ -1,5 +1,7 @@
 //! Rules for source files, and texts that no tracked file may contain.
 
+use super::documents::normalized;
+use super::structure::runs_upwards;
 use super::{files, is_test, no_breaches, root, texts};
 use regex::Regex;
 use std::path::{Path, PathBuf};
@@ -136,6 +138,22 @@ fn product_code_contains_no_unwrap_and_no_todo() {
         }
     }
     no_breaches("return an error, or state with expect(…) why it cannot happen:", &breaches);
+}
+
+#[test]
+fn the_product_includes_no_file_of_a_higher_top_folder() {
+    let include = r#"(?:include_(?:str|bytes)!\(\s*|#\[path = )"([^"]+)""#;
+    let include = Regex::new(include).expect("a valid pattern");
+    let mut breaches = Vec::new();
+    for (file, text) in product_sources() {
+        for found in include.captures_iter(without_tests(&text)) {
+            let included = normalized(&file.with_file_name(&found[1]));
+            if runs_upwards(&file, &included) {
+                breaches.push(format!("{}: {}", file.display(), included.display()));
+            }
+        }
+    }
+    no_breaches("move these files to api/ or common/:", &breaches);
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! Direction of imports: between the top modules of a crate, and between product and tests.
+//! Direction of imports: between top folders, between the top modules of a crate, and between
+//! product and tests.
 
 use super::dependencies::cargo_output;
 use super::imports::{ImportGraph, SourceTexts, import_graph};
@@ -22,6 +23,10 @@ const SERVERS: [&str; 10] = [
     "region-node/inventory",
     "region-node/orders",
 ];
+
+/// The top folders with crates, from the lowest floor to the highest.
+const TOP_FOLDERS: [&[&str]; 5] =
+    [&["api"], &["common"], &["edge", "quota-arbiter", "region-node"], &["ops"], &["tests"]];
 
 /// The shortest way of at least one step from `start` to a goal, with both ends.
 fn shortest_way<T: Copy + Ord>(
@@ -214,6 +219,41 @@ fn only_a_dev_dependency_may_lead_into_tests() {
         ("tests", "tests/harness", None),
     ]);
     assert_eq!(dependencies_on_tests(&edges), ["ops -> tests/harness", "common -> tests"]);
+}
+
+/// Whether `to` is in another top folder that is not below that of `from`. Folders without crates,
+/// such as `migrations`, are below all others.
+pub(super) fn runs_upwards(from: &Path, to: &Path) -> bool {
+    let floor = |path: &Path| {
+        TOP_FOLDERS.iter().position(|folders| folders.iter().any(|it| path.starts_with(it)))
+    };
+    from.iter().next() != to.iter().next() && floor(to) >= floor(from)
+}
+
+fn upward_dependencies(edges: &[PackageEdge]) -> Vec<String> {
+    let upward = edges.iter().filter(|edge| !edge.is_dev && runs_upwards(&edge.from, &edge.to));
+    upward.map(|edge| chain_text(&[&edge.from, &edge.to])).collect()
+}
+
+#[test]
+fn dependencies_between_top_folders_run_downwards() {
+    no_breaches(
+        "move what these packages share to api/ or common/:",
+        &upward_dependencies(&workspace_edges()),
+    );
+}
+
+#[test]
+fn a_dependency_may_lead_neither_upwards_nor_to_another_server() {
+    let edges = sample_edges(&[
+        ("common", "region-node/sale", None),
+        ("region-node/store", "quota-arbiter/state", None),
+        ("region-node/store", "region-node/queue", None),
+        ("region-node", "api/arbiter", None),
+        ("edge", "ops/local", Some("dev")),
+    ]);
+    let expected = ["common -> region-node/sale", "region-node/store -> quota-arbiter/state"];
+    assert_eq!(upward_dependencies(&edges), expected);
 }
 
 /// For each package in `tests/` that links a server, the shortest chain of dependencies to one.
