@@ -166,7 +166,7 @@ mod tests {
     async fn every_file_has_a_metric_and_a_warning_begins_30_days_before_the_end() {
         let folder = tempfile::tempdir().unwrap();
         let ends_in = |days: u64| {
-            let end = SystemTime::now() + Duration::from_secs(days * 86_400);
+            let end = SystemTime::now() + Duration::from_hours(days * 24);
             let file = folder.path().join(format!("{days}-days.pem"));
             std::fs::write(&file, pem_ending_at(end)).unwrap();
             file
@@ -195,7 +195,7 @@ mod tests {
         let file = folder.path().join("chain.pem");
         // The first of January 2040.
         let end = SystemTime::UNIX_EPOCH + Duration::from_secs(2_208_988_800);
-        let minute = Duration::from_secs(60);
+        let minute = Duration::from_mins(1);
         std::fs::write(&file, pem_ending_at(end + minute) + &pem_ending_at(end)).unwrap();
         assert_eq!(first_end(&file), Some(end));
         assert_eq!([end - minute, end + minute].map(|now| remaining_s(end, now)), [60, -60]);

@@ -13,11 +13,11 @@ pub const METRICS_UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
 /// Certificates in a file that all count: an old and a new chain of four each.
 pub const CERTIFICATE_CHAIN_MAX: usize = 8;
 /// Between two looks at the certificates. They last for months.
-pub const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
+pub const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_mins(1);
 /// Certificates that expire sooner cause warnings. A month is enough to renew them by hand.
 pub const CERTIFICATE_WARNING_S: i64 = 30 * 86_400;
 /// Between two of these warnings.
-pub const CERTIFICATE_WARNING_INTERVAL: Duration = Duration::from_secs(86_400);
+pub const CERTIFICATE_WARNING_INTERVAL: Duration = Duration::from_hours(24);
 /// How long a connection waits for its client: for the next request, and until a response was read.
 pub const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Request line and headers, bytes: four times two cookies, a bearer token and the usual browser

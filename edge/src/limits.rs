@@ -56,7 +56,7 @@ pub(crate) const HAPROXY_CROWDED_PERCENT: u64 = 90;
 pub(crate) const HAPROXY_CROWDED_IDLE_S: u64 = 10;
 /// Time with few connections until the long idle timeout returns. A reload resets the counters per
 /// client, so this is as long as their longest window.
-pub(crate) const HAPROXY_CALM_TIME: Duration = Duration::from_secs(600);
+pub(crate) const HAPROXY_CALM_TIME: Duration = Duration::from_mins(10);
 /// Limits of an IPv6 /48, as a multiple of one client's. Anybody can get a /48, with 256 times a
 /// client's /56, for free; a mobile carrier may have 65,000 phones in one.
 pub const HAPROXY_SITE_FACTOR: u32 = 8;

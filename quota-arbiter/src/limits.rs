@@ -121,7 +121,7 @@ pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 pub const PEER_BYTES_PER_MS: u64 = 1_000;
 
 /// Time for a request with a snapshot, in addition to that for its size: 64 MiB at 2 Mbit/s.
-pub const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(300);
+pub const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// Messages waiting for one arbiter. The oldest are dropped above it; raft sends them again.
 pub const PEER_QUEUE_MAX: usize = 1_024;
@@ -173,4 +173,4 @@ pub(crate) const CONSOLE_LEADER_WAIT: Duration = Duration::from_secs(15);
 pub(crate) const CONSOLE_LEADER_POLL: Duration = Duration::from_millis(200);
 
 /// Longest silence of a leader that has such a request: more than any export takes.
-pub(crate) const CONSOLE_RELAY_TIMEOUT: Duration = Duration::from_secs(900);
+pub(crate) const CONSOLE_RELAY_TIMEOUT: Duration = Duration::from_mins(15);

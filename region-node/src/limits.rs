@@ -126,7 +126,7 @@ pub const FORWARDS_PER_REGION_MAX: usize = 1_000;
 /// [`EVENTS_KEEPALIVE`].
 pub const FORWARD_SILENCE_MAX: Duration = Duration::from_secs(45);
 /// Life of another region's connection, after which a node that came back gets its share.
-pub const PEER_CONNECTION_LIFE: Duration = Duration::from_secs(60);
+pub const PEER_CONNECTION_LIFE: Duration = Duration::from_mins(1);
 /// The same while the node is not ready. Not zero: if no node is ready, each request would cost a
 /// handshake.
 pub const PEER_CONNECTION_LIFE_NOT_READY: Duration = Duration::from_secs(2);
@@ -210,7 +210,7 @@ pub(crate) const SEAT_WISH_POLL: Duration = Duration::from_millis(25);
 /// Time for which the free seats of a concert are kept. Each read is a request to the leader.
 pub(crate) const FREE_SEATS_LIFE: Duration = Duration::from_secs(1);
 /// The same for a compressed seat map. That of a stadium takes a tenth of a second.
-pub(crate) const PUBLIC_SEAT_MAP_LIFE: Duration = Duration::from_secs(60);
+pub(crate) const PUBLIC_SEAT_MAP_LIFE: Duration = Duration::from_mins(1);
 /// Longest wait for either, which another request may be reading.
 pub(crate) const SHARED_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a count of a concert's demand is kept. Each reads all its joins and reservations.
@@ -218,12 +218,12 @@ pub(crate) const DEMAND_KEPT: Duration = Duration::from_secs(4);
 /// How long it stays open after the start of a concert without an end. The shop lists one as long.
 pub(crate) const CONCERT_LENGTH_MS: u64 = 12 * 3_600_000;
 /// Time to solve a challenge. Its nonce is remembered as used for as long.
-pub const CHALLENGE_LIFE: Duration = Duration::from_secs(300);
+pub const CHALLENGE_LIFE: Duration = Duration::from_mins(5);
 /// Difficulty of a challenge, leading zero bits: about a quarter of a million hashes, a second on a
 /// phone.
 pub const CHALLENGE_BITS: u8 = 18;
 /// Time for a sign-in at the identity provider: enough to open an account and wait for an SMS.
-pub(crate) const SIGN_IN_LIFE: Duration = Duration::from_secs(30 * 60);
+pub(crate) const SIGN_IN_LIFE: Duration = Duration::from_mins(30);
 /// Sign-ins that one browser can have begun. Each has up to 800 bytes, and a cookie at most 4,096.
 pub(crate) const SIGN_IN_TABS_MAX: usize = 4;
 /// Sign-ins that wait for the identity provider at once. A slow provider then leaves most slots of
@@ -234,17 +234,17 @@ pub(crate) const HUMAN_CHECKS_MAX: usize = 512;
 /// Longest wait for that provider. Its answers usually take a tenth of a second.
 pub(crate) const HUMAN_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 /// Pause after which a node tries that provider itself. While it is away, no buyer has a token.
-pub(crate) const HUMAN_CHECK_TRIED_EVERY: Duration = Duration::from_secs(60);
+pub(crate) const HUMAN_CHECK_TRIED_EVERY: Duration = Duration::from_mins(1);
 /// Failed tokens in a row that raise an alarm. Buyers' own mistakes are rare.
 pub(crate) const HUMAN_CHECK_FAILURES_MIN: u32 = 20;
 /// Client networks that they must come from, because the alarm advises turning the check off.
 pub(crate) const HUMAN_CHECK_FAILED_CLIENTS_MIN: usize = 5;
 /// How long they count after the last one, so that a bot's visit to a quiet shop is forgotten.
-pub(crate) const HUMAN_CHECK_FAILURES_KEPT: Duration = Duration::from_secs(600);
+pub(crate) const HUMAN_CHECK_FAILURES_KEPT: Duration = Duration::from_mins(10);
 /// How long a spent token is remembered: longer than those of both providers last.
-pub(crate) const HUMAN_CHECK_TOKEN_LIFE: Duration = Duration::from_secs(360);
+pub(crate) const HUMAN_CHECK_TOKEN_LIFE: Duration = Duration::from_mins(6);
 /// The time in which ended holds are compared with paid ones: three holds of the default length.
-pub(crate) const UNPAID_HOLDS_PERIOD: Duration = Duration::from_secs(1_800);
+pub(crate) const UNPAID_HOLDS_PERIOD: Duration = Duration::from_mins(30);
 /// Tickets of unpaid holds in that time below which there is no alarm: ten orders of four.
 pub(crate) const UNPAID_TICKETS_MIN: u64 = 40;
 /// Longest wait for the provider's token: shorter than a buyer waits for a page.
@@ -271,15 +271,15 @@ pub(crate) const GOOGLE_UPDATE_INTERVAL: Duration = Duration::from_secs(3);
 /// Passes that a node updates at once. A buyer's call waits for at most so many of their turns.
 pub(crate) const GOOGLE_UPDATES_AT_ONCE: u64 = 8;
 /// Longest time for an update, after which any node tries it again.
-pub(crate) const GOOGLE_UPDATE_LEASE: Duration = Duration::from_secs(60);
+pub(crate) const GOOGLE_UPDATE_LEASE: Duration = Duration::from_mins(1);
 /// Use of one access token of Google, which lasts an hour.
-pub(crate) const GOOGLE_SESSION_MAX: Duration = Duration::from_secs(600);
+pub(crate) const GOOGLE_SESSION_MAX: Duration = Duration::from_mins(10);
 /// Largest key set or discovery document. Keys with their certificates have 2 KB each.
 pub(crate) const OUTSIDE_DOCUMENT_MAX_BYTES: usize = 256 * 1024;
 /// Longest wait for such a document, during which sign-ins wait too.
 pub(crate) const OUTSIDE_DOCUMENT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Age at which the identity provider's keys are fetched again.
-pub const JWKS_FRESH: Duration = Duration::from_secs(600);
+pub const JWKS_FRESH: Duration = Duration::from_mins(10);
 /// Shortest interval between fetches that tokens of unknown keys cause.
 pub const JWKS_RETRY: Duration = Duration::from_secs(15);
 /// Characters of a search: longer than a title.
@@ -298,7 +298,7 @@ pub const EVENTS_CADENCE: Duration = Duration::from_secs(1);
 /// Interval of keep-alive comments in an idle event stream, so that proxies keep the connection.
 pub const EVENTS_KEEPALIVE: Duration = Duration::from_secs(15);
 /// Longest life of an event stream. Browsers reconnect automatically.
-pub const EVENTS_LIFE: Duration = Duration::from_secs(30 * 60);
+pub const EVENTS_LIFE: Duration = Duration::from_mins(30);
 /// Time for another region's part of a search or count at a door.
 pub(crate) const DOOR_REGION_WAIT: Duration = Duration::from_secs(3);
 /// The same for this region's own part. The door page and the console wait 10 s.
@@ -352,7 +352,7 @@ pub const BEACON_CHECK_AGE_MS: u64 = 10_000;
 /// Running calls of the console at which a node leaves further ones to other nodes.
 pub(crate) const RELAYED_CALLS_MAX: usize = 16;
 /// Time limit of such a call: twice the console's longest wait.
-pub(crate) const RELAYED_CALL_TIMEOUT: Duration = Duration::from_secs(60);
+pub(crate) const RELAYED_CALL_TIMEOUT: Duration = Duration::from_mins(1);
 /// How long a member's call waits for the copy of the team that the leader already has. It usually
 /// arrives within milliseconds, and after an election within [`VITALS_RETRY_PAUSE`].
 pub(crate) const TEAM_COPY_WAIT: Duration = Duration::from_secs(2);
@@ -419,7 +419,7 @@ pub const DRAW_LINE_BYTES: u64 = 100;
 /// entries, and all its lists.
 pub const LARGE_DOCUMENTS_MAX_BYTES: u64 = 256 * 1024 * 1024;
 /// Interval at which such a file leaves the memory if no download uses it.
-pub const LARGE_DOCUMENT_LIFE: Duration = Duration::from_secs(60);
+pub const LARGE_DOCUMENT_LIFE: Duration = Duration::from_mins(1);
 /// Wait for the end of a sale before its concert is deleted. Commands wait for 10 s.
 pub(crate) const DELETION_CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Pause between two looks at that sale.

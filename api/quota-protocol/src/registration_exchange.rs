@@ -90,6 +90,7 @@ mod tests {
         command::{CommandIgnored, CountedSales, FloorUpdate},
         message::DatabaseState,
     };
+    use std::assert_matches;
 
     const POOLS: usize = 5;
     const PAGE: usize = 2;
@@ -190,13 +191,13 @@ mod tests {
         for (issuer, tickets) in [(issuer(), 4), (restored, 6)] {
             let sound = database(&issuer, Some(granted(tickets)));
             let result = register(issuer.clone(), sound.clone());
-            assert!(matches!(result, RegisterResponse::Registered(_)), "{result:?}");
+            assert_matches!(result, RegisterResponse::Registered(_));
             let unknown = "c1/B".parse().unwrap();
             for (pool, tickets) in [(pool(0), 3), (pool(POOLS - 1), 3), (unknown, 1)] {
                 let mut damaged = sound.clone();
                 damaged.database.as_mut().unwrap().rows.insert(pool, granted(tickets));
                 let result = register(issuer.clone(), damaged);
-                assert!(matches!(result, RegisterResponse::Refused(_)), "{pool}: {result:?}");
+                assert_matches!(result, RegisterResponse::Refused(_), "{pool}: {result:?}");
             }
         }
     }
@@ -224,7 +225,7 @@ mod tests {
         for number in [1, 1, 0] {
             assert_eq!(issuer.apply(&first[number]), CommandOutcome::Done);
         }
-        assert!(matches!(issuer.apply(&first[2]), CommandOutcome::Registered(_)));
+        assert_matches!(issuer.apply(&first[2]), CommandOutcome::Registered(_));
     }
 
     #[test]
@@ -236,7 +237,7 @@ mod tests {
         let mut restored = issuer.clone();
         let held = SliceCounters { held_in: Tickets::from_u32(1), ..granted(4) };
         raise_floor(&mut issuer, pool(0), held);
-        assert!(matches!(issuer.apply(&earlier[2]), CommandOutcome::Refused(_)));
+        assert_matches!(issuer.apply(&earlier[2]), CommandOutcome::Refused(_));
 
         // Pages in a backup were read before the database knew of the recovery.
         begin_recovery(&mut restored);

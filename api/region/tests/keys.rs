@@ -5,6 +5,7 @@ use base64::Engine as _;
 use proptest::prelude::*;
 use region_api::session::Subject;
 use region_api::*;
+use std::assert_matches;
 
 fn secret(byte: u8) -> String {
     base64::engine::general_purpose::STANDARD.encode([byte; 32])
@@ -47,7 +48,7 @@ fn a_wrong_file_is_refused() {
     let unknown_field = r#"{"current":1,"keys":{},"more":1}"#;
     for malformed in ["{}", "[]", unknown_field, r#"{"current":256,"keys":{}}"#, "{"] {
         let error = read_ring(malformed).unwrap_err();
-        assert!(matches!(error, KeyRingError::Malformed { .. }), "{malformed}: {error}");
+        assert_matches!(error, KeyRingError::Malformed { .. }, "{malformed}: {error}");
     }
 }
 

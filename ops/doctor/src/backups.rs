@@ -172,7 +172,7 @@ mod tests {
     fn only_a_complete_backup_counts_and_it_must_be_recent_and_copied() {
         let backup = |hours: u64, is_complete, is_copied| StoredBackup {
             folder: "backup".into(),
-            age: Duration::from_secs(hours * 3600),
+            age: Duration::from_hours(hours),
             is_complete,
             is_copied,
         };

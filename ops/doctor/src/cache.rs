@@ -20,7 +20,7 @@ struct RepeatedAnswers {
 
 impl RepeatedAnswers {
     fn are_from_cache(&self) -> bool {
-        self.request_ids.windows(2).any(|pair| !pair[0].is_empty() && pair[0] == pair[1])
+        self.request_ids.array_windows().any(|[id, next]| !id.is_empty() && id == next)
     }
 
     fn browser_lifetime_s(&self) -> u64 {

@@ -15,11 +15,11 @@ pub(crate) const TEST_SALE_MS: u64 = 5 * 60_000;
 /// The same for the money path, and the time of its holds: longer than its longest steps.
 pub(crate) const MONEY_PATH_SALE_MS: u64 = 15 * 60_000;
 /// Time for a person to pay on the provider's page.
-pub(crate) const PAYER_TIMEOUT: Duration = Duration::from_secs(300);
+pub(crate) const PAYER_TIMEOUT: Duration = Duration::from_mins(5);
 /// Time for a test card's dispute or failed refund. Stripe takes about two minutes for the latter.
-pub(crate) const BANK_TIMEOUT: Duration = Duration::from_secs(300);
+pub(crate) const BANK_TIMEOUT: Duration = Duration::from_mins(5);
 /// Time for a node's trial, which makes up to ten calls.
-pub(crate) const TRIAL_TIMEOUT: Duration = Duration::from_secs(60);
+pub(crate) const TRIAL_TIMEOUT: Duration = Duration::from_mins(1);
 /// Pages of the list of concerts that are searched for currencies.
 pub(crate) const CONCERT_PAGES_MAX: usize = 20;
 /// Minor units on a payment page in a currency that is not on sale: between Stripe's minimum and

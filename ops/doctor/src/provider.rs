@@ -43,7 +43,7 @@ pub(crate) fn judge_key(name: &str, provider: Option<&ProviderDiagnosis>) -> Che
 /// Fails if buyers would pay real money at some nodes only. `None` is a node without a provider.
 pub(crate) fn judge_modes(modes: &[Option<ProviderKeyMode>]) -> Option<CheckLine> {
     let is_test = |mode: Option<ProviderKeyMode>| mode.map(|mode| mode == ProviderKeyMode::Test);
-    modes.windows(2).any(|pair| is_test(pair[0]) != is_test(pair[1])).then(|| {
+    modes.array_windows().any(|&[mode, next]| is_test(mode) != is_test(next)).then(|| {
         let fix = "give every node a key of the same account and mode in payments.secret_key_file";
         NamedCheck("provider", "all").failed("the nodes' keys differ in their mode", fix)
     })

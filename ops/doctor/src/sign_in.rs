@@ -45,7 +45,7 @@ pub(crate) fn judge_agreement(nodes: &[Option<&SignInDiagnosis>]) -> Option<Chec
         })
     });
     let settings: Vec<_> = settings.collect();
-    settings.windows(2).any(|pair| pair[0] != pair[1]).then(|| {
+    settings.array_windows().any(|[one, next]| one != next).then(|| {
         let fix = "give every node the same [jwt] and the same release";
         NamedCheck(CHECK, "all").warning("the nodes report different [jwt]", fix)
     })

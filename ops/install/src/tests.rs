@@ -340,7 +340,7 @@ fn rotated_secrets_and_renewed_certificates_reach_the_bundle() {
     let authority = CertificateAuthority::open(&seller.home.secrets().join("tls")).unwrap();
     let bundled = seller.home.subfolder("sites/east-1/node/east.pem");
     let mut ending = CertificateFacts::read(&bundled).unwrap().renewal();
-    ending.not_after = ending.not_before + std::time::Duration::from_secs(86_400);
+    ending.not_after = ending.not_before + std::time::Duration::from_hours(24);
     let issued = authority.issue("east", &ending).unwrap();
     let key = CertificateFacts::read(&issued.certificate_file).unwrap().key;
     write_once(&seller.home.secrets().join("east-payment-key"), "sk_test_rotated").unwrap();

@@ -66,7 +66,7 @@ mod tests {
             per: DrawPer::User,
             save_card: false,
         };
-        let plan = |now| CrowdDraw::plan(&draw, second(now), Duration::from_secs(60));
+        let plan = |now| CrowdDraw::plan(&draw, second(now), Duration::from_mins(1));
         let seconds = |now| {
             let times = plan(now).unwrap()?;
             Some([times.starts_after, times.over_max, times.drawn_after].map(|it| it.as_secs()))

@@ -69,9 +69,9 @@ impl CrowdPatience {
 mod tests {
     use super::*;
 
-    const MINUTE: Duration = Duration::from_secs(60);
+    const MINUTE: Duration = Duration::from_mins(1);
     const SILENT: CrowdPatience = CrowdPatience {
-        mean: Duration::from_secs(15 * 60),
+        mean: Duration::from_mins(15),
         says_goodbye: false,
         allows_addresses: true,
         pause_max: Duration::MAX,

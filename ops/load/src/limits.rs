@@ -20,17 +20,17 @@ pub(crate) const DISMISSAL_READ_INTERVAL: Duration = Duration::from_secs(1);
 /// Pause between two looks at the mailbox or at an entry of the waiting list: about a round.
 pub(crate) const LIST_READ_INTERVAL: Duration = Duration::from_secs(1);
 /// Wait for the mail that confirms an entry. The viewer may have dropped it for newer ones.
-pub(crate) const LIST_MAIL_WAIT: Duration = Duration::from_secs(120);
+pub(crate) const LIST_MAIL_WAIT: Duration = Duration::from_mins(2);
 /// Age at which a buyer renews the session. The other half of its 30 minutes covers the longest
 /// time between two polls, and a payment.
-pub(crate) const SESSION_RENEWED_AFTER: Duration = Duration::from_secs(15 * 60);
+pub(crate) const SESSION_RENEWED_AFTER: Duration = Duration::from_mins(15);
 /// Orders that a crowd with touts reads at once at its end: one query of a node, and no overload.
 pub(crate) const ORDER_READS_AT_ONCE: usize = 64;
 
 /// Connections of an opening. HAProxy needs two files for each, which usual limits allow.
 pub(crate) const OPEN_MAX: usize = 5_000;
 /// Time limit for one visit, so that a server that hangs ends the run.
-pub(crate) const VISIT_TIME_MAX: Duration = Duration::from_secs(300);
+pub(crate) const VISIT_TIME_MAX: Duration = Duration::from_mins(5);
 /// Attempts at one request. A server that refuses it for a minute or more is broken, not busy.
 pub(crate) const ATTEMPTS_MAX: usize = 60;
 /// Pause before another attempt, if the server names none.
@@ -46,7 +46,7 @@ pub(crate) const TOUR_CONFIRMATIONS_AT_ONCE: usize = 64;
 /// Shortest pause between polls of a tour. Below half of it, a node voids the reservation.
 pub(crate) const TOUR_POLL_PAUSE_MIN: Duration = Duration::from_secs(1);
 /// The people of a tour repeat their requests until the bench ends, so this is longer than any run.
-pub(crate) const TOUR_TIME_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
+pub(crate) const TOUR_TIME_MAX: Duration = Duration::from_hours(7 * 24);
 /// Time for a buyer's own connection to open, as in Chromium. An overloaded node lets a handshake
 /// wait for up to 25 s.
 pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(30);

@@ -50,9 +50,8 @@ mod tests {
 
     #[test]
     fn a_share_is_reached_by_the_sale_that_leaves_no_more_than_the_rest() {
-        let sales = [(1, 980), (2, 10), (3, 8), (4, 1), (5, 1)].map(|(minutes, tickets)| {
-            SeenSale { after: Duration::from_secs(60 * minutes), tickets }
-        });
+        let sales = [(1, 980), (2, 10), (3, 8), (4, 1), (5, 1)]
+            .map(|(minutes, tickets)| SeenSale { after: Duration::from_mins(minutes), tickets });
         for (sales, unsold, expected) in [
             (&sales[..], 0, [Some(2.0), Some(4.0), Some(5.0)]),
             (&sales[..4], 1, [Some(2.0), Some(4.0), None]),

@@ -74,7 +74,7 @@ impl GeneratedBatch<'_> {
         let mut rows = pin!(BinaryCopyInWriter::new(self.sql.copy_in(copy).await?, &types));
 
         let now = SystemTime::now();
-        let expiry = now + Duration::from_secs(600);
+        let expiry = now + Duration::from_mins(10);
         for entry in self.entries() {
             // Unlike `Uuid::new_v4`, this makes no system call.
             let [user, id] = rand::random::<[u128; 2]>().map(Uuid::from_u128);

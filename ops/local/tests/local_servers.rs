@@ -132,7 +132,7 @@ async fn helper_process_that_starts_servers_and_waits() {
     let redis = testing::redis().await.unwrap();
     let postgres = testing::private_postgres().await.unwrap();
     println!("pids {} {}", redis.record().unwrap().pid(), postgres.record().unwrap().pid());
-    tokio::time::sleep(Duration::from_secs(60)).await;
+    tokio::time::sleep(Duration::from_mins(1)).await;
 }
 
 #[test]

@@ -381,7 +381,7 @@ async fn a_saved_card_is_announced_and_can_be_charged_once_after_a_restart() {
 async fn stripe_s_official_library_works_with_the_sandbox() {
     let python = tokio::task::spawn_blocking(|| PYTHON_WITH_STRIPE.path()).await.unwrap();
     // The script ends the processing itself, after it has seen the page that waits for the bank.
-    let sandbox = start_sandbox_for(None, None, Duration::from_secs(600)).await;
+    let sandbox = start_sandbox_for(None, None, Duration::from_mins(10)).await;
     let folder = tempfile::tempdir().unwrap();
     let webhooks = folder.path().join("webhooks");
     *sandbox.inbox.file.lock() = Some(File::create(&webhooks).unwrap());
@@ -391,7 +391,7 @@ async fn stripe_s_official_library_works_with_the_sandbox() {
         .arg(&webhooks)
         .kill_on_drop(true)
         .output();
-    let output = tokio::time::timeout(Duration::from_secs(60), output).await.unwrap().unwrap();
+    let output = tokio::time::timeout(Duration::from_mins(1), output).await.unwrap().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 

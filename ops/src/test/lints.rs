@@ -44,6 +44,7 @@ fn read_diagnostics(messages: &[u8]) -> Result<BTreeSet<String>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::assert_matches;
     use std::fs;
 
     #[test]
@@ -65,7 +66,7 @@ mod tests {
             let built = build.stdout(Stdio::piped()).output().unwrap();
             assert!(built.status.success(), "{built:?}");
             let found = Vec::from_iter(read_diagnostics(&built.stdout).unwrap());
-            assert!(matches!(&found[..], [lint] if lint.contains("needless_return")), "{found:?}");
+            assert_matches!(&found[..], [lint] if lint.contains("needless_return"));
             let caches = fs::read_dir(package.path().join("debug/incremental")).unwrap();
             assert_eq!(caches.count() > 0, has_cache);
         }

@@ -77,7 +77,7 @@ const READS_MAX: u32 = 8;
 /// Longest wait for more of a snapshot: the time that a node allows one statement.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// Time limit of a whole snapshot, enough for the largest concert.
-const SNAPSHOT_TIME_MAX: Duration = Duration::from_secs(1_800);
+const SNAPSHOT_TIME_MAX: Duration = Duration::from_mins(30);
 
 impl ConcertBooks {
     /// Reads a consistent view.

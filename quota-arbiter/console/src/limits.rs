@@ -135,10 +135,10 @@ pub const CERTIFICATE_RESERVE_MS: u64 = 7 * 86_400_000;
 pub const PROVIDER_CALL_VALID_MS: u64 = 60_000;
 
 /// How long a backup, a load test and a check of the books count for the readiness list.
-pub const DAILY_CHECK_VALID: Duration = Duration::from_secs(24 * 3_600);
+pub const DAILY_CHECK_VALID: Duration = Duration::from_hours(24);
 
 /// The same for the state of the edges, which is quick to ask for.
-pub const HOURLY_CHECK_VALID: Duration = Duration::from_secs(3_600);
+pub const HOURLY_CHECK_VALID: Duration = Duration::from_hours(1);
 
 /// How long buyers may wait without any sale before the console raises an alarm. After an opening,
 /// the first buyers need a minute to pay.
@@ -167,10 +167,10 @@ pub const RECENT_MOVES_MS: u64 = 60_000;
 pub const CONSOLE_SESSIONS_MAX: usize = 1_000;
 
 /// Lifetime of a session in the console: the night of a sale.
-pub const CONSOLE_SESSION_TIME: Duration = Duration::from_secs(12 * 3_600);
+pub const CONSOLE_SESSION_TIME: Duration = Duration::from_hours(12);
 
 /// Time to answer a passkey's challenge: enough to fetch a phone and set up its PIN.
-pub(crate) const PASSKEY_CHALLENGE_TIME: Duration = Duration::from_secs(10 * 60);
+pub(crate) const PASSKEY_CHALLENGE_TIME: Duration = Duration::from_mins(10);
 
 /// The name of a passkey, which fits into a row of its list.
 pub(crate) const PASSKEY_LABEL_MAX_CHARS: usize = 60;
@@ -182,7 +182,7 @@ pub(crate) const CBOR_DEPTH_MAX: usize = 8;
 pub(crate) const WRONG_TRIES_MAX: u32 = 20;
 
 /// That period.
-pub(crate) const WRONG_TRIES_PERIOD: Duration = Duration::from_secs(60);
+pub(crate) const WRONG_TRIES_PERIOD: Duration = Duration::from_mins(1);
 
 /// Networks that are counted in a period. It bounds the memory, and the lines in the log.
 pub(crate) const WRONG_TRIES_NETWORKS_MAX: usize = 1_000;
@@ -192,7 +192,7 @@ pub(crate) const WRONG_TRIES_NETWORKS_MAX: usize = 1_000;
 pub const CONSOLE_FORM_MAX_BYTES: usize = 4 * 1024 * 1024;
 
 /// Time for which the findings of `alerts watch` count: several of its rounds.
-pub(crate) const WATCHED_FINDINGS_VALID: Duration = Duration::from_secs(60);
+pub(crate) const WATCHED_FINDINGS_VALID: Duration = Duration::from_mins(1);
 
 /// Difference from a region's clock at which the leader's is a finding. Up to this one, a single
 /// region does not contradict its own clock either.

@@ -5,6 +5,7 @@ use crate::disk::{Backend, Dice, Disk, open};
 use arbiter_raft::store::{DiskStore, LogStore, LogStoreError, StoredRaftState, WriteBatch};
 use raft::eraftpb::{Entry, HardState, Snapshot};
 use redb::Database;
+use std::assert_matches;
 use test_size::small_or_full;
 
 fn entries(from: u64, to: u64, term: u64, size_bytes: usize) -> Vec<Entry> {
@@ -176,7 +177,7 @@ fn an_incomplete_new_store_is_created_again_and_a_foreign_file_is_refused() {
     for foreign in [b"something else".to_vec(), vec![0; 10_000]] {
         std::fs::write(&path, foreign).unwrap();
         let error = DiskStore::open(&path).err().unwrap();
-        assert!(matches!(error, LogStoreError::Damaged(_)), "{error}");
+        assert_matches!(error, LogStoreError::Damaged(_), "{error}");
     }
 }
 
@@ -251,7 +252,7 @@ fn a_log_with_flipped_bits_is_refused_and_not_shortened() {
         |disk: &mut Disk, dice: &mut Dice, at: u64| disk.seen[at as usize] ^= 1 << dice.below(8);
     let refusals: Vec<LogStoreError> = (0..300).filter_map(|seed| refusal(seed, 5, rot)).collect();
     for error in &refusals {
-        assert!(matches!(error, LogStoreError::Damaged(_)), "{error:?}");
+        assert_matches!(error, LogStoreError::Damaged(_));
     }
     assert!(refusals.len() > 20, "{} of 300 refused", refusals.len());
 }
@@ -308,7 +309,7 @@ fn a_log_with_a_hole_is_refused_with_instructions() {
         drop(database);
         let error = open(&backend).unwrap().load().unwrap_err();
         let text = error.to_string();
-        assert!(matches!(error, LogStoreError::Damaged(_)), "{text}");
+        assert_matches!(error, LogStoreError::Damaged(_), "{text}");
         assert!(
             text.contains("not changed") && text.contains("add it again under a new id"),
             "{text}"

@@ -1,6 +1,7 @@
 //! Several nodes in one process, with real stores and a simulated network.
 
 use std::{
+    assert_matches,
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::{Duration, Instant},
@@ -218,7 +219,7 @@ async fn a_command_is_applied_once_and_visible_on_every_leader() {
     let cluster = ClusterConfig::start(&[1, 2, 3]);
     let leader = cluster.leader().await;
     let (at, applied) = leader.request(concert(7)).await.unwrap();
-    assert!(matches!(applied.outcome, EntryOutcome::Request(_)), "{applied:?}");
+    assert_matches!(applied.outcome, EntryOutcome::Request(_), "{applied:?}");
     let (again, applied) = leader.request(concert(7)).await.unwrap();
     assert!(again > at && matches!(applied.outcome, EntryOutcome::Repeated(_)), "{applied:?}");
     let known =
@@ -255,10 +256,7 @@ async fn an_isolated_leader_answers_no_linearizable_reads() {
     );
     cluster.wire.cut.lock().clear();
     let proposed = proposed.await.unwrap().unwrap_err();
-    assert!(
-        matches!(proposed, NodeUnavailable::Displaced | NodeUnavailable::Unknown),
-        "{proposed:?}"
-    );
+    assert_matches!(proposed, NodeUnavailable::Displaced | NodeUnavailable::Unknown);
 }
 
 #[tokio::test]

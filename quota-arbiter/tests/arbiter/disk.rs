@@ -40,7 +40,7 @@ async fn an_arbiter_with_a_full_disk_exits_with_instructions_and_loses_nothing()
         Command::new("prlimit").args(["--pid", &pid, &format!("--fsize={most}")]).status().unwrap();
     assert!(limited.success());
     let mut expected = Vec::new();
-    let end = Instant::now() + Duration::from_secs(60);
+    let end = Instant::now() + Duration::from_mins(1);
     let status = loop {
         let name = format!("c{}", expected.len());
         large_concert(&cluster, &name).await;

@@ -149,7 +149,7 @@ async fn operators_authenticate_with_a_token_and_followers_redirect_to_the_leade
     }
     // The audit contains the operator's name and the time. For the shared token the name is
     // `operator`.
-    let before = time::OffsetDateTime::now_utc() - Duration::from_secs(60);
+    let before = time::OffsetDateTime::now_utc() - Duration::from_mins(1);
     for (name, token) in OPERATORS.into_iter().chain([("operator", TOKEN)]) {
         let put = anonymous
             .put(leading_arbiter.operator_url(&format!("/v1/regions/of-{name}")))

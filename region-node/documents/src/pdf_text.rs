@@ -195,7 +195,7 @@ fn split_runs(
     let bounds: Vec<usize> = GraphemeClusterSegmenter::new().segment_str(text).collect();
     let mut script = text.chars().find_map(own_script).unwrap_or(Script::Common);
     let mut runs: Vec<UniformRun> = Vec::new();
-    for range in bounds.windows(2).map(|pair| pair[0]..pair[1]) {
+    for range in bounds.array_windows().map(|&[start, end]| start..end) {
         let letters: Vec<char> = text[range.clone()].chars().filter(|&c| needs_glyph(c)).collect();
         let Some(&base) = letters.first() else { continue };
         script = own_script(base).unwrap_or(script);

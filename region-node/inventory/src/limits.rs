@@ -40,7 +40,7 @@ pub(crate) const PASSED_CROWD: u64 = 1_000;
 /// region is deciding about their buyers.
 pub(crate) const DEFERRED_QUEUE_FRONT: i64 = 100;
 /// A concert leaves the cache if no request has used it for this long.
-pub const CACHED_CONCERT_LIFE: Duration = Duration::from_secs(60);
+pub const CACHED_CONCERT_LIFE: Duration = Duration::from_mins(1);
 /// Requests that may wait for concerts that are not cached. Further ones are refused.
 pub const CONCERT_LOOKUPS_MAX: usize = 10_000;
 /// Time for loading a concert or a list for a request: longer than a busy database needs.
@@ -61,10 +61,10 @@ pub const IDLE_TASK_PAUSE: Duration = Duration::from_secs(1);
 pub const CACHED_LISTS_MAX: usize = 32;
 /// A concert gets its queue this long before its sale opens: enough for some thousand that open
 /// together.
-pub const QUEUE_LEAD: Duration = Duration::from_secs(60);
+pub const QUEUE_LEAD: Duration = Duration::from_mins(1);
 /// A concert stays active this long after its last join, even if nobody waits: the rate of its
 /// demand and its metrics need some time to settle.
-pub const MARK_LIFE: Duration = Duration::from_secs(60);
+pub const MARK_LIFE: Duration = Duration::from_mins(1);
 /// Queues that the allocator creates in a second, and sales that it closes: some milliseconds each.
 pub const DUE_CONCERTS_MAX: usize = 300;
 /// Sales without a queue that are closed in a second, by one statement.
@@ -109,7 +109,7 @@ pub const CANCEL_PAUSE: Duration = Duration::from_millis(50);
 /// accepted.
 pub const CATALOG_STALE: Duration = Duration::from_secs(10);
 /// That age while the database answers and is only busy: twice the time limit of a statement.
-pub(crate) const BUSY_CATALOG_STALE: Duration = Duration::from_secs(60);
+pub(crate) const BUSY_CATALOG_STALE: Duration = Duration::from_mins(1);
 /// A commit that waits this long for its standby shows that the standby is away, not busy.
 pub(crate) const STANDBY_SILENT_AFTER: Duration = Duration::from_secs(2);
 /// Time during which status requests are collected for one query, once they overlap. Starting the
@@ -140,10 +140,10 @@ pub(crate) const SIGNS_PER_BATCH_MAX: usize = 2_000;
 /// Away buyers or unseen holds that one statement changes: as many as a batch of the allocator.
 pub(crate) const AWAY_BUYERS_AT_ONCE: i64 = 2_000;
 /// Time for which a buyer who was asked to come back keeps the chance from the next one.
-pub(crate) const REMINDER_AWAITED_FOR: Duration = Duration::from_secs(600);
+pub(crate) const REMINDER_AWAITED_FOR: Duration = Duration::from_mins(10);
 /// Time after which a gate gives a spare place to an away visitor. That visit is nearly always
 /// wasted, but a gate never sells out, and would otherwise keep its deferred queue for ever.
-pub(crate) const GATE_PLACE_KEPT: Duration = Duration::from_secs(3_600);
+pub(crate) const GATE_PLACE_KEPT: Duration = Duration::from_hours(1);
 /// Pause between two batches that only move requests to the deferred queue: 100,000 take a minute.
 pub(crate) const DEFERRING_PAUSE: Duration = Duration::from_millis(900);
 /// Entries of a deferred queue that a batch reads at least, so that it also passes some that take
@@ -167,12 +167,12 @@ pub const BUYERS_READS_MAX: u32 = 8;
 pub const REVOCATIONS_MAX: usize = 1_000_000;
 /// Interval of reading all revocations, which drops expired ones. They are valid for at least a
 /// week.
-pub const REVOCATIONS_RELOAD: Duration = Duration::from_secs(3600);
+pub const REVOCATIONS_RELOAD: Duration = Duration::from_hours(1);
 /// Longest pause between two attempts to send revocations to another region.
 pub const REVOCATIONS_SEARCH: Duration = Duration::from_secs(5);
 /// Extension of a hold at the buyer's request, once: enough to look for another card. The next
 /// buyer waits as long.
-pub const MORE_TIME: Duration = Duration::from_secs(180);
+pub const MORE_TIME: Duration = Duration::from_mins(3);
 
 /// How often the coordinator looks for draws whose entry has opened.
 pub(crate) const DRAW_SEARCH_INTERVAL: Duration = Duration::from_secs(1);
@@ -227,7 +227,7 @@ pub(crate) const HOLD_PACE_LIFE: Duration = Duration::from_secs(30);
 /// Reported holds of a concert that a node remembers: a megabyte. Forgotten ones count again.
 pub(crate) const REPORTED_HOLDS_KEPT_MAX: usize = 100_000;
 /// A hold of staff is sold at once. This is the time to repeat a request that was interrupted.
-pub(crate) const STAFF_HOLD: Duration = Duration::from_secs(120);
+pub(crate) const STAFF_HOLD: Duration = Duration::from_mins(2);
 
 /// Exchanges of one hold's seats. Each takes the concert lock, and adds two rows to the ledger.
 pub(crate) const EXCHANGES_PER_HOLD_MAX: u16 = 10;

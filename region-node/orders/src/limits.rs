@@ -10,7 +10,7 @@ pub const TICKET_COPIES_PER_MESSAGE: usize = 2_000;
 /// Tickets whose links are asked for at once: 39 bytes each, so most of a body.
 pub(crate) const LINK_DIGESTS_PER_MESSAGE: i64 = 350;
 /// Longest time from a hold until its money arrives: the provider closes payment pages after a day.
-pub const PAYMENT_LIFE: Duration = Duration::from_secs(26 * 3600);
+pub const PAYMENT_LIFE: Duration = Duration::from_hours(26);
 /// Payments in one check of expired holds. While webhooks are late, these checks make all sales, so
 /// their batches are as large as those of webhooks.
 pub(crate) const EXPIRY_CHECKS_MAX: i64 = 256;
@@ -38,17 +38,17 @@ pub(crate) const OPENING_RETRY_MAX: Duration = Duration::from_secs(5);
 /// Payments on a page of the searches after a restore and for payers: the most that Stripe lists.
 pub(crate) const RESTORE_PAGE_PAYMENTS: u8 = 100;
 /// Difference between the provider's clock and the database's that the search for payers allows.
-pub(crate) const PROVIDER_CLOCK_MARGIN: Duration = Duration::from_secs(600);
+pub(crate) const PROVIDER_CLOCK_MARGIN: Duration = Duration::from_mins(10);
 /// Orders on a page of a review: half a megabyte of JSON.
 pub(crate) const REVIEW_PAGE_ORDERS: u16 = 2_000;
 /// Providers forget an idempotency key after 24 hours. An older refund is looked up before it is
 /// requested; an hour is left for clocks and slow requests.
-pub(crate) const IDEMPOTENCY_KEY_LIFE: Duration = Duration::from_secs(23 * 3600);
+pub(crate) const IDEMPOTENCY_KEY_LIFE: Duration = Duration::from_hours(23);
 /// Pause before the provider is asked about a pending refund. Its webhook normally comes first, and
 /// all refunds of a cancelled concert may be pending for days.
-pub(crate) const PENDING_REFUND_PAUSE: Duration = Duration::from_secs(3 * 3600);
+pub(crate) const PENDING_REFUND_PAUSE: Duration = Duration::from_hours(3);
 /// The same for a refund that waits for a dispute, which takes weeks.
-pub(crate) const DISPUTED_REFUND_PAUSE: Duration = Duration::from_secs(24 * 3600);
+pub(crate) const DISPUTED_REFUND_PAUSE: Duration = Duration::from_hours(24);
 /// From this attempt on, a refusal leaves a refund to an operator. Earlier refusals may come from a
 /// refund or a dispute that began at the same moment.
 pub(crate) const REFUND_ATTEMPTS_MAX: i32 = 5;
@@ -126,7 +126,7 @@ pub(crate) const BUYER_CORRECTIONS_MAX: usize = 3;
 /// Until this age, a mail waits for its invoice or credit note. Short, because it may have tickets.
 pub(crate) const MAIL_INVOICE_WAIT: Duration = Duration::from_secs(10);
 /// Pause between two removals of old billing addresses, each of which reads all of them.
-pub(crate) const BILLING_REMOVAL_INTERVAL: Duration = Duration::from_secs(3600);
+pub(crate) const BILLING_REMOVAL_INTERVAL: Duration = Duration::from_hours(1);
 /// Longest wait of a call about a saved card for its turn. Two of them fit into the ten seconds
 /// that other regions wait for a forwarded request.
 pub(crate) const CARD_TURN_WAIT_MAX: Duration = Duration::from_secs(4);
@@ -171,7 +171,7 @@ impl BurstAndRate {
 /// Mails of "Find my tickets" about one order. Strangers can ask for them, and the link in an
 /// earlier one still works.
 pub(crate) const LINK_MAILS_PER_ORDER: BurstAndRate =
-    BurstAndRate { burst: 3, every: Duration::from_secs(4 * 3_600) };
+    BurstAndRate { burst: 3, every: Duration::from_hours(4) };
 /// Mails of a region for one such request: a season of concerts. The next request gets the others.
 pub(crate) const LINK_MAILS_PER_REQUEST_MAX: i64 = 20;
 /// Mails about a new date or venue that are stored at once: few, because others wait behind them.
@@ -183,14 +183,14 @@ pub const ACCESS_CODE_DIGITS: usize = 8;
 pub(crate) const ACCESS_CODE_TRIES: i16 = 5;
 /// Life of a code after its last request. Longer than the pause between mails, so that a buyer who
 /// cannot ask for another one has one that works.
-pub(crate) const ACCESS_CODE_LIFE: Duration = Duration::from_secs(15 * 60);
+pub(crate) const ACCESS_CODE_LIFE: Duration = Duration::from_mins(15);
 /// If the mail with a code is older, the life of the code begins when the mail leaves.
-pub(crate) const ACCESS_MAIL_LATE_AFTER: Duration = Duration::from_secs(60);
+pub(crate) const ACCESS_MAIL_LATE_AFTER: Duration = Duration::from_mins(1);
 /// Mails with a code for one order. Only people who have the order's link can ask for them.
 pub const ACCESS_MAILS_PER_ORDER: BurstAndRate =
-    BurstAndRate { burst: 5, every: Duration::from_secs(10 * 60) };
+    BurstAndRate { burst: 5, every: Duration::from_mins(10) };
 /// How long a browser may act on an order after its code. It may be a borrowed one.
-pub const ACCESS_GRANT_LIFE: Duration = Duration::from_secs(24 * 3_600);
+pub const ACCESS_GRANT_LIFE: Duration = Duration::from_hours(24);
 
 /// Confirmed entries of one waiting list in one region. Far fewer tickets ever come back.
 pub(crate) const LIST_ENTRIES_MAX: usize = 100_000;
@@ -214,23 +214,23 @@ pub(crate) const LIST_TRANSACTIONS_MAX: usize = 4;
 pub(crate) const LIST_TRANSACTION_WAIT_MAX: Duration = Duration::from_secs(5);
 /// First mails of one waiting list to one mailbox. Anybody can enter a stranger's address.
 pub(crate) const LIST_MAILS_PER_MAILBOX: BurstAndRate =
-    BurstAndRate { burst: 3, every: Duration::from_secs(8 * 3_600) };
+    BurstAndRate { burst: 3, every: Duration::from_hours(8) };
 /// All mails to one mailbox about unconfirmed entries, unpaid holds and entries of draws: enough
 /// for the dates of a tour.
 pub(crate) const UNCONFIRMED_MAILS_PER_MAILBOX: BurstAndRate =
-    BurstAndRate { burst: 8, every: Duration::from_secs(3 * 3_600) };
+    BurstAndRate { burst: 8, every: Duration::from_hours(3) };
 /// Mails about a win, or about a hold after a long queue, may go further in that limit. Their
 /// buyers rely on them, so cheaper mails must not use up their room.
 pub(crate) const AWAITED_MAILS_PER_MAILBOX: BurstAndRate =
     BurstAndRate { burst: 16, ..UNCONFIRMED_MAILS_PER_MAILBOX };
 /// First mails that one user causes in one list, by correcting the address.
 pub(crate) const LIST_MAILS_PER_USER: BurstAndRate =
-    BurstAndRate { burst: 5, every: Duration::from_secs(3_600) };
+    BurstAndRate { burst: 5, every: Duration::from_hours(1) };
 /// After this time, a repeated entry sends its unanswered mail again. Earlier ones are retries.
-pub(crate) const LIST_MAIL_AGAIN_AFTER: Duration = Duration::from_secs(5 * 60);
+pub(crate) const LIST_MAIL_AGAIN_AFTER: Duration = Duration::from_mins(5);
 /// An entry for tickets on sale is called within seconds. If it still waits after this time, they
 /// have sold out, and its offer has the full length.
-pub(crate) const ON_SALE_MARK_LIFE: Duration = Duration::from_secs(60);
+pub(crate) const ON_SALE_MARK_LIFE: Duration = Duration::from_mins(1);
 /// Codes in the key of an order in the revenue: two of its join, and two of its hold. The key is
 /// part of an index.
 pub(crate) const CODES_PER_ORDER_MAX: u8 = 4;
@@ -242,10 +242,10 @@ pub(crate) const MESSAGE_CONTACTS_PER_BATCH: usize = 1_000;
 
 /// Tests that staff send through one region: enough to polish a text, and too few for spam.
 pub(crate) const TEST_MAILS_PER_REGION: BurstAndRate =
-    BurstAndRate { burst: 10, every: Duration::from_secs(120) };
+    BurstAndRate { burst: 10, every: Duration::from_mins(2) };
 
 /// How long a message waits for another region. After that, a buyer of both may get it twice.
-pub(crate) const MESSAGE_PEER_WAIT: Duration = Duration::from_secs(600);
+pub(crate) const MESSAGE_PEER_WAIT: Duration = Duration::from_mins(10);
 /// Names and e-mail addresses are removed so many days after the concert.
 pub const CONTACT_DAYS: i32 = 30;
 /// The same after the last order of a concert without a date, whose tickets may be used much later.
@@ -279,7 +279,7 @@ pub const DELETION_CONCERTS_MAX: i64 = 100;
 /// new keys to Redis.
 pub const DELETION_DELAY: Duration = Duration::from_secs(2);
 /// How often a node looks for concerts that another node has archived, and for old payment ids.
-pub const DELETION_INTERVAL: Duration = Duration::from_secs(60);
+pub const DELETION_INTERVAL: Duration = Duration::from_mins(1);
 /// Notifications of one channel that a node delivers at the same time, so that a slow one does not
 /// delay the others.
 pub const DELIVERIES_AT_ONCE: usize = 16;
@@ -302,7 +302,7 @@ pub(crate) const RUSH_WINDOW: Duration = Duration::from_secs(10);
 /// the processors to buyers.
 pub(crate) const MAIL_REST_FACTOR: u32 = 4;
 /// Ends the rest after a drawing during which the machine stood still.
-pub(crate) const MAIL_REST_MAX: Duration = Duration::from_secs(60);
+pub(crate) const MAIL_REST_MAX: Duration = Duration::from_mins(1);
 /// Posters that a node keeps for its mails, each of about 10 kB.
 pub(crate) const MAIL_POSTERS_MAX: usize = 256;
 /// Transfers of one ticket that send mails. Two browsers could otherwise pass a ticket back and
@@ -317,9 +317,9 @@ pub(crate) const MAIL_OUTAGE_PAUSE: Duration = Duration::from_secs(30);
 /// within two minutes.
 pub(crate) const MAIL_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 /// The same for a server that has worked, while no sale is near. Google throttles frequent logins.
-pub(crate) const MAIL_PROBE_QUIET_INTERVAL: Duration = Duration::from_secs(5 * 60);
+pub(crate) const MAIL_PROBE_QUIET_INTERVAL: Duration = Duration::from_mins(5);
 /// A sale is near so long before and after its opening: the time in which its crowd comes.
-pub(crate) const SALE_NEAR_WITHIN: Duration = Duration::from_secs(3_600);
+pub(crate) const SALE_NEAR_WITHIN: Duration = Duration::from_hours(1);
 /// Interval of logins at the beginning of a fault, so that a single failure is not reported.
 pub(crate) const MAIL_PROBE_REPEAT: Duration = Duration::from_secs(10);
 /// Time for that login. Some servers delay their greeting by several seconds.
@@ -334,12 +334,12 @@ pub(crate) const MAIL_REFUSALS_KEPT_MAX: usize = 10_000;
 pub(crate) const THROTTLED_MAIL_PAUSE_MIN: Duration = Duration::from_secs(5);
 /// From this age of a mail, a throttling answer or an unavailable server counts as an attempt, so
 /// that the attempts end.
-pub(crate) const THROTTLED_MAIL_AGE_MAX: Duration = Duration::from_secs(3 * 86_400);
+pub(crate) const THROTTLED_MAIL_AGE_MAX: Duration = Duration::from_hours(3 * 24);
 /// Shortest pause of a hold's mail that has failed twice: many attempts fit into ten minutes.
 pub(crate) const HOLD_MAIL_PAUSE_MIN: Duration = Duration::from_secs(30);
 /// Longest pause of a throttled mail or a hold's mail. Below the six minutes within which waiting
 /// mails hold back those to losers and about a new date.
-pub(crate) const MAIL_PAUSE_MAX: Duration = Duration::from_secs(5 * 60);
+pub(crate) const MAIL_PAUSE_MAX: Duration = Duration::from_mins(5);
 /// Time for one attempt to deliver a notification: slow mail servers check a mail while the sender
 /// waits.
 pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
@@ -350,19 +350,19 @@ pub(crate) const DELIVERY_LEASE_RENEWAL: Duration = Duration::from_secs(4);
 /// Pause of all webhooks to a seller's system that is overloaded and names no time itself.
 pub(crate) const WEBHOOK_OVERLOAD_PAUSE: Duration = Duration::from_secs(5);
 /// The same after `410`. Short enough that a replay after the repair is not delayed for long.
-pub(crate) const WEBHOOK_GONE_PAUSE: Duration = Duration::from_secs(60);
+pub(crate) const WEBHOOK_GONE_PAUSE: Duration = Duration::from_mins(1);
 /// Pauses between the attempts to deliver a notification, three days in total: a receiver may be
 /// away for a weekend.
 pub const DELIVERY_PAUSES: [Duration; 10] = [
     Duration::from_secs(2),
     Duration::from_secs(30),
-    Duration::from_secs(5 * 60),
-    Duration::from_secs(30 * 60),
-    Duration::from_secs(2 * 3_600),
-    Duration::from_secs(5 * 3_600),
-    Duration::from_secs(10 * 3_600),
-    Duration::from_secs(14 * 3_600),
-    Duration::from_secs(20 * 3_600),
+    Duration::from_mins(5),
+    Duration::from_mins(30),
+    Duration::from_hours(2),
+    Duration::from_hours(5),
+    Duration::from_hours(10),
+    Duration::from_hours(14),
+    Duration::from_hours(20),
     Duration::from_secs(20 * 3_600 + 25 * 60),
 ];
 /// Key that signs messages to the seller's system, bytes: as the specification Standard Webhooks
@@ -373,15 +373,15 @@ pub const TRACE_INTERVAL: Duration = Duration::from_secs(1);
 /// Histories read per round, one after the other: bounds the database's work for traces.
 pub const TRACES_READ_MAX: i64 = 100;
 /// Longest pause between two readings of a traced reservation. Its spans appear that late.
-pub const TRACE_READ_PAUSE_MAX: Duration = Duration::from_secs(300);
+pub const TRACE_READ_PAUSE_MAX: Duration = Duration::from_mins(5);
 /// A trace ends after this time, even if its buyer is still in the deferred queue.
-pub const TRACE_FOLLOWED_FOR: Duration = Duration::from_secs(86_400);
+pub const TRACE_FOLLOWED_FOR: Duration = Duration::from_hours(24);
 /// How long the trace id of a reservation is known. Collectors rarely keep traces longer.
-pub const TRACE_KEPT_FOR: Duration = Duration::from_secs(14 * 86_400);
+pub const TRACE_KEPT_FOR: Duration = Duration::from_hours(14 * 24);
 /// Results of sampled joins that wait for the next round: two each, for some slow rounds.
 pub const TRACE_EVENTS_MAX: usize = 256;
 /// Longest pause that another service can ask for, so that one wrong header does little harm.
-pub(crate) const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
+pub(crate) const RETRY_AFTER_MAX: Duration = Duration::from_hours(1);
 /// Spans that wait for a busy collector: about a megabyte in one request.
 pub(crate) const TRACE_SPANS_WAITING_MAX: usize = 2_000;
 /// Attempts to export spans. Their pauses double, and together cover a restart of the collector.

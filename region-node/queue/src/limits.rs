@@ -80,11 +80,11 @@ pub const LAPSES_MAX: u32 = 2;
 
 /// Wait after unpaid holds: long enough to slow down hoarding, short enough after an honest
 /// mistake.
-pub const LAPSE_COOL_DOWN: Duration = Duration::from_secs(300);
+pub const LAPSE_COOL_DOWN: Duration = Duration::from_mins(5);
 
 /// Wait after a reservation that was voided because of too many polls, and after many that ended
 /// without a hold.
-pub const VOID_COOL_DOWN: Duration = Duration::from_secs(60);
+pub const VOID_COOL_DOWN: Duration = Duration::from_mins(1);
 
 /// Default for the longest wait for an answer of Redis. Covers an fsync on a busy disk.
 pub const REDIS_RESPONSE_TIMEOUT_MS: u64 = 1_000;

@@ -16,7 +16,7 @@ use redis::{ToRedisArgs, Value};
 use std::time::Duration;
 
 /// Older than every mark.
-const ANY_AGE: Duration = Duration::from_secs(100 * 365 * 24 * 3_600);
+const ANY_AGE: Duration = Duration::from_hours(100 * 365 * 24);
 
 /// Time since the last mark, by concert id.
 pub type MarkAges = HashMap<i32, Duration>;

@@ -114,7 +114,7 @@ mod tests {
         search(&choice, [(1, 0), (0, 0)]).await;
         let connection = choice.connect(&SERVERS, |server| async move {
             if *server == "first" {
-                tokio::time::sleep(Duration::from_secs(60)).await;
+                tokio::time::sleep(Duration::from_mins(1)).await;
             }
             *server
         });

@@ -5,6 +5,7 @@ use crate::queue_support::*;
 use harness::local::{LocalRedis, testing};
 use queue::*;
 use region_api::redis_replication::PROMOTIONS_KEY;
+use std::assert_matches;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -68,7 +69,7 @@ async fn a_stall_fails_only_its_calls_and_stores_their_joins_once() {
     redis.pause();
     for _ in 0..2 {
         let late = queue.join(CONCERT, item(1, 1)).await;
-        assert!(matches!(late, Err(JoinError::Unknown(_))), "{late:?}");
+        assert_matches!(late, Err(JoinError::Unknown(_)));
         assert!(queue.health().ready, "{queue:?}");
     }
     redis.resume();
@@ -131,7 +132,7 @@ async fn a_server_that_stays_silent_is_given_up_and_delays_no_more_joins() {
     redis.pause();
     let started = Instant::now();
     let first = queue.join(CONCERT, item(1, 1)).await;
-    assert!(matches!(first, Err(JoinError::Unknown(_))), "{first:?}");
+    assert_matches!(first, Err(JoinError::Unknown(_)));
     assert!(started.elapsed() < ANSWER_WITHIN, "{:?}", started.elapsed());
     while queue.health().ready {
         assert!(started.elapsed() < Duration::from_secs(20), "still ready");
@@ -139,7 +140,7 @@ async fn a_server_that_stays_silent_is_given_up_and_delays_no_more_joins() {
     }
     let started = Instant::now();
     let second = queue.join(CONCERT, item(2, 1)).await;
-    assert!(matches!(second, Err(JoinError::Unavailable(_))), "{second:?}");
+    assert_matches!(second, Err(JoinError::Unavailable(_)));
     assert!(started.elapsed() < Duration::from_millis(900), "{:?}", started.elapsed());
     assert!(!queue.health().ready);
     redis.resume();
@@ -269,12 +270,12 @@ async fn a_join_is_confirmed_only_if_the_replica_has_it() {
     replica.pause();
     let started = Instant::now();
     let unconfirmed = queue.join(CONCERT, item(2, 1)).await;
-    assert!(matches!(unconfirmed, Err(JoinError::Unknown(_))), "{unconfirmed:?}");
+    assert_matches!(unconfirmed, Err(JoinError::Unknown(_)));
     assert!(started.elapsed() < ANSWER_WITHIN, "{:?}", started.elapsed());
     // A repetition waits for the replica too, also at a node that has written nothing.
     for node in [&queue, &other_node] {
         let repeated = node.join(CONCERT, item(2, 1)).await;
-        assert!(matches!(repeated, Err(JoinError::Unknown(_))), "{repeated:?}");
+        assert_matches!(repeated, Err(JoinError::Unknown(_)));
     }
     replica.resume();
     wait_for_replica(&primary).await;

@@ -330,14 +330,14 @@ async fn joins_over_the_limit_are_refused_without_an_entry() {
 #[tokio::test]
 async fn single_joins_and_large_batches_do_not_wait_for_their_window() {
     let redis = testing::redis().await.unwrap();
-    let config = QueueConfig { batch_wait_max: Duration::from_secs(86_400), ..config_of(&redis) };
+    let config = QueueConfig { batch_wait_max: Duration::from_hours(24), ..config_of(&redis) };
     let queue = Queue::connect(&config).await.unwrap();
     begin_all_shards(&queue).await;
     let mut users = 0..;
     // The two overlapping joins make the committer wait for the next ones.
     for at_once in [1, 1, 1, 2, 128] {
         let joins = users.by_ref().take(at_once).map(|user| queue.join(CONCERT, item(user, 1)));
-        let answers = tokio::time::timeout(Duration::from_secs(60), try_join_all(joins)).await;
+        let answers = tokio::time::timeout(Duration::from_mins(1), try_join_all(joins)).await;
         assert_eq!(answers.unwrap().unwrap().len(), at_once);
     }
     assert_eq!(read_all_entries(&queue).await.len(), 133);

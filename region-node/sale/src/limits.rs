@@ -46,7 +46,7 @@ pub const BUSY_BUYER_PAUSE_MAX: Duration = Duration::from_secs(2);
 /// How long other regions wait for the decision about a buyer, if the announcement is not
 /// withdrawn. A batch must begin its transaction in the first half; the second is as long as a
 /// transaction may take.
-pub const HOLD_INTENT_LIFE: Duration = Duration::from_secs(120);
+pub const HOLD_INTENT_LIFE: Duration = Duration::from_mins(2);
 
 /// Free seats of a tier up to which a waiting list calls one party at a time. More come from added
 /// rows, which have runs for all, and each call takes some seconds.

@@ -2,6 +2,7 @@
 
 use sale::payment::*;
 use sale::reservation_state::ReservationState;
+use std::assert_matches;
 
 /// A payment that arrives in time and is correct in every respect.
 const IN_TIME: PaymentFacts = PaymentFacts {
@@ -80,7 +81,7 @@ fn a_second_payment_is_refunded() {
         let facts = PaymentFacts { state, ..IN_TIME };
         assert_eq!(decide_success(facts), PaymentAction::Refund(RefundReason::Second));
         let wrong_amount = PaymentFacts { amount_matches: false, ..facts };
-        assert!(matches!(decide_success(wrong_amount), PaymentAction::Refund(_)));
+        assert_matches!(decide_success(wrong_amount), PaymentAction::Refund(_));
     }
 }
 

@@ -67,7 +67,7 @@ mod tests {
             (69, 500, 5_020, true),
             (71, 500, 5_020, false),
         ] {
-            let now = start + Duration::from_secs(minute * 60);
+            let now = start + Duration::from_mins(minute);
             let found = history.judge(now, EndedHolds { unpaid, paid });
             assert_eq!(found.is_some(), is_found, "minute {minute}");
         }

@@ -222,7 +222,7 @@ mod tests {
         assert_eq!(failed_attempts.note(network(2), now).0, Duration::ZERO, "another network");
         let last = (0..1_000).map(|_| failed_attempts.note(network(1), now).0).last();
         assert_eq!(last, Some(limits::REFUSED_CREDENTIALS_DELAY_MAX));
-        let later = now + Duration::from_secs(600);
+        let later = now + Duration::from_mins(10);
         assert_eq!(failed_attempts.note(network(1), later).0, Duration::ZERO, "forgiven");
     }
 

@@ -23,7 +23,7 @@ pub(crate) const HEADERS_PER_ANSWER: usize = SECURITY_HEADERS.len() + 5;
 /// One year, for this host only: subdomains may not support HTTPS.
 static HTTPS_ONLY: HeaderValue = HeaderValue::from_static("max-age=31536000");
 /// How long browsers may cache the result of a preflight request.
-const PREFLIGHT_MAX_AGE: Duration = Duration::from_secs(3600);
+const PREFLIGHT_MAX_AGE: Duration = Duration::from_hours(1);
 
 /// Adds the headers to every response of a port. `https`: whether browsers reach it over HTTPS.
 pub(crate) fn with_headers<S>(

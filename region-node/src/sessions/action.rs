@@ -66,7 +66,7 @@ pub(super) async fn check_challenge(
     // The nonce is random and signed, so its random part identifies it.
     let key = format!("challenge:{}", uuid::Uuid::from_bytes(challenge.random).simple());
     let ttl = Duration::from_millis(challenge.expires_at_ms.saturating_sub(now_ms))
-        + Duration::from_secs(60);
+        + Duration::from_mins(1);
     if app.queue.claim_once(&key, ttl).await? {
         Ok(())
     } else {

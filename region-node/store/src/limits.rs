@@ -69,9 +69,9 @@ pub(crate) const ALL_OPENINGS_READ_EVERY: Duration = Duration::from_secs(15);
 pub(crate) const OPENING_SAMPLES_PER_PASS: usize = 4;
 /// Ages at which they count. Most buyers who pay have begun after a minute.
 pub(crate) const OPENING_SAMPLE_AGES: RangeInclusive<Duration> =
-    Duration::from_secs(60)..=Duration::from_secs(180);
+    Duration::from_mins(1)..=Duration::from_mins(3);
 /// A later payment of such a hold still counts for this long: twice a stadium's wait at Stripe.
-pub(crate) const OPENING_SAMPLE_LIFE: Duration = Duration::from_secs(30 * 60);
+pub(crate) const OPENING_SAMPLE_LIFE: Duration = Duration::from_mins(30);
 /// Factor for the buyers who begin to pay even later.
 pub(crate) const LATE_OPENINGS_MARGIN: f64 = 1.1;
 /// Least share of the openings that counts as used. Bounds the excess when the next buyers all pay.
@@ -80,7 +80,7 @@ pub(crate) const USED_OPENINGS_SHARE_MIN: f64 = 0.5;
 /// every fifth call causes that once in ten million.
 pub(crate) const OPENING_FAILURES_MIN: usize = 10;
 /// These failures count so long after the last one: time for the next buyers to try.
-pub(crate) const OPENING_FAILURES_LIFE: Duration = Duration::from_secs(60);
+pub(crate) const OPENING_FAILURES_LIFE: Duration = Duration::from_mins(1);
 /// Calls for expired holds and refunds should be made this soon, because the next buyers wait for
 /// the tickets. Payments open slower if necessary.
 pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
@@ -95,7 +95,7 @@ pub(crate) const IDLE_SEARCH_INTERVAL_MS: u64 = 20_000;
 /// How far it looks ahead: more than that interval and the minute in which a sale is prepared.
 pub(crate) const IDLE_LOOK_AHEAD: Duration = Duration::from_secs(90);
 /// Longest rest of a task, in case that search misses its work.
-pub(crate) const IDLE_PAUSE_MAX: Duration = Duration::from_secs(120);
+pub(crate) const IDLE_PAUSE_MAX: Duration = Duration::from_mins(2);
 /// Time between two tasks that wake: enough for a query that finds nothing.
 pub(crate) const IDLE_WAKE_GAP: Duration = Duration::from_millis(5);
 
@@ -120,9 +120,9 @@ pub(crate) const HOLD_CLOCK_INTERVAL: Duration = Duration::from_secs(1);
 /// A shorter gap is no outage: a slow commit, or a wait that buyers take for a slow page.
 pub(crate) const HOLD_OUTAGE_MIN: Duration = Duration::from_secs(5);
 /// Most time that a hold gets to pay after an outage, unless it had more: enough to notice its end.
-pub(crate) const HOLD_RENEWAL_MAX: Duration = Duration::from_secs(600);
+pub(crate) const HOLD_RENEWAL_MAX: Duration = Duration::from_mins(10);
 /// During an outage, holds are moved so long before their end: longer than a page takes to reload.
-pub(crate) const HOLDS_KEPT_AHEAD: Duration = Duration::from_secs(60);
+pub(crate) const HOLDS_KEPT_AHEAD: Duration = Duration::from_mins(1);
 /// Holds that one statement moves: a few tenths of a second.
 pub(crate) const HOLDS_MOVED_MAX: i64 = 5_000;
 

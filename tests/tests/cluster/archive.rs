@@ -241,7 +241,7 @@ async fn many_archived_concerts_leave_only_summaries_and_payment_ids_despite_a_c
     // With many concerts, the crash may come before the command has archived them all.
     let archive = format!("concert archive {all} --into books --yes");
     ops.run(&format!("{archive} --wait 0s")).await;
-    assert!(test_region.nodes[0].ends_within(Duration::from_secs(60)).await);
+    assert!(test_region.nodes[0].ends_within(Duration::from_mins(1)).await);
     assert!(leftovers(&sql, &test_region.redis).await.contains(&"ledger".to_owned()));
     test_region.nodes[0].start_again(&[]).unwrap();
     test_region.wait_until_ready().await.unwrap();

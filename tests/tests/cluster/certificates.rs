@@ -39,7 +39,7 @@ async fn wait_for_reloads(test_cluster: &TestCluster, before: &[usize]) {
 /// Buyers arrive until the sender is dropped, for at most a minute.
 fn start_sale(test_cluster: &TestCluster) -> (oneshot::Sender<()>, JoinHandle<load::LoadResult>) {
     let target = test_cluster.load_target();
-    let options = buyers("sealed", 1_600, Duration::from_secs(60));
+    let options = buyers("sealed", 1_600, Duration::from_mins(1));
     let (arrivals, dropped) = oneshot::channel::<()>();
     let running_sale = tokio::spawn(async move {
         let arrivals_end = async { dropped.await.unwrap_or_default() };

@@ -29,7 +29,7 @@ const WEST: usize = 1;
 const SOUTH: usize = 2;
 const ALL: [usize; 3] = [EAST, WEST, SOUTH];
 /// Time for a step of a draw.
-const STEP_MAX: Duration = Duration::from_secs(120);
+const STEP_MAX: Duration = Duration::from_mins(2);
 /// The entry lasts until the test closes it.
 const ENTRY_MS: u64 = 3_600_000;
 

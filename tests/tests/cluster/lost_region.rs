@@ -158,7 +158,7 @@ async fn final_unsold(test_cluster: &TestCluster) -> u64 {
 /// sold twice.
 async fn a_lost_region_is_written_off(test_cluster: &mut TestCluster) {
     // Nothing is on hold any more, so the number of lost tickets is known exactly.
-    test_cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_cluster.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     let counted = final_sales(test_cluster).await;
     assert!(counted[0].0 > 0 && counted[1].0 > 0, "{counted:?}");
     wait_until("the arbiters know of all sales", async || {

@@ -11,6 +11,7 @@ use harness::cluster::read_secret;
 use lab::full_cluster::{FullCluster, RunMode};
 use region_api::{KeyPurpose, KeyRing, ReservationId, Session, TicketCode, UserId};
 use serde_json::{Value, json};
+use std::assert_matches;
 use std::net::{SocketAddr, TcpStream};
 use std::process::Command;
 use std::time::Duration;
@@ -150,7 +151,7 @@ impl Theft {
             let answer = http.post(url).bearer_auth(read_secret(token).unwrap()).send().await;
             let status = answer.unwrap().status().as_u16();
             // An arbiter that does not lead redirects, or has no leader during an election.
-            assert!(matches!(status, 200 | 307 | 503), "{url}: {status}");
+            assert_matches!(status, 200 | 307 | 503, "{url}: {status}");
         }
     }
 

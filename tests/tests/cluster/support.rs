@@ -69,7 +69,7 @@ pub(crate) async fn verify_sale(
 ) -> (CrowdReport, AuditVerdict) {
     let problems = done.crowd.tally.problems();
     assert_eq!(done.crowd.tally.count(BuyerOutcome::Error), 0, "{problems:?}");
-    test_cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_cluster.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     let verdict = verify_books(test_cluster).await;
     (done.report(users, true), verdict)
 }
@@ -78,7 +78,7 @@ pub(crate) async fn verify_sale(
 pub(crate) async fn wait_until_settled(test_cluster: &TestCluster, done: &load::LoadResult) {
     let problems = done.crowd.tally.problems();
     assert_eq!(done.crowd.tally.count(BuyerOutcome::Error), 0, "{problems:?}");
-    test_cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_cluster.wait_until_settled(Duration::from_mins(1)).await.unwrap();
 }
 
 /// Checks the books once nothing moves. Tickets may still be moving when the last buyer has an

@@ -13,6 +13,7 @@ use futures::StreamExt as _;
 use futures::stream;
 use harness::{StateWait, TestCluster, TestClusterSpec};
 use serde_json::{Value, json};
+use std::assert_matches;
 use std::time::{Duration, Instant};
 use test_size::small_or_full;
 use tests::wait_until;
@@ -62,7 +63,7 @@ async fn arrive(test_cluster: &TestCluster, concert: &'static str) -> WaitingBuy
         tokio::time::sleep(Duration::from_millis(200)).await;
         (status, joined) = join(test_cluster, EAST, &buyer, request_id).await;
     }
-    assert!(matches!(status, 200 | 202), "{status} {joined}");
+    assert_matches!(status, 200 | 202, "{status} {joined}");
     buyer.reservations.push(joined["reservation"].as_str().unwrap().to_owned());
     buyer
 }
@@ -115,7 +116,7 @@ async fn move_on(
             buyer.reservations.push(answer["reservation"].as_str().unwrap().to_owned());
             return None;
         }
-        assert!(matches!(status, 0 | 503), "{status} {answer}");
+        assert_matches!(status, 0 | 503, "{status} {answer}");
         let pause = answer["retry_after_ms"].as_u64().unwrap_or(500);
         last = format!("{status} {answer}");
         tokio::time::sleep(Duration::from_millis(pause)).await;

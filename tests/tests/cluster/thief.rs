@@ -7,6 +7,7 @@ use harness::cluster::read_secret;
 use region_api::{KeyPurpose, KeyRing, ReservationId, TicketCode};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::assert_matches;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use store::clock::now_ms;
@@ -131,7 +132,7 @@ impl Thief {
         for url in &self.operator_urls {
             for token in &tokens {
                 let status = client.post(url).bearer_auth(token).send().await.unwrap().status();
-                assert!(matches!(status.as_u16(), 401 | 403), "{url}: {status}");
+                assert_matches!(status.as_u16(), 401 | 403, "{url}: {status}");
             }
         }
     }

@@ -253,7 +253,7 @@ async fn buyers_of_a_dead_region_continue_elsewhere(setup: &mut EdgeWithRegions)
     // Until the region has asked the provider, a payment made around the kill has bought nothing.
     let pending = "SELECT EXISTS (SELECT FROM payment WHERE status = 'open') \
                    OR EXISTS (SELECT FROM refund WHERE done_at IS NULL)";
-    wait_within(Duration::from_secs(60), "the region has settled its payments", async || {
+    wait_within(Duration::from_mins(1), "the region has settled its payments", async || {
         !sql.query_one(pending, &[]).await.unwrap().get::<_, bool>(0)
     })
     .await;

@@ -180,7 +180,7 @@ impl Drop for RegionBehindHaproxy {
 }
 
 fn crowd(users: u64, seed: u64) -> LoadOptions {
-    let until = Duration::from_secs(60);
+    let until = Duration::from_mins(1);
     LoadOptions { seed, until, ..tests::crowd::crowd("demo", users, Duration::from_secs(3)) }
 }
 

@@ -171,7 +171,7 @@ async fn more_buyers_than_capacity(setup: &Arc<EdgeWithRegions>) {
     .await;
     crowd.set_rate(5);
     setup
-        .wait_for_handover("all buyers are back in east", Duration::from_secs(60), |away| {
+        .wait_for_handover("all buyers are back in east", Duration::from_mins(1), |away| {
             away == 0.0
         })
         .await;
@@ -224,7 +224,7 @@ async fn a_full_queue(setup: &Arc<EdgeWithRegions>) {
     close.send().await.unwrap().error_for_status().unwrap();
     // All waiting buyers get an answer, and there is room again.
     setup
-        .wait_for_handover("all buyers are back in east", Duration::from_secs(60), |away| {
+        .wait_for_handover("all buyers are back in east", Duration::from_mins(1), |away| {
             away == 0.0
         })
         .await;

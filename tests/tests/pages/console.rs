@@ -238,7 +238,7 @@ async fn the_overview_agrees_with_the_books_also_at_another_leader_and_names_a_l
     let crowd = tests::crowd::crowd(CONCERT, 30, Duration::from_secs(3));
     let crowd = load::LoadOptions { lapse: 0.0, ..crowd };
     load::run(&cluster.load_target(), &crowd, false).await.unwrap();
-    cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    cluster.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     let books = cluster.verify().await.unwrap();
     assert!(books.ok, "{:#?}", books.problems);
     let sold = books.concerts[0].regions.values().map(|row| (row.sold - row.refunded) as u64);
@@ -295,7 +295,7 @@ async fn an_operator_watches_a_draw_and_changes_a_total_only_after_it() {
     browser.open(&console).await;
     let is_late = |alarm: &arbiter_api::overview::ConsoleAlarm| alarm.heading.contains("beacon");
     let has_alarm = async || overview(&cluster).await.alarms.iter().any(is_late);
-    tests::wait_within(Duration::from_secs(120), "the beacon is late", has_alarm).await;
+    tests::wait_within(Duration::from_mins(2), "the beacon is late", has_alarm).await;
     browser.tap("#draws summary", "For engineers").await;
     browser.find("#draws td", "sealed").await;
     browser.inspect_wide("draw-without-beacon").await;

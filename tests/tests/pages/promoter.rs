@@ -259,7 +259,7 @@ async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_mone
     drop(phone);
     Box::pin(super::touts::run(&cluster, &mail, &browser)).await;
     Box::pin(super::console_review::run(&cluster, &mut browser)).await;
-    cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    cluster.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     let books = cluster.verify().await.unwrap();
     assert!(books.ok, "{:#?}", books.problems);
 }

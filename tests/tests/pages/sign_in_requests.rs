@@ -258,7 +258,7 @@ async fn a_draw_keeps_the_entry_of_a_guest_who_signs_in_and_can_demand_an_accoun
     super::draws::close_entry(&region, 2).await;
     for page in [&entry, &as_member] {
         let has_won = async || client.get(page).await.text.contains("You have won");
-        tests::wait_within(Duration::from_secs(120), "the only entry wins", has_won).await;
+        tests::wait_within(Duration::from_mins(2), "the only entry wins", has_won).await;
     }
     let entries = "SELECT count(*) FROM draw_entry";
     let entries = region.sql().await.unwrap().query_one(entries, &[]).await.unwrap();

@@ -113,7 +113,7 @@ pub(crate) async fn compare_with_chromium() {
         let paths = pass_time(&phone, 60_000).await;
         let count =
             |start: &str| paths.iter().filter(|path| path.starts_with(start)).count() as u64;
-        let counts = repeat(VisitStep::Wait(Duration::from_secs(60))).await;
+        let counts = repeat(VisitStep::Wait(Duration::from_mins(1))).await;
         assert_eq!(
             [counts.handshakes, counts.own_polls, counts.shared_polls],
             [0, count("/r/"), count("/v1/queues/")],

@@ -130,7 +130,7 @@ async fn every_order_of_a_cancelled_concert_is_refunded_once_despite_faults_and_
             // The node may crash before it answers.
             try_ops(&test_region, &["concert", "cancel", "demo", "--yes", "--patience=0s"]).await;
         }
-        assert!(test_region.nodes[0].ends_within(Duration::from_secs(60)).await, "{fail_point}");
+        assert!(test_region.nodes[0].ends_within(Duration::from_mins(1)).await, "{fail_point}");
         if fail_point.contains("after_call") {
             provider = provider.restart().await;
             test_region.set_provider_faults(&faults).await.unwrap();
@@ -139,7 +139,7 @@ async fn every_order_of_a_cancelled_concert_is_refunded_once_despite_faults_and_
     test_region.nodes[0].kill();
     test_region.nodes[0].start_again(&[]).unwrap();
     test_region.wait_until_ready().await.unwrap();
-    let most = Duration::from_secs(120) + Duration::from_millis(buyers * 20);
+    let most = Duration::from_mins(2) + Duration::from_millis(buyers * 20);
     wait_within(most, "most refunds were tried under faults", async || {
         tokio::time::sleep(Duration::from_millis(200)).await;
         let late = "SELECT count(*) FROM refund WHERE reason = 'late_payment'";

@@ -2,6 +2,7 @@
 //! stored.
 
 use serde_json::json;
+use std::assert_matches;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use tests::buyer::Buyer;
@@ -193,7 +194,7 @@ async fn ambiguous_requests_are_refused_or_end_the_connection() {
         let answers = raw_http::send_and_finish(test_region.public(), bytes.as_bytes()).await;
         for answer in &answers {
             // No join may be accepted, and a request that is hidden in the body gets no answer.
-            assert!(matches!(answer.status, 400 | 413), "{what}: {answer:?}");
+            assert_matches!(answer.status, 400 | 413, "{what}: {answer:?}");
         }
     }
     let lines = [

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::fixtures::*;
 
-const PATIENCE: Duration = Duration::from_secs(120);
+const PATIENCE: Duration = Duration::from_mins(2);
 
 /// `ops draw …` as somebody runs it who has no cluster.
 fn outsider(test_region: &TestRegion, line: &str) -> Command {

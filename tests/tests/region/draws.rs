@@ -50,7 +50,7 @@ pub(super) async fn close_entry(test_region: &TestRegion, concert: &str) {
     let at = |later_ms| Timestamp::from_ms(now_ms() + later_ms);
     let times = json!({ "entry_closes_at": at(1), "draw_at": at(2) });
     move_times(test_region, ", sale_opens_at = now()", times).await;
-    wait_within(Duration::from_secs(120), "the node shows the closed entry", async || {
+    wait_within(Duration::from_mins(2), "the node shows the closed entry", async || {
         test_region.public_concert(concert).await.unwrap().draw_state > Some(DrawState::Open)
     })
     .await;
@@ -66,7 +66,7 @@ pub(super) async fn until_state(test_region: &TestRegion, state: DrawState) -> D
     let status = async || -> DrawStatus {
         serde_json::from_str(&get(test_region, "/v1/draws/ballot").await).unwrap()
     };
-    wait_within(Duration::from_secs(120), state.as_str(), async || status().await.state == state)
+    wait_within(Duration::from_mins(2), state.as_str(), async || status().await.state == state)
         .await;
     status().await
 }

@@ -23,7 +23,7 @@ async fn the_first_steps_of_the_tutorial_buy_a_ticket() {
         .replace("http://127.0.11.1:8080", &format!("http://{}", test_region.public()))
         .replace("http://127.0.41.1:8090", &test_region.sandbox_url);
     let shell = Command::new("sh").arg("-c").arg(steps).kill_on_drop(true).output();
-    let output = tokio::time::timeout(Duration::from_secs(60), shell).await.unwrap().unwrap();
+    let output = tokio::time::timeout(Duration::from_mins(1), shell).await.unwrap().unwrap();
     let printed = String::from_utf8_lossy(&output.stdout);
     assert!(
         printed.lines().last().is_some_and(|ticket| ticket.contains(r#""code":""#)),

@@ -11,7 +11,7 @@ use super::fixtures::*;
 use test_size::small_or_full;
 
 /// Ends a fuzzer that hangs. On a busy machine, its work takes minutes.
-const MOST: Duration = Duration::from_secs(600);
+const MOST: Duration = Duration::from_mins(10);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_node_behaves_as_its_openapi_description_says() {

@@ -98,7 +98,7 @@ async fn the_last_ticket_is_voided_and_later_refunded(
     }
     assert_eq!(decided(region, &code).await["reason"], "void");
     assert_eq!(query_number(region, "SELECT count(*) FROM refund").await, 0);
-    region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     verify_books(region).await;
 
     let refund = command(region, &format!("ticket refund {last_ticket}")).await;

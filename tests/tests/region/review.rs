@@ -100,7 +100,7 @@ async fn a_review_gives_a_script_s_surplus_to_the_waiting_list_and_spares_honest
     let kept = "SELECT count(*) FROM ticket WHERE status = 'valid'";
     assert_eq!(query_number(region, kept).await, 4 + 2 + 2 + 2 + 1);
     check_export(region, &first, &found["groups"][0]["orders"][0]["payer"]).await;
-    region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     assert_eq!(query_number(region, "SELECT count(done_at) FROM refund").await, 4);
     verify_books(region).await;
 }

@@ -51,6 +51,6 @@ async fn the_report_shows_what_touts_and_fans_keep_after_a_review_and_with_a_che
     assert_eq!(done.touts, Some(ToutTally { fans, ..ToutTally::default() }));
     assert_eq!(done.crowd.tally.count(BuyerOutcome::Refused), 6);
 
-    region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     verify_books(region).await;
 }

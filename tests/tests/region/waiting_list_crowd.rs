@@ -42,7 +42,7 @@ async fn simulated_buyers_confirm_their_entries_and_pay_for_added_tickets() {
     assert_eq!(done.crowd.tally.count(BuyerOutcome::Sold), 4, "{:?}", done.crowd.tally.problems());
     assert_eq!(done.list_tally(), Some(ListTally { entered: 4, confirmed: 4, offered: 4 }));
 
-    region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     let proven = verify_books(&region).await.proven;
     assert!(proven.iter().any(|line| line.contains("offer of a waiting list")), "{proven:?}");
 }

@@ -120,5 +120,5 @@ async fn check_cancellation_mails(region: &TestRegion, server: &MailServer) {
 
     let stored = "SELECT count(*) FROM notification WHERE event = 'list.cancelled'";
     assert_eq!(query_number(region, stored).await, 2);
-    region.wait_until_settled(std::time::Duration::from_secs(60)).await.unwrap();
+    region.wait_until_settled(std::time::Duration::from_mins(1)).await.unwrap();
 }

@@ -87,7 +87,7 @@ async fn crash_at_each_fail_point(part: usize) {
             "{problems:?}"
         );
     }
-    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     verify_books(&test_region).await;
     assert!(never.is_empty(), "fail points not reached: {never:?}");
 }
@@ -139,7 +139,7 @@ async fn a_sale_survives_a_crash_after_a_hold_was_extended() {
     test_region.wait_until_ready().await.unwrap();
     let done = finish_crowd(&test_region, &options, buyers).await.unwrap();
     buyer.until(&reservation, &["sold"]).await;
-    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     super::support::assert_sale_in_order(&test_region, &done, 120).await;
 }
 
@@ -168,7 +168,7 @@ async fn crash_while_a_lost_queue_is_repaired(point: &str) {
     let lost = "SELECT count(*) FROM queue_generation WHERE lost_at IS NOT NULL";
     assert!(sql.query_one(lost, &[]).await.unwrap().get::<_, i64>(0) > 0, "no generation was lost");
     let done = buyers.await.unwrap();
-    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     let (report, _) = super::support::assert_sale_in_order(&test_region, &done, users).await;
     assert_eq!(report.waiting, 0, "{report:?}");
 }

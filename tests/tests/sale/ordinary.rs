@@ -70,6 +70,6 @@ async fn late_duplicate_reordered_and_lost_webhooks_do_not_prevent_sales() {
     let options = crowd("storm", 900, Duration::from_secs(3));
     let done = test_region.run_load(&options).await.unwrap();
     test_region.set_provider_faults(&Default::default()).await.unwrap();
-    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     assert_sale_in_order(&test_region, &done, options.users).await;
 }

@@ -19,7 +19,7 @@ async fn sale_during(mut test_region: TestRegion, outage: impl AsyncFnOnce(&mut 
     outage(&mut test_region).await;
     test_region.wait_until_ready().await.unwrap();
     let done = buyers.await.unwrap();
-    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    test_region.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     assert_sale_in_order(&test_region, &done, users).await;
 }
 

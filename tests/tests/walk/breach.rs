@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::{Duration, Instant};
 
 /// A state that takes longer counts as never reached.
-pub(crate) const WAIT_MAX: Duration = Duration::from_secs(300);
+pub(crate) const WAIT_MAX: Duration = Duration::from_mins(5);
 /// Pause between two requests for the same state. Faster polls would void a reservation.
 pub(crate) const POLL_PAUSE: Duration = Duration::from_millis(600);
 

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 /// No wave begins after this time.
-const SHRINKING_MAX: Duration = Duration::from_secs(300);
+const SHRINKING_MAX: Duration = Duration::from_mins(5);
 
 /// Returns the shortest walk that was found for each broken rule.
 pub(crate) async fn shortest_failures(

@@ -252,6 +252,7 @@ impl Holder {
 mod tests {
     use super::*;
     use crate::ids::RegionId;
+    use std::assert_matches;
 
     fn database(copy: u128) -> DatabaseIdentity {
         DatabaseIdentity { system: 1, timeline: 1, copy }
@@ -282,7 +283,7 @@ mod tests {
         assert_eq!(step(5, Some(database(2))), RegistrationStep::Registered);
         assert_eq!(step(4, Some(database(1))), RegistrationStep::Outdated, "a late answer");
         assert_eq!(step(4, None), RegistrationStep::Outdated);
-        assert!(matches!(step(6, Some(database(3))), RegistrationStep::Superseded(_)));
+        assert_matches!(step(6, Some(database(3))), RegistrationStep::Superseded(_));
         assert_eq!(step(6, None), RegistrationStep::Register, "written off since");
     }
 }

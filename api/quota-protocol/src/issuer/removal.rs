@@ -59,6 +59,7 @@ mod tests {
         command::{CommandRefused, FloorUpdate},
         message::DatabaseState,
     };
+    use std::assert_matches;
 
     fn register(copy: u128, epoch_as_read: u64, database: Option<DatabaseState>) -> QuotaCommand {
         QuotaCommand::Register(DatabaseRegistration {
@@ -113,6 +114,6 @@ mod tests {
         let standby =
             DatabaseState { epoch, rows: [(pool, sold)].into(), owned: Default::default() };
         let registered = issuer.apply(&register(2, 1, Some(standby)));
-        assert!(matches!(registered, CommandOutcome::Registered(_)), "{registered:?}");
+        assert_matches!(registered, CommandOutcome::Registered(_));
     }
 }

@@ -1,5 +1,6 @@
 //! Seats in cases that the exhaustive model lacks: several tiers, pages, and wrong messages.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use common_api::{SeatSet, limits::SEAT_NUMBERS};
@@ -254,7 +255,7 @@ fn a_write_off_keeps_the_named_seats_and_they_are_the_whole_seed() {
     let CommandOutcome::Registered(accepted) = issuer.apply(register) else { panic!("refused") };
     assert_eq!(accepted.seed_seats, [(pool, set("1-2"))].into());
     issuer.report("east", A);
-    assert!(matches!(issuer.grant("east", A, 1, Some(set("0"))), CommandOutcome::Granted(_)));
+    assert_matches!(issuer.grant("east", A, 1, Some(set("0"))), CommandOutcome::Granted(_));
 }
 
 #[test]
@@ -262,7 +263,7 @@ fn a_recovery_waits_until_seats_that_moved_after_the_backup_are_moved_again() {
     let mut issuer = Checked::new();
     issuer.grant("west", A, 1, Some(set("3")));
     issuer.begin_recovery();
-    assert!(matches!(issuer.register("east", &[(B, set("3,5"))]), CommandOutcome::Registered(_)));
+    assert_matches!(issuer.register("east", &[(B, set("3,5"))]), CommandOutcome::Registered(_));
     issuer.register("west", &[]);
     let outside = RecoveryRefused::SeatsOutsideTier { pool: id(B), seats: set("3") };
     assert_eq!(issuer.apply(QuotaCommand::FinishRecovery), refused(outside));
@@ -326,7 +327,7 @@ fn registrations_and_seeds_with_the_largest_sets_travel_in_pages() {
     }
     let owned = pools.map(|pool| (pool, scattered.clone()));
     let (result, requests) = issuer.exchange(issuer.registration("east", Some(&owned)));
-    assert!(matches!(result, RegisterResponse::Registered(_)));
+    assert_matches!(result, RegisterResponse::Registered(_));
     assert_eq!(requests, 2);
 
     issuer.write_off("east", &pools.map(|pool| (pool, count, scattered.clone())));

@@ -17,7 +17,7 @@ impl ConcertDefinition {
             return Ok(());
         } else if times.len() != stops.len() {
             format!("has {} times for {} stops", times.len(), stops.len())
-        } else if let Some(leg) = times.windows(2).position(|pair| pair[1] < pair[0]) {
+        } else if let Some(leg) = times.array_windows().position(|[time, next]| next < time) {
             format!("the time of {} is before that of {}", stops[leg + 1], stops[leg])
         } else if self.time_zone.is_none() {
             "needs the time zone of the train".to_owned()

@@ -135,8 +135,8 @@ impl ColumnNames<'_> {
             .filter_map(|(index, cell)| Some((self.find(&cell.text)?, index)))
             .collect();
         found.sort();
-        if let Some(twice) = found.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-            let why = format!("the column {} exists twice", cells[twice[1].1].quoted());
+        if let Some([_, twice]) = found.array_windows().find(|[one, next]| one.0 == next.0) {
+            let why = format!("the column {} exists twice", cells[twice.1].quoted());
             return Err(FileMistake::in_line(line, why));
         }
         found.dedup_by_key(|((column, _), _)| *column);

@@ -24,7 +24,7 @@ impl<'a> HallSpacing<'a> {
         let (mut rows, mut sections) = (Vec::new(), HashMap::<&str, Vec<f64>>::new());
         for row in hall {
             let line = chains(row, f64::INFINITY).concat();
-            let gaps = line.windows(2).map(|pair| pair[0].gap(pair[1]));
+            let gaps = line.array_windows().map(|&[seat, next]| seat.gap(next));
             let gaps = Vec::from_iter(gaps.filter(|gap| *gap > 0.0));
             sections.entry(&row.section.identity).or_default().extend(&gaps);
             rows.push((row, lower_median(gaps).unwrap_or(0.0)));
@@ -82,8 +82,7 @@ fn split_row<'a>(
         return by_name.map(Vec::from_iter).collect();
     }
 
-    for pair in blocks.iter().flat_map(|seats| seats.windows(2)) {
-        let (seat, next) = (pair[0], pair[1]);
+    for &[seat, next] in blocks.iter().flat_map(|seats| seats.array_windows()) {
         if !is_within(seat.gap(next), distance * DOUBTFUL_GAP_FACTOR) {
             doubts.add(RowDoubt::WideNeighbours, row);
         }
@@ -129,5 +128,6 @@ fn is_line(seats: &[&ListedSeat]) -> bool {
         // The law of cosines.
         c * c - a * a - b * b > 2.0 * a * b * TURN_COSINE_MIN
     };
-    seats.windows(2).all(|pair| pair[0].gap(pair[1]) > 0.0) && seats.windows(3).all(is_straight)
+    seats.array_windows().all(|&[seat, next]| seat.gap(next) > 0.0)
+        && seats.windows(3).all(is_straight)
 }

@@ -77,6 +77,7 @@ fn rows_rise(blocks: &[FoundBlock<'_>], coordinate: fn(FilePoint) -> f64) -> boo
         let corners = bounds(row.seats.iter().filter_map(|seat| seat.point));
         corners.map_or(0.0, |[low, high]| coordinate(low.halfway_to(high)))
     };
-    let pairs = rows.windows(2).filter(|pair| pair[0].section.identity == pair[1].section.identity);
-    pairs.map(|pair| place(pair[1]).total_cmp(&place(pair[0])) as i32).sum::<i32>() >= 0
+    let pairs =
+        rows.array_windows().filter(|[row, next]| row.section.identity == next.section.identity);
+    pairs.map(|&[row, next]| place(next).total_cmp(&place(row)) as i32).sum::<i32>() >= 0
 }

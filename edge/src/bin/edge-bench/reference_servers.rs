@@ -207,7 +207,7 @@ fn start(
     };
     let begun = Instant::now();
     // gdnsd needs some seconds to read half a million networks.
-    while begun.elapsed() < Duration::from_secs(60) {
+    while begun.elapsed() < Duration::from_mins(1) {
         if !matches!(peer.child.try_wait(), Ok(None)) {
             break;
         }

@@ -9,7 +9,7 @@ use arbiter_api::{ConcertOrder, ConcertQuery, ReplicatedConcerts};
 use region_api::picture::StoredPicture;
 
 /// Time to send the largest picture at 1 Mbit/s, and to convert it.
-const UPLOAD_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(120);
+const UPLOAD_TIMEOUT: std::time::Duration = std::time::Duration::from_mins(2);
 
 /// Reads pages of the arbiters' list until there are `count` concerts or no more.
 pub async fn fetch_orders(

@@ -30,7 +30,7 @@ const CONNECTIONS: usize = 8;
 /// The longest train. Its trips have 15 legs on average.
 const STOPS: usize = 45;
 /// Time limit for the allocator.
-const DECIDED_WITHIN: Duration = Duration::from_secs(120);
+const DECIDED_WITHIN: Duration = Duration::from_mins(2);
 
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {

@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 const STADIUM_SEATS: u32 = 100_000;
 const HALLS: u32 = 10;
 /// Time limit for the allocator.
-const SOLD_OUT_WITHIN: Duration = Duration::from_secs(120);
+const SOLD_OUT_WITHIN: Duration = Duration::from_mins(2);
 
 const PROGRESS: &str = "
 SELECT (SELECT coalesce(sum(cursor_seq), 0)::bigint FROM queue_generation) AS decided,

@@ -19,7 +19,7 @@ const SAMPLE: u64 = 2_000;
 /// Tickets in each of the two tiers.
 const TICKETS: u64 = 5_000;
 /// Time limit for deciding all requests.
-const DECIDED_WITHIN: Duration = Duration::from_secs(120);
+const DECIDED_WITHIN: Duration = Duration::from_mins(2);
 
 /// Name of the main result in `--json`, by which scripts select it.
 pub(super) const RELEASED_NAME: &str = "accepted and decided";

@@ -33,7 +33,7 @@ const SAMPLES: u32 = 3;
 /// Between two requests. Longer than the time for which viewers share the overview's figures.
 const PAUSE: Duration = Duration::from_millis(600);
 /// Time limit for the first grants.
-const WAIT_MAX: Duration = Duration::from_secs(600);
+const WAIT_MAX: Duration = Duration::from_mins(10);
 const TIME_MAX_MS: f64 = 100.0;
 const SIZE_MAX_KB: f64 = 100.0;
 

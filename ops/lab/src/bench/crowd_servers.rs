@@ -26,7 +26,7 @@ pub(super) const SPREAD: [u32; 3] = [60, 25, 15];
 /// So long that no hold expires during a round.
 pub(super) const HOLD_MS: u64 = 3_600_000;
 /// Time limit for the start and the end of a program, and for work that a crowd leaves behind.
-pub(super) const WAIT_MAX: Duration = Duration::from_secs(120);
+pub(super) const WAIT_MAX: Duration = Duration::from_mins(2);
 /// Pause between two looks at the databases, which count as their processor time.
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 

@@ -23,9 +23,9 @@ const ROLES: [&str; 3] = ["intake", "allocator", "recycler"];
 const PEOPLE: u64 = 1_000;
 const PEOPLE_AT_ONCE: usize = 10;
 /// From the close to the draw: the goal for the seal of a million entries.
-const SEAL_TIME: Duration = Duration::from_secs(60);
+const SEAL_TIME: Duration = Duration::from_mins(1);
 /// Time limit for each step of the draw.
-const STEP_TIME_MAX: Duration = Duration::from_secs(600);
+const STEP_TIME_MAX: Duration = Duration::from_mins(10);
 
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {

@@ -36,7 +36,7 @@ const YEAR_MS: u64 = 365 * 24 * 3600 * 1000;
 /// for a minute, and PostgreSQL analyses the new rows.
 const CALM_DOWN: Duration = Duration::from_secs(75);
 /// Length of that measurement. Includes the tasks that run once a minute.
-const IDLE_TIME: Duration = Duration::from_secs(60);
+const IDLE_TIME: Duration = Duration::from_mins(1);
 /// Repetitions of single operations.
 const SAMPLES: usize = 9;
 /// Reservations in each round of the hot sale.
@@ -47,7 +47,7 @@ const BUYERS_PER_OPENING: u64 = 20;
 /// Time from their import to the opening. Regions prepare a sale in the minute before it.
 const OPENING_AFTER: Duration = Duration::from_secs(30);
 /// Time limit of every wait.
-const WAIT_MAX: Duration = Duration::from_secs(300);
+const WAIT_MAX: Duration = Duration::from_mins(5);
 
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {

@@ -42,7 +42,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 /// Time limit for filling a queue.
-const FILL_TIME_MAX: Duration = Duration::from_secs(900);
+const FILL_TIME_MAX: Duration = Duration::from_mins(15);
 
 /// The available benches.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]

@@ -41,7 +41,7 @@ const STAFF_RATIO_MIN: f64 = 0.9;
 /// The same with a continuous backup.
 const BACKUP_RATIO_MIN: f64 = 0.9;
 /// Longest wait for the invoices or the archiver after the last purchase.
-const FOLLOW_UP_TIME_MAX: Duration = Duration::from_secs(60);
+const FOLLOW_UP_TIME_MAX: Duration = Duration::from_mins(1);
 /// Requests to the region for one purchase, the provider's webhook included.
 const REQUESTS: f64 = 7.0;
 /// Buyers who are active at the same time. Each pauses for at least 1.4 s, so fewer of them would

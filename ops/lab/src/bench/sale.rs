@@ -25,7 +25,7 @@ const CONCERT: &str = "bench";
 const SPREAD: [f64; 3] = [90.0, 5.0, 5.0];
 /// Time over which buyers arrive. At 10,000 tickets, 133 per second, a small part of a region's
 /// capacity.
-const OVER: Duration = Duration::from_secs(60);
+const OVER: Duration = Duration::from_mins(1);
 const HOLD: Duration = Duration::from_secs(5);
 /// The shortest allowed interval. With the default of five seconds, buyers would notice a hold too
 /// late.
@@ -33,9 +33,9 @@ const POLL_EVERY: Duration = Duration::from_millis(900);
 /// Share of buyers who let their hold expire, so that tickets are offered again.
 const LAPSE: f64 = 0.1;
 /// Time limit of a sale.
-const SALE_MAX: Duration = Duration::from_secs(300);
+const SALE_MAX: Duration = Duration::from_mins(5);
 /// Time limit for payments and refunds to settle.
-const QUIET_MAX: Duration = Duration::from_secs(60);
+const QUIET_MAX: Duration = Duration::from_mins(1);
 /// Largest order. Orders are distributed evenly from 1 to this, and want twice as many tickets as
 /// exist.
 const QUANTITY_MAX: u8 = 4;

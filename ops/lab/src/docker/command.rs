@@ -21,7 +21,7 @@ const PROJECT: &str = "boxoffice-regions";
 /// Container in which operators run `ops`.
 const OPERATOR: &str = "boxoffice-operator";
 /// Time limit for the start of all containers, on two processors.
-const HEALTHY_WITHIN: Duration = Duration::from_secs(300);
+const HEALTHY_WITHIN: Duration = Duration::from_mins(5);
 
 /// Arguments of `ops docker`.
 #[derive(Debug, clap::Args)]

@@ -50,16 +50,16 @@ pub(super) const UNPAID_SHARE: f64 = 0.1;
 /// The last buyers leave so many arrival periods after the opening of the scarce concert.
 const LAST_BUYERS_PERIODS_MAX: u32 = 8;
 /// They leave earlier if none has got a final answer for this time, which covers late webhooks.
-const LAST_BUYERS_STALL_MAX: Duration = Duration::from_secs(120);
+const LAST_BUYERS_STALL_MAX: Duration = Duration::from_mins(2);
 /// Time over which the buyers of the scarce concert arrive, and later a herd.
 const RUSH: Duration = Duration::from_secs(3);
 /// Mean patience of buyers who leave. Some then leave before, during and after the fault, and all
 /// comebacks are within [`LAST_BUYERS_STALL_MAX`].
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 /// Undisturbed time after the recovery. The speed is measured at its end, after the backlog.
 const CALM: Duration = Duration::from_secs(11);
 /// Ends a drill in which a command or a query hangs.
-const DRILL_TIME_MAX: Duration = Duration::from_secs(30 * 60);
+const DRILL_TIME_MAX: Duration = Duration::from_mins(30);
 /// Time limit of each wait for a single event, also on a busy machine.
 const WAIT_MAX: Duration = Duration::from_secs(90);
 

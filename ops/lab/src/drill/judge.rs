@@ -210,7 +210,7 @@ impl DrillFigures {
 fn longest_pause(region: &RegionSales, from_ms: i64, to_ms: i64) -> i64 {
     let sold = region.sales.iter().map(|sale| sale.sold_ms.clamp(from_ms, to_ms.max(from_ms)));
     let times: Vec<i64> = [from_ms].into_iter().chain(sold).chain([to_ms]).collect();
-    times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or(0)
+    times.array_windows().map(|&[time, next]| next - time).max().unwrap_or(0)
 }
 
 /// Time of the first sale to a buyer who joined after `repair`.

@@ -28,7 +28,7 @@ pub(super) async fn wait_while_progressing<T, P: PartialEq + Debug>(
     what: &str,
     look: impl AsyncFnMut() -> Result<WaitProgress<T, P>>,
 ) -> Result<T> {
-    let limits = WaitLimits { stall: Duration::from_secs(90), total: Duration::from_secs(600) };
+    let limits = WaitLimits { stall: Duration::from_secs(90), total: Duration::from_mins(10) };
     limits.wait(what, look).await
 }
 

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 /// Time limit for a simple question to Docker's service.
 pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 /// Time limit for one step of a removal. Longer than every `stop_grace_period` in the Compose file.
-const REMOVE_WITHIN: Duration = Duration::from_secs(120);
+const REMOVE_WITHIN: Duration = Duration::from_mins(2);
 
 /// Fails if Docker is missing or hangs. A hanging service may still answer `docker version`.
 pub fn check_service() -> Result<()> {

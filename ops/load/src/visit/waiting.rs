@@ -15,7 +15,7 @@ use std::time::{Duration, UNIX_EPOCH};
 const READ_PAUSE: Duration = Duration::from_secs(4);
 const FAR_BACK_AHEAD: f64 = 2_000.0;
 const PROGRESS_AGE_MAX_MS: u64 = 10_000;
-const PAGE_AGE_MAX: Duration = Duration::from_secs(300);
+const PAGE_AGE_MAX: Duration = Duration::from_mins(5);
 const PAGE_LAG_MS: u64 = 2_000;
 const MISSES_MAX: u32 = 3;
 const WAIT_MAX_MS: f64 = 86_400_000.0;
@@ -279,7 +279,7 @@ mod tests {
 
         let mut script = WaitingScript::new(|| 0.0);
         poll(&mut script);
-        let (mut left, mut pages, mut reads) = (Duration::from_secs(600), 0, 0);
+        let (mut left, mut pages, mut reads) = (Duration::from_mins(10), 0, 0);
         while let Some(pause) = script.next_pause().filter(|pause| *pause <= left) {
             left -= pause;
             script.advance(pause);
@@ -309,7 +309,7 @@ mod tests {
         let seen: PolledReservation = seen.unwrap();
         let poll = |script: &mut WaitingScript| {
             let place = FollowedPlace::of_answer(&seen, std::iter::once("A".to_owned()));
-            script.restart(Some(Duration::from_secs(60)), place);
+            script.restart(Some(Duration::from_mins(1)), place);
         };
         assert_eq!(count_requests(poll, |_| {}), [2, 9]);
         let served = |read: &mut ProgressRead| read.progress.tiers[0].last_served_arrival_ms = 150;

@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// Time limit for a start, which may include crash recovery.
-const READY_WITHIN: Duration = Duration::from_secs(60);
+const READY_WITHIN: Duration = Duration::from_mins(1);
 
 /// Purpose of a server. Selects its memory and the number of connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -16,7 +16,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// Time limit for a start, which may include replaying a long append-only file.
-const READY_WITHIN: Duration = Duration::from_secs(60);
+const READY_WITHIN: Duration = Duration::from_mins(1);
 /// Time limit for a connection and for an answer. The crate's own limits are one second and half a
 /// second, which a busy machine exceeds.
 const ANSWER_WITHIN: Duration = Duration::from_secs(20);

@@ -34,7 +34,7 @@ use verify::provider::ProviderApi;
 
 const NODE_PATH: &str = "/v1/continuation";
 /// Time for a node to become the coordinator, and to hear from the arbiters.
-pub(super) const NODE_PATIENCE: Duration = Duration::from_secs(60);
+pub(super) const NODE_PATIENCE: Duration = Duration::from_mins(1);
 pub(super) const POLL_PAUSE: Duration = Duration::from_millis(200);
 /// Other regions may take tickets between the reading of the rooms and the registration.
 const REGISTRATIONS_MAX: u32 = 5;

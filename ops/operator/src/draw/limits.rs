@@ -11,7 +11,7 @@ pub(super) const HEAD_BYTES: u64 = 4_096;
 /// Characters of a message that quotes a file or a server: a few lines on a screen.
 pub(super) const QUOTED_MAX_CHARS: usize = 400;
 /// Time for the download of a public file: its largest size at 2 MB/s.
-pub(super) const DOWNLOAD_WITHIN: Duration = Duration::from_secs(600);
+pub(super) const DOWNLOAD_WITHIN: Duration = Duration::from_mins(10);
 /// Time for one status while watching, so that a silent region does not delay the others' seals.
 pub(super) const WATCHED_STATUS_WITHIN: Duration = Duration::from_secs(3);
 /// Pause between two looks once the entry has closed: a sixth of a round of the beacon.

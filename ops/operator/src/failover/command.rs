@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
 /// Time for a new standby to connect. Redis copies all its data first.
-const ATTACH_WITHIN: Duration = Duration::from_secs(60);
+const ATTACH_WITHIN: Duration = Duration::from_mins(1);
 /// Time for the nodes to find a promoted server.
 const NODES_CONNECT_WITHIN: Duration = Duration::from_secs(30);
 

@@ -189,6 +189,7 @@ pub(crate) async fn change_setting(client: &Client, name: &str, value: &str) -> 
 mod tests {
     use super::*;
     use serde_json::json;
+    use std::assert_matches;
 
     #[tokio::test]
     async fn another_role_than_postgres_reads_role_and_version_of_a_further_host() {
@@ -206,7 +207,7 @@ mod tests {
         });
         let servers = PostgresServer::all_of(&serde_json::from_value(region).unwrap()).unwrap();
         assert_eq!(servers[0].address(), format!("db.example:{}", own.port));
-        assert!(matches!(servers[1].role().await.unwrap(), PairRole::Primary { .. }));
+        assert_matches!(servers[1].role().await.unwrap(), PairRole::Primary { .. });
         assert!((15..100).contains(&servers[1].version().await.unwrap()));
     }
 }

@@ -77,7 +77,7 @@ impl<'a> DrawFileWriter<'a> {
 }
 
 /// Enough for the file of a million entries on a slow line.
-const DOWNLOAD_TIME_MAX: std::time::Duration = std::time::Duration::from_secs(600);
+const DOWNLOAD_TIME_MAX: std::time::Duration = std::time::Duration::from_mins(10);
 
 fn is_file_of(text: &str, row: &DrawRow) -> bool {
     let [terms, beacon, root] =

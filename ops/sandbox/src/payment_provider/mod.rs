@@ -89,7 +89,7 @@ impl SandboxConfig {
             record: None,
             processing: Duration::from_secs(5),
             retry_first: Duration::from_millis(500),
-            retry_most: Duration::from_secs(60),
+            retry_most: Duration::from_mins(1),
             attempts_max: 60,
             has_rate_limits: true,
             calls_per_s: limits::CALLS_PER_S,

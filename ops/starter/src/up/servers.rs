@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Time limit for a start, which includes database migrations and opening the queue.
-const READY_WITHIN: Duration = Duration::from_secs(60);
+const READY_WITHIN: Duration = Duration::from_mins(1);
 
 /// Data that all steps of `up` need.
 pub(super) struct ClusterSetup<'a> {

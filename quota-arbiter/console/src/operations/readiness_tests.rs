@@ -345,7 +345,7 @@ fn a_check_without_recent_knowledge_never_passes() {
     };
     check(|facts| facts.reported.clear(), &["Edges", "Backup", "Load test", "Books"]);
     check(
-        |facts| facts.reported.values_mut().for_each(|(age, _)| *age = Duration::from_secs(7_200)),
+        |facts| facts.reported.values_mut().for_each(|(age, _)| *age = Duration::from_hours(2)),
         &["Edges"],
     );
     check(

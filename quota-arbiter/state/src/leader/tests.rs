@@ -1,5 +1,6 @@
 //! The exchange of changes between a region and the leader, and which pools the leader plans.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use arbiter_api::{
@@ -202,7 +203,7 @@ fn restored_arbiters_register_a_database_with_many_pools_that_their_backup_only_
     let rows = (0..POOLS).map(|number| (pool(number), granted(400))).collect();
     let registered = arbiter
         .register(2, Some(DatabaseState { epoch: Epoch::new(1), rows, owned: Default::default() }));
-    assert!(matches!(registered, RegisterResponse::Registered(_)), "{registered:?}");
+    assert_matches!(registered, RegisterResponse::Registered(_));
     arbiter.apply(EntryPayload::Quota(vec![QuotaCommand::FinishRecovery]));
     assert_eq!(arbiter.state.pool(&pool(77)).unwrap().unallocated, Tickets::from_u32(600));
 }

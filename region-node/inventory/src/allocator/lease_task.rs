@@ -30,7 +30,7 @@ const CLEAN_UP_INTERVAL: Duration = Duration::from_secs(10);
 /// The server's limits for statements and idle transactions are shorter than `transaction`.
 /// `without_lease` lets a commit finish whose node has just died.
 const STUCK_AFTER: StuckAfter =
-    StuckAfter { transaction: Duration::from_secs(60), without_lease: Duration::from_secs(5) };
+    StuckAfter { transaction: Duration::from_mins(1), without_lease: Duration::from_secs(5) };
 
 /// The responsibilities of this node's allocator; shared with the sync task and the status pages.
 #[derive(Debug, Default)]

@@ -97,6 +97,7 @@ mod tests {
     use proptest::prelude::*;
     use region_api::wire::BuyerQuestion;
     use region_api::{ConcertName, RegionName};
+    use std::assert_matches;
     use uuid::Uuid;
 
     /// Requests with so many users and identities, for concerts with the longest names.
@@ -146,7 +147,7 @@ mod tests {
     #[tokio::test]
     async fn a_missing_answer_does_not_mean_that_buyers_have_no_tickets() {
         let answers = ask_region(region(1), &requests(&[(1, 0), (1, 0)])).await;
-        assert!(matches!(answers, Err(BuyerMessageError::AnswerCount)), "{answers:?}");
+        assert_matches!(answers, Err(BuyerMessageError::AnswerCount));
     }
 
     proptest! {

@@ -8,6 +8,7 @@ use inventory::catalog::status::{ReservationState, StoredReservation, load_statu
 use inventory::holds::cancel::CancelReason::{BuyerRequest, TooManyPolls};
 use inventory::holds::cancel::CancelResult::{HoldReleased, LeftQueue, OtherBuyer, Unchanged};
 use inventory::holds::canceller::Canceller;
+use std::assert_matches;
 use store::concerts::concert_lock::{self, FencingSource as _};
 use store::db::DbError;
 
@@ -58,7 +59,7 @@ async fn a_batch_gives_each_cancellation_the_result_that_it_would_get_alone() {
     region.exec("UPDATE concert_lock SET halt_reason = 'a test'").await;
     for request in [&joined[2], &joined[5]] {
         let error = canceller.cancel(id, request.clone(), BuyerRequest).await.unwrap_err();
-        assert!(matches!(error.unshared(), DbError::Halted { .. }), "{error}");
+        assert_matches!(error.unshared(), DbError::Halted { .. }, "{error}");
     }
 }
 

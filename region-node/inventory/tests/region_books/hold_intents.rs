@@ -8,6 +8,7 @@ use inventory::allocator::allocate::{
 };
 use region_api::wire::{BuyerTicketsAnswer, BuyerTicketsRequest};
 use region_api::{ConcertName, RegionName};
+use std::assert_matches;
 use store::concerts::concert_lock::FencingToken;
 use store::db::DbError;
 use store::leases::buyer_limits::{self, HoldIntentOrigin};
@@ -43,7 +44,7 @@ async fn a_batch_holds_nothing_if_its_hold_intent_is_gone_or_about_to_expire() {
     let request = region.join(1, 2, &[0], false).await;
     for loss in ["DELETE FROM hold_intent", "UPDATE hold_intent SET expires_at = now() + '30 s'"] {
         let result = hold(&region, &request, loss).await;
-        assert!(matches!(result, Err(DbError::ConcurrentWrite)), "{loss}: {result:?}");
+        assert_matches!(result, Err(DbError::ConcurrentWrite), "{loss}: {result:?}");
         assert_eq!(region.count("SELECT held_in FROM quota").await, 0);
     }
 }

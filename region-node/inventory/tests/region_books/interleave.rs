@@ -29,7 +29,7 @@ use tests::model::lifecycle::{LifecycleEvent, transition};
 const TOTALS: [u64; 2] = [6, 3];
 const LIMITS: TicketLimits = TicketLimits { per_order: 4, per_person: 4, per_identity: None };
 const PRICE: i64 = 1_000;
-const HOLD_EXTENSION: Duration = Duration::from_secs(600);
+const HOLD_EXTENSION: Duration = Duration::from_mins(10);
 
 /// `pick` selects one of the existing reservations.
 #[derive(Debug, Clone)]

@@ -15,7 +15,7 @@ use store::leases::buyer_limits::{self, HoldIntentOrigin};
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-const LONG: Duration = Duration::from_secs(60);
+const LONG: Duration = Duration::from_mins(1);
 const WITHOUT_LEASE: StuckAfter = StuckAfter { transaction: LONG, without_lease: Duration::ZERO };
 
 /// A node that stops during a `COPY` keeps the concert lock. No timeout of PostgreSQL ends that.

@@ -28,6 +28,7 @@ use inventory::holds::cancel::{self, CancelReason, CancelResult};
 use inventory::holds::reclaim::{ReclaimResult, reclaim};
 use inventory::holds::{outbox, recycler, sales_rollup};
 use sale_region::{SaleRegion, definition};
+use std::assert_matches;
 use store::concerts;
 use store::concerts::concert_lock::{self, FencingSource as _};
 use store::concerts::snapshot::{self, RangeReason, load_snapshot};
@@ -75,7 +76,7 @@ async fn an_entry_whose_tier_has_no_stock_is_deferred_once_and_served_before_the
     assert_eq!(region.state(&served).await, "held");
     let found =
         load_statuses(&region.services.db, &[(region.id(), passed_over.entry)]).await.unwrap();
-    assert!(matches!(found[0], StoredReservation::Deferred { .. }), "{found:?}");
+    assert_matches!(found[0], StoredReservation::Deferred { .. }, "{found:?}");
     let later = region.join(4, 1, &[0], false).await;
     region.allocate(4).await.unwrap();
     let ended = cancel::cancel_reservation(
@@ -87,7 +88,7 @@ async fn an_entry_whose_tier_has_no_stock_is_deferred_once_and_served_before_the
     )
     .await
     .unwrap();
-    assert!(matches!(ended, CancelResult::HoldReleased { intent: None, .. }), "{ended:?}");
+    assert_matches!(ended, CancelResult::HoldReleased { intent: None, .. });
     region.allocate(4).await.unwrap();
     assert_eq!(
         region.state(&passed_over).await,
@@ -287,7 +288,7 @@ async fn a_lost_queue_gets_a_new_generation_and_its_entries_are_reclaimed_once()
     )
     .await
     .unwrap();
-    assert!(matches!(first, CancelResult::HoldReleased { .. }));
+    assert_matches!(first, CancelResult::HoldReleased { .. });
     region.allocate(4).await.unwrap();
     assert_eq!(region.state(lost).await, "held", "a reclaimed entry keeps its order of arrival");
     assert_eq!(region.state(&fresh).await, "none");
@@ -328,7 +329,7 @@ async fn an_older_copy_of_the_database_halts_until_an_operator_accepts_it() {
         &*region.services,
     )
     .await;
-    assert!(matches!(refused, Err(DbError::Halted { .. })), "{refused:?}");
+    assert_matches!(refused, Err(DbError::Halted { .. }));
     let concert =
         concerts::load(&region.services.db, &region.concert.concert).await.unwrap().unwrap();
     assert!(region.services.accept_database(&concert, "operator").await.unwrap() > noted_seq);

@@ -7,6 +7,7 @@ use inventory::holds::reclaim::{ReclaimResult, reclaim};
 use orders::payments::sql::load_payables;
 use orders::payments::sql::settle::sell_free;
 use region_api::Timestamp;
+use std::assert_matches;
 use std::time::Duration;
 use store::concerts;
 use store::db::DbError;
@@ -75,12 +76,12 @@ async fn an_older_database_confirms_no_sale_cancellation_or_payment() {
     let queued = region.join(2, 1, &[0], false).await;
     services.note_commit_seq(id, 1_000);
     let sold = sell_free(&services.db, id, held, "id", services).await;
-    assert!(matches!(sold, Err(DbError::DatabaseRolledBack { .. })), "{sold:?}");
+    assert_matches!(sold, Err(DbError::DatabaseRolledBack { .. }));
     let left =
         cancel_reservation(&services.db, id, &queued, CancelReason::BuyerRequest, services).await;
-    assert!(matches!(left, Err(DbError::DatabaseRolledBack { .. })), "{left:?}");
+    assert_matches!(left, Err(DbError::DatabaseRolledBack { .. }));
     let payable = load_payables(&services.db, &[(id, held)], services).await.unwrap().remove(0);
-    assert!(matches!(payable, Err(DbError::DatabaseRolledBack { .. })), "{payable:?}");
+    assert_matches!(payable, Err(DbError::DatabaseRolledBack { .. }));
 }
 
 #[tokio::test]
@@ -92,7 +93,7 @@ async fn an_older_database_answers_for_no_ticket_of_its_concert_until_it_is_acce
     services.note_commit_seq(region.id(), 1_000);
     for concert in [Some(name), None] {
         let checked = services.check_has_all_commits(concert).await;
-        assert!(matches!(checked, Err(DbError::DatabaseRolledBack { .. })), "{checked:?}");
+        assert_matches!(checked, Err(DbError::DatabaseRolledBack { .. }));
     }
     services.check_has_all_commits(Some(&"another".parse().unwrap())).await.unwrap();
 

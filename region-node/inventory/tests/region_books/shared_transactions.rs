@@ -7,6 +7,7 @@ use inventory::allocator::allocate::{
 };
 use inventory::fencing::generations;
 use region_api::ConcertName;
+use std::assert_matches;
 use std::time::Duration;
 use store::concerts::concert_lock::FencingToken;
 use store::concerts::{self, ConcertRow};
@@ -111,7 +112,7 @@ async fn no_concert_is_written_if_one_has_lost_its_cursor_or_its_hold_intent() {
     };
     for damage in [stale_cursor, lost_intent] {
         let result = hold_in_all(&region, &concerts, damage).await;
-        assert!(matches!(result, Err(DbError::ConcurrentWrite)), "{result:?}");
+        assert_matches!(result, Err(DbError::ConcurrentWrite));
         assert_eq!(region.count(HOLDS).await, 0);
     }
     assert!(hold_in_all(&region, &concerts, |_| ()).await.unwrap());

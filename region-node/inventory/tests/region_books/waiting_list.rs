@@ -327,7 +327,7 @@ async fn offers_holds_and_more_time_end_with_the_day_of_their_tickets() {
         (2, 0)
     );
 
-    let (db, day) = (&region.services.db, Duration::from_secs(86_400));
+    let (db, day) = (&region.services.db, Duration::from_hours(24));
     for (latest, is_extended) in [(now, false), (end.plus_ms(600_000), true)] {
         let extended = extend_until(db, region.id(), hold, day, Some(latest)).await.unwrap();
         assert_eq!(extended, is_extended);

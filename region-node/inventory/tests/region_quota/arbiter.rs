@@ -20,6 +20,7 @@ use quota_protocol::{Issuer, PoolId, QuotaCommand, RegionId, SeatSet, SliceCount
 use region_api::wire::ConcertDefinition;
 use region_api::{SeatMap, SeatMapId, Timestamp};
 use reqwest::StatusCode;
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -188,10 +189,7 @@ impl TestArbiter {
             granted,
             seats: None,
         });
-        assert!(
-            matches!(outcome, CommandOutcome::Granted(_) | CommandOutcome::Ignored(_)),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, CommandOutcome::Granted(_) | CommandOutcome::Ignored(_));
     }
 
     /// Orders the return of `more` tickets.

@@ -1,6 +1,7 @@
 //! Tests of a region whose database was replaced, or that cannot reach the arbiters.
 
 use harness::local::testing;
+use std::assert_matches;
 use std::time::Duration;
 use store::concerts::concert_lock::{self, FencingToken};
 use store::db::DbError;
@@ -85,10 +86,7 @@ async fn an_older_copy_of_the_database_halts_and_says_what_to_do() {
     let mut client = region.services().db.client().await.unwrap();
     let tx = client.transaction().await.unwrap();
     let locked = concert_lock::lock(&tx, 1, FencingToken { commit_seq: 0, epoch: Some(1) }).await;
-    assert!(
-        matches!(&locked, Err(DbError::RegionHalted { why: said }) if *said == why),
-        "{locked:?}"
-    );
+    assert_matches!(&locked, Err(DbError::RegionHalted { why: said }) if *said == why);
     drop(tx);
     drop(client);
     region.wait_until_on_sale().await;
@@ -128,7 +126,7 @@ async fn a_promoted_standby_sells_nothing_until_it_is_registered_even_over_an_ol
     );
     let tx = client.transaction().await.unwrap();
     let locked = concert_lock::lock(&tx, 1, FencingToken { commit_seq: 0, epoch: Some(1) }).await;
-    assert!(matches!(locked, Err(DbError::Unregistered)), "{locked:?}");
+    assert_matches!(locked, Err(DbError::Unregistered));
     drop(tx);
     // The region sells only after an arbiter has registered the database.
     arbiter.away(true);

@@ -8,6 +8,7 @@ use quota_protocol::message::PoolReport;
 use quota_protocol::{PoolId, QuotaCommand, SeatSet};
 use region_api::wire::{ConcertDefinition, SeatChoice};
 use region_api::{SeatMap, Timestamp};
+use std::assert_matches;
 use std::collections::BTreeMap;
 use store::concerts;
 use tests::region::migrated_database;
@@ -37,7 +38,7 @@ impl TestArbiter {
         let (region, epoch) = (east(), state.issuer.current_registration(&east()).epoch);
         let grant = QuotaCommand::GrantUpTo { region, epoch, pool, granted, seats: Some(added) };
         let outcome = state.issuer.apply(&grant);
-        assert!(matches!(outcome, CommandOutcome::Granted(_)), "{outcome:?}");
+        assert_matches!(outcome, CommandOutcome::Granted(_));
     }
 
     /// Waits until the latest row of the only pool passes a test, and returns it.

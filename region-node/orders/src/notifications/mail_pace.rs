@@ -40,7 +40,7 @@ mod tests {
     fn mails_keep_their_distance_after_idle_time_and_after_a_pause() {
         for (rate, expected_ms) in [(Some(4.0), [0, 250]), (None, [0, 0])] {
             let start = Instant::now();
-            let (mut pace, now) = (MailPace::new(rate, start), start + Duration::from_secs(60));
+            let (mut pace, now) = (MailPace::new(rate, start), start + Duration::from_mins(1));
             assert_eq!([now; 2].map(|now| pace.take_turn(now).as_millis()), expected_ms);
 
             pace.pause(now, Duration::from_secs(1));

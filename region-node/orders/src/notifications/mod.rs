@@ -62,13 +62,13 @@ const INTERVAL: Duration = Duration::from_millis(500);
 const ROUNDS_PER_CLAIM: usize = 4;
 
 /// How often old names and addresses are removed.
-const REMOVAL_INTERVAL: Duration = Duration::from_secs(3600);
+const REMOVAL_INTERVAL: Duration = Duration::from_hours(1);
 /// How often the age of the waiting mails is measured.
 const AGE_INTERVAL: Duration = Duration::from_secs(15);
 /// That reads all of them, so a long queue is measured less often: after this many times as long as
 /// it took, up to [`AGE_INTERVAL_MAX`].
 const AGE_PAUSE_FACTOR: u32 = 100;
-const AGE_INTERVAL_MAX: Duration = Duration::from_secs(60);
+const AGE_INTERVAL_MAX: Duration = Duration::from_mins(1);
 
 /// Delivers the notifications of one channel.
 pub trait NotificationSender: Sync {

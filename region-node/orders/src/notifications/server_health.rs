@@ -201,7 +201,7 @@ mod tests {
     #[test]
     fn a_login_ends_a_refusal_that_has_not_come_again_for_ten_minutes() {
         let start = Instant::now();
-        let at = |minutes: u64| start + Duration::from_secs(60 * minutes);
+        let at = |minutes: u64| start + Duration::from_mins(minutes);
         let mut health = MailServerHealth::new(start);
         for minute in [0, 5] {
             health.note_mail("a", answered("550 5.7.1"), at(minute));

@@ -67,14 +67,14 @@ impl PaymentsConfig {
             installation: None,
             webhook_secrets,
             methods: BTreeMap::new(),
-            extension: Duration::from_secs(300),
-            keep: Duration::from_secs(300),
+            extension: Duration::from_mins(5),
+            keep: Duration::from_mins(5),
             jitter: Duration::from_secs(2),
             poll: inventory::limits::IDLE_TASK_PAUSE,
             retry: Duration::from_secs(5),
             rechecks: RecheckSchedule {
-                first: Duration::from_secs(120),
-                last: Duration::from_secs(26 * 3600),
+                first: Duration::from_mins(2),
+                last: Duration::from_hours(26),
             },
             keys: None,
         }

@@ -8,6 +8,7 @@ use orders::payments::{PaymentStartError, StartedPayment};
 use orders::provider::ReturnUrls;
 use orders::provider::provider_event::PaymentMetadata;
 use serde_json::json;
+use std::assert_matches;
 use std::sync::atomic::{AtomicU32, Ordering};
 use store::concerts::concert_lock::NoFencing;
 use tests::watch_until;
@@ -124,7 +125,7 @@ async fn a_hold_has_either_a_payment_intent_or_a_page() {
     assert!(matches!(region.try_open_page(first).await, Err(PaymentStartError::OtherKind)));
     region.open_page(second).await;
     let intent = region.payments.start(region.concert_id, second, ID_TEXT).await;
-    assert!(matches!(intent, Err(PaymentStartError::OtherKind)), "{intent:?}");
+    assert_matches!(intent, Err(PaymentStartError::OtherKind));
 
     // Of two simultaneous calls one is refused, and its payment is cancelled at the provider.
     let third = region.hold(1, LONG_HOLD_MS).await;

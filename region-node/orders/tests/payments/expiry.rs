@@ -4,6 +4,7 @@ use super::payment_region::{
     ID_TEXT, LONG_HOLD_MS, LONG_TIMEOUT, PRICE, PaymentRegion, lasting_extension,
 };
 use serde_json::json;
+use std::assert_matches;
 use std::time::Duration;
 use tests::watch_until;
 
@@ -168,10 +169,7 @@ async fn starting_a_payment_fails_while_the_provider_is_down_and_can_be_repeated
     let entry = region.hold(1, LONG_HOLD_MS).await;
     region.faults(json!({"fail_after": 1.0, "operations": ["create"]})).await;
     let refused = region.payments.start(region.concert_id, entry, ID_TEXT).await;
-    assert!(
-        matches!(refused, Err(orders::payments::PaymentStartError::Unavailable(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(orders::payments::PaymentStartError::Unavailable(_)));
     region.faults(json!({})).await;
     let started = region.start_payment(entry).await;
     assert_eq!(region.start_payment(entry).await, started, "buyers learn of one payment");
@@ -277,7 +275,7 @@ async fn an_intent_that_was_opened_after_the_end_of_the_hold_is_cancelled() {
     };
     let (refused, ()) =
         tokio::join!(region.payments.start(region.concert_id, entry, ID_TEXT), commit);
-    assert!(matches!(refused, Err(orders::payments::PaymentStartError::NotHeld)), "{refused:?}");
+    assert_matches!(refused, Err(orders::payments::PaymentStartError::NotHeld));
     region.start_background();
     region.wait_until_true("SELECT count(*) = 1 FROM payment WHERE status = 'cancelled'").await;
     assert_eq!(region.provider_payments().await[0].status, "canceled");

@@ -8,6 +8,7 @@ use orders::invoices::correction::{CorrectionError, Corrector, correct};
 use region_api::Entry;
 use region_api::wire::InvoiceCorrection;
 use serde_json::{Value, json};
+use std::assert_matches;
 use store::concerts::concert_lock::NoFencing;
 use store::db::DbError;
 
@@ -68,7 +69,7 @@ async fn a_correction_replaces_the_rest_of_an_invoice_once_and_later_refunds_fol
     assert_eq!(audit_invoices(&read_books(&region).await), [""; 0]);
 
     let too_late = region.correct_invoice(order.entry, json!({"vat_rate": 19})).await;
-    assert!(matches!(too_late, Err(CorrectionError::FullyCredited)), "{too_late:?}");
+    assert_matches!(too_late, Err(CorrectionError::FullyCredited));
     let by_older_node = "
         INSERT INTO invoice (series, position, concert_id, entry, ordinal, document)
         SELECT series, 7, concert_id, entry, 7, document FROM invoice WHERE ordinal = 2";

@@ -7,6 +7,7 @@ use orders::invoices::billing_address;
 use orders::invoices::numbering::issue_batch;
 use region_api::wire::InvoiceSeller;
 use serde_json::{Value, json};
+use std::assert_matches;
 use store::concerts::concert_lock::{self, FencingSource, FencingToken, NoFencing};
 use store::db::DbError;
 use tests::wait_until;
@@ -133,9 +134,9 @@ async fn a_fenced_database_numbers_nothing_and_no_copy_continues_a_series() {
 
     region.buy(1).await;
     let older_copy = region.issue_as(&NodeWith(FencingToken { commit_seq: 99, epoch: None })).await;
-    assert!(matches!(older_copy, Err(DbError::DatabaseRolledBack { .. })), "{older_copy:?}");
+    assert_matches!(older_copy, Err(DbError::DatabaseRolledBack { .. }));
     let replaced = region.issue_as(&NodeWith(FencingToken { commit_seq: 0, epoch: Some(1) })).await;
-    assert!(matches!(replaced, Err(DbError::Unregistered)), "{replaced:?}");
+    assert_matches!(replaced, Err(DbError::Unregistered));
     let halt = concert_lock::halt_unless_accepted(&region.db, region.concert_id, 99, "older copy");
     halt.await.unwrap();
     assert!(matches!(region.issue_as(&NoFencing).await, Err(DbError::Halted { .. })));

@@ -17,6 +17,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use region_api::wire::ledger::{LedgerCursor, LedgerTable};
 use region_api::wire::reversal::{PaymentReversal, ReversalSums};
 use serde_json::json;
+use std::assert_matches;
 use std::cell::RefCell;
 use store::ledger::load_page;
 use verify::account::ConcertRecords;
@@ -222,7 +223,7 @@ async fn run_seed(seed: u64) {
         }
         for WatchedOrder { order, .. } in orders.iter().step_by(2).filter(|_| seed % 2 == 1) {
             let done = region.correct_invoice(order.entry, json!({"vat_rate": 3 * round})).await;
-            assert!(matches!(done, Ok(_) | Err(FullyCredited | NoInvoice)), "{done:?}");
+            assert_matches!(done, Ok(_) | Err(FullyCredited | NoInvoice));
         }
         check_all(&region, &mut orders).await;
     }

@@ -38,7 +38,7 @@ pub(crate) const PRICE: i64 = 5000;
 /// Length of holds that last for a whole test.
 pub(crate) const LONG_HOLD_MS: f64 = 600_000.0;
 /// A timeout that does not pass during a test.
-pub(crate) const LONG_TIMEOUT: Duration = Duration::from_secs(600);
+pub(crate) const LONG_TIMEOUT: Duration = Duration::from_mins(10);
 /// Longest wait for the background work.
 pub(crate) const WAIT_MAX: Duration = Duration::from_secs(40);
 /// Query for the number of tickets that may be held.
@@ -178,7 +178,7 @@ impl PaymentRegion {
         // These tests are not about the pace of payments.
         sandbox.has_rate_limits = false;
         sandbox.add_webhook(None, format!("http://{}/hook", hooks.local_addr().unwrap()), SECRET);
-        sandbox.processing = Duration::from_secs(3600);
+        sandbox.processing = Duration::from_hours(1);
         sandbox.retry_first = Duration::from_millis(50);
         let token = stop.clone();
         tokio::spawn(async move { sandbox::run(listener, sandbox, token).await.unwrap() });

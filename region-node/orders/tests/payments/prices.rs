@@ -7,6 +7,7 @@ use orders::prices::choice::{self, PriceChoice, PriceChoiceError};
 use region_api::Entry;
 use region_api::wire::{CategoryName, ConcertDefinition};
 use serde_json::{Value, json};
+use std::assert_matches;
 
 pub(super) const CHILD: i64 = 1_700;
 /// The categories of the tier. A child and a patron cost as much as two full prices.
@@ -68,7 +69,7 @@ async fn a_payment_that_was_opened_for_earlier_prices_is_closed_and_buys_nothing
     };
     let (chosen, opened) = tokio::join!(region.choose(entry, &["full", "full"]), opening);
     chosen.unwrap();
-    assert!(matches!(opened, Err(PaymentStartError::PricesChanged)), "{opened:?}");
+    assert_matches!(opened, Err(PaymentStartError::PricesChanged));
     region.wait_until_true("SELECT bool_and(status = 'cancelled') FROM payment").await;
 
     // The first choice again must not get the closed payment again.
@@ -78,7 +79,7 @@ async fn a_payment_that_was_opened_for_earlier_prices_is_closed_and_buys_nothing
     let payment = region.start_payment(entry).await;
     region.choose(entry, &["full", "child"]).await.unwrap();
     let late = region.choose(entry, &["full", "baby"]).await;
-    assert!(matches!(late, Err(PriceChoiceError::PaymentBegun)), "{late:?}");
+    assert_matches!(late, Err(PriceChoiceError::PaymentBegun));
 
     assert_eq!(region.pay(&payment, "pm_card_visa").await, 200);
     region.wait_for_state(entry, "sold").await;
@@ -153,7 +154,7 @@ async fn every_kind_of_sale_gives_an_order_its_lines_if_it_has_a_fee_or_a_tax() 
     assert_eq!(region.lines(region.buy(2).await.entry).await, json!([line, line]));
 
     let refused = region.choose(free, &["tiny"]).await;
-    assert!(matches!(refused, Err(PriceChoiceError::Unchargeable(_))), "{refused:?}");
+    assert_matches!(refused, Err(PriceChoiceError::Unchargeable(_)));
     assert_eq!(region.start_payment(free).await.intent, "free");
     let line = json!({"category": "baby", "title": "baby", "amount": 0, "vat_rate": 8.1});
     assert_eq!(region.lines(free).await, json!([line]));
@@ -163,7 +164,7 @@ async fn every_kind_of_sale_gives_an_order_its_lines_if_it_has_a_fee_or_a_tax() 
     assert!(region.cancel(late).await);
     region.sql.batch_execute("UPDATE payment SET check_after = now()").await.unwrap();
     let ended = region.choose(late, &["full"]).await;
-    assert!(matches!(ended, Err(PriceChoiceError::NotHeld)), "{ended:?}");
+    assert_matches!(ended, Err(PriceChoiceError::NotHeld));
     region.wait_for_state(late, "sold").await;
     let line = json!({"category": "child", "title": "child", "amount": CHILD, "vat_rate": 8.1});
     assert_eq!(region.lines(late).await, json!([line]));

@@ -11,6 +11,7 @@ use orders::tickets::sql::tickets::{CheckInResult, check_in_holder};
 use region_api::wire::TicketUse;
 use region_api::{Entry, Timestamp};
 use serde_json::json;
+use std::assert_matches;
 use store::concerts::concert_lock::NoFencing;
 use store::db::DbError;
 use tokio_postgres::error::SqlState;
@@ -90,7 +91,7 @@ fn is_busy(result: &Result<(), ManualRefundError>) -> bool {
 
 async fn admit(region: &PaymentRegion, ticket: Uuid) {
     let result = check_in_holder(&region.db, ticket, Uuid::nil(), None).await.unwrap();
-    assert!(matches!(result, CheckInResult::Admitted(_)), "{result:?}");
+    assert_matches!(result, CheckInResult::Admitted(_));
 }
 
 #[tokio::test]
@@ -114,7 +115,7 @@ async fn returns_behind_a_locked_concert_stop_neither_another_concert_nor_a_door
 
     locker.client.batch_execute("ROLLBACK").await.unwrap();
     let results = return_all(&returns, locked, &orders).await;
-    assert!(matches!(results[0], Err(ManualRefundError::Used(_))), "{results:?}");
+    assert_matches!(results[0], Err(ManualRefundError::Used(_)), "{results:?}");
     assert!(results[1..].iter().all(Result::is_ok), "{results:?}");
     assert_eq!(region.query_number(VOID_TICKETS).await, 24);
     assert_eq!(region.query_number(REFUND_COMMITS).await, 2, "one for each concert");
@@ -146,7 +147,7 @@ async fn returns_of_one_order_in_one_batch_refund_each_ticket_once() {
     let asked = asked.map(|(entry, tickets)| SoldOrder { entry, tickets });
 
     let results = return_all(&batcher(&region, 100), region.concert_id, &asked).await;
-    assert!(matches!(results[0], Err(ManualRefundError::UnknownTicket(_))), "{results:?}");
+    assert_matches!(results[0], Err(ManualRefundError::UnknownTicket(_)), "{results:?}");
     assert!(results[1..].iter().all(Result::is_ok), "{results:?}");
     whole.expect(0, 2 * PRICE, &[]).await;
     partial.expect(2, PRICE, &[]).await;
@@ -164,7 +165,7 @@ async fn a_locked_or_failing_order_does_not_fail_the_other_returns_of_its_batch(
     let damage = format!("ALTER TABLE ticket ADD CHECK (status <> 'void' OR entry <> {entry})");
     region.sql.batch_execute(&damage).await.unwrap();
     let results = return_all(&returns, id, &orders[..2]).await;
-    assert!(matches!(results[..], [Err(ManualRefundError::Db(_)), Ok(())]), "{results:?}");
+    assert_matches!(results[..], [Err(ManualRefundError::Db(_)), Ok(())]);
 
     let lock = format!("SELECT FROM ticket WHERE entry = {} FOR UPDATE", orders[2].entry);
     let locker = keep_locks(&region, &lock).await;

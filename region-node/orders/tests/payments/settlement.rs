@@ -4,6 +4,7 @@ use super::payment_region::{ANNOUNCEMENT, AVAILABLE, ID_TEXT, LONG_HOLD_MS, PRIC
 use orders::payments::sql::settle::QueueTail;
 use orders::payments::{PaymentStartError, WebhookError};
 use serde_json::json;
+use std::assert_matches;
 use store::hold_clock::HoldClock;
 use tests::wait_until;
 use uuid::Uuid;
@@ -93,9 +94,9 @@ async fn a_hold_whose_time_ran_out_in_an_outage_is_not_refused_as_ended() {
     region.sql.batch_execute(outage).await.unwrap();
 
     let refused = region.payments.start(region.concert_id, ended, ID_TEXT).await;
-    assert!(matches!(refused, Err(PaymentStartError::NotHeld)), "{refused:?}");
+    assert_matches!(refused, Err(PaymentStartError::NotHeld));
     let early = region.payments.start(region.concert_id, owed, ID_TEXT).await;
-    assert!(matches!(early, Err(PaymentStartError::OwedTime)), "{early:?}");
+    assert_matches!(early, Err(PaymentStartError::OwedTime));
 
     HoldClock::default().round(&region.db, true).await.unwrap();
     region.start_payment(owed).await;
@@ -445,7 +446,7 @@ async fn a_free_reservation_is_sold_at_once_without_the_provider() {
     assert_eq!(region.state(entry).await.0, "sold");
     assert_eq!(region.query_number("SELECT count(*) FROM ticket WHERE status = 'valid'").await, 2);
     let refused = region.payments.start(region.concert_id, late, ID_TEXT).await;
-    assert!(matches!(refused, Err(PaymentStartError::NotHeld)), "the hold has ended: {refused:?}");
+    assert_matches!(refused, Err(PaymentStartError::NotHeld), "the hold has ended: {refused:?}");
     assert!(region.provider_payments().await.is_empty());
     region.assert_books_balance().await;
 }

@@ -7,6 +7,7 @@ use region_api::wire::ticket::{TicketCheckAnswer, TicketRefusal, TicketStatus};
 use region_api::{
     KeyPurpose, KeyRing, MasterKeys, PrivateKey, RegionName, ReservationId, TicketCode, UserHash,
 };
+use std::assert_matches;
 use std::sync::Arc;
 use store::db::DbError;
 use store::node_keys::NodeKeys;
@@ -129,5 +130,5 @@ async fn a_damaged_ticket_does_not_fail_the_others_of_its_batch() {
     let select = "SELECT array_agg(ticket_id ORDER BY number) FROM ticket";
     let tickets: Vec<Uuid> = region.sql.query_one(select, &[]).await.unwrap().get(0);
     let found = orders::tickets::sql::tickets::load_each(&region.db, &tickets).await.unwrap();
-    assert!(matches!(found[..], [Err(_), Ok(Some(_))]), "{found:?}");
+    assert_matches!(found[..], [Err(_), Ok(Some(_))]);
 }

@@ -13,6 +13,7 @@ use region_api::{
     Entry, MasterKeys, OrderNumber, ReservationId, TierPreferences, Timestamp, UserHash,
 };
 use serde_json::json;
+use std::assert_matches;
 use store::db::{Db, DbError, EnabledChannels};
 use store::holder::continuation::{self, ContinuedConcert};
 use tests::region::east;
@@ -84,7 +85,7 @@ async fn seats_that_were_given_back_are_given_up_whether_free_held_or_sold() {
 
     continuation::begin(&db, "bob", "burnt").await.unwrap();
     let overtaken = fit_into_rooms(&db, concert, &[], false).await;
-    assert!(matches!(overtaken, Err(DbError::ConcurrentWrite)), "{overtaken:?}");
+    assert_matches!(overtaken, Err(DbError::ConcurrentWrite));
 }
 
 #[tokio::test]
@@ -405,5 +406,5 @@ async fn copied_documents_keep_their_numbers_and_are_copied_again_without_their_
 
     continuation::begin(&db, "bob", "burnt").await.unwrap();
     let overtaken = restore_invoices(&db, &east(), concert.identity, &[]).await;
-    assert!(matches!(overtaken, Err(DbError::ConcurrentWrite)), "{overtaken:?}");
+    assert_matches!(overtaken, Err(DbError::ConcurrentWrite));
 }

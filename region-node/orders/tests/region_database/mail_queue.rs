@@ -32,7 +32,7 @@ async fn region_with_mails(events: &[&str]) -> (TestDatabase, Db) {
 }
 
 async fn claim(db: &Db, most: i64) -> Vec<ClaimedNotification> {
-    delivery::claim(db, NotificationChannel::Mail, most, Duration::from_secs(180)).await.unwrap()
+    delivery::claim(db, NotificationChannel::Mail, most, Duration::from_mins(3)).await.unwrap()
 }
 
 /// Lets the most urgent mail fail several times, and returns its last state.

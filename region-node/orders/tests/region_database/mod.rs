@@ -22,6 +22,7 @@ use inventory::peers::copied_regions::mark_replaced;
 use refinery_core::{Migration, Runner};
 use region_api::wire::{ConcertDefinition, LedgerCursor, LedgerTable};
 use region_api::{ConcertName, Entry, RegionName};
+use std::assert_matches;
 use store::concerts::concert_lock::NoFencing;
 use store::concerts::snapshot::load_snapshot;
 use store::concerts::{self, PutConcertError, settlement};
@@ -87,7 +88,7 @@ async fn a_database_of_a_newer_version_is_refused_and_not_changed() {
     );
     client.batch_execute(&record).await.unwrap();
     let error = db.migrate(&east()).await.unwrap_err();
-    assert!(matches!(error, DbError::NewerSchema { database, .. } if database == newer), "{error}");
+    assert_matches!(error, DbError::NewerSchema { database, .. } if database == newer, "{error}");
     assert!(error.to_string().contains("start the newer program"), "{error}");
     assert_eq!(client.query_one(VERSIONS, &[]).await.unwrap().get::<_, i64>(0), before + 1);
 }
@@ -105,7 +106,7 @@ async fn a_database_of_an_unreleased_version_is_refused_and_not_changed() {
                    DROP TABLE revocation_to_send, revocation";
     client.batch_execute(history).await.unwrap();
     let error = db.migrate(&east()).await.unwrap_err();
-    assert!(matches!(error, DbError::UnreleasedSchema), "{error}");
+    assert_matches!(error, DbError::UnreleasedSchema, "{error}");
     assert!(error.to_string().contains("cargo ops down --wipe"), "{error}");
     let missing = "SELECT to_regclass('revocation') IS NULL";
     assert!(client.query_one(missing, &[]).await.unwrap().get::<_, bool>(0));
@@ -163,7 +164,7 @@ async fn a_sale_in_progress_is_read_as_it_was_stored_before_an_upgrade() {
             if row.state == ReservationState::Held));
     assert!(matches!(&found[1], StoredReservation::Decided(row)
             if row.tickets.len() == 4 && row.quantity == 4));
-    assert!(matches!(found[2], StoredReservation::Deferred { arrival_ms: 1004, .. }));
+    assert_matches!(found[2], StoredReservation::Deferred { arrival_ms: 1004, .. });
     assert_eq!(found[3], StoredReservation::NotStored);
     assert_eq!(
         walk(&db, 2).await,
@@ -280,10 +281,7 @@ async fn a_changed_definition_grants_or_withdraws_tickets_or_is_refused() {
     let client = db.client().await.unwrap();
     client.batch_execute("UPDATE quota SET held_in = 90 WHERE tier = 0").await.unwrap();
     let refused = put(&definition(&[80, 20, 5])).await;
-    assert!(
-        matches!(refused, Err(PutConcertError::TotalTooLow { in_use: 90, wanted: 80, .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(PutConcertError::TotalTooLow { in_use: 90, wanted: 80, .. }));
     let ledger = client
         .query("SELECT kind::text, tier, tickets, commit_seq FROM ledger ORDER BY ledger_id", &[])
         .await

@@ -56,7 +56,7 @@ async fn staff_sell_and_manage_the_concerts_of_three_regions() {
     }
     assert!(failed.is_empty(), "failed: {failed:?}");
 
-    office.cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    office.cluster.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     verify_books(&office.cluster).await;
 
     drop(office);

@@ -41,7 +41,7 @@ impl SavedFeatures {
         let (draws, play) = tokio::join!(SavedDraws::record(cluster), SavedPlay::record(cluster));
         cluster.ops("channel add agency --token-file secrets/agency-token").await;
         cluster.ops("channel set agency play S --limit 20 --given 10 --returned 2").await;
-        cluster.servers.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+        cluster.servers.wait_until_settled(Duration::from_mins(1)).await.unwrap();
 
         cluster.servers.create_concert("lobby", gate_definition(10, 600)).await.unwrap();
         let visit = SavedVisit::begin(cluster).await;

@@ -97,7 +97,7 @@ async fn the_sale_goes_on(cluster: &StoredCluster, orders: &mut SavedOrders) {
 
 /// An audit proves less while tickets move between regions. No audit may find a problem.
 async fn the_books_verify(cluster: &StoredCluster) {
-    cluster.servers.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    cluster.servers.wait_until_settled(Duration::from_mins(1)).await.unwrap();
     wait_until("an audit finds the books at rest", async || {
         let verdict = cluster.ops("verify").await;
         assert_eq!(verdict["ok"], true, "{verdict}");

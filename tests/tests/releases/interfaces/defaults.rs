@@ -108,6 +108,8 @@ fn evaluate(tree: &SourceTree, file: &SourceFile, expression: &Expr) -> Option<V
             match segments(&function.path).pop()?.as_str() {
                 "Some" | "from_u32" | "from_millis" => value(&call.args[0]),
                 "from_secs" => Some(json!(value(&call.args[0])?.as_u64()? * 1_000)),
+                "from_mins" => Some(json!(value(&call.args[0])?.as_u64()? * 60_000)),
+                "from_hours" => Some(json!(value(&call.args[0])?.as_u64()? * 3_600_000)),
                 _ => None,
             }
         }

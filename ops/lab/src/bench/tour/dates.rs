@@ -25,7 +25,7 @@ const PRICES: [i64; 3] = [24_900, 14_900, 7_900];
 const HOUR_MS: u64 = 3_600_000;
 const DAY_MS: u64 = 24 * HOUR_MS;
 /// Time limit for a change to reach a region that is busy with a sale.
-const SHOWN_WITHIN: Duration = Duration::from_secs(600);
+const SHOWN_WITHIN: Duration = Duration::from_mins(10);
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 
 pub(super) fn now() -> Timestamp {

@@ -21,7 +21,7 @@ use verify::account::ConcertAccount;
 /// Pause between two runs of a command that shows the progress of the regions.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A step fails if that progress stands still for so long.
-const PATIENCE: Duration = Duration::from_secs(120);
+const PATIENCE: Duration = Duration::from_mins(2);
 /// Time for the credit notes of a stadium, and for the final figures of all dates.
 const SETTLEMENT_WAIT: &str = "--wait=30m";
 

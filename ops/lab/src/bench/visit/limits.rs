@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 /// Time that a buyer waits in the queue, before it is shortened.
-pub(super) const WAITING_TIME: Duration = Duration::from_secs(600);
+pub(super) const WAITING_TIME: Duration = Duration::from_mins(10);
 /// Divisor of pauses and idle timeouts. The longest pause then ends 200 ms before the timeout,
 /// which a busy machine still keeps apart.
 pub(super) const SPEED: u32 = 60;

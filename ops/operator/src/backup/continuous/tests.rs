@@ -78,7 +78,7 @@ async fn create_tables(sql: &Client) {
 }
 
 async fn wait_until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
-    let wait = StateWait::at_most(Duration::from_secs(120)).every_ms(100);
+    let wait = StateWait::at_most(Duration::from_mins(2)).every_ms(100);
     while !holds().await {
         assert!(wait.pause().await, "not in time: {what}");
     }

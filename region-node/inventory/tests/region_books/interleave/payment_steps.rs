@@ -6,6 +6,7 @@ use orders::payments::sql::settle::{PaymentReport, QueueTail, SettleMode, settle
 use orders::payments::sql::{self as payments, AttachOutcome, OpenedPayment, PaymentToAttach};
 use sale::payment::{PaymentAction, PaymentEvent, PaymentFacts, decide_payment};
 use sale::reservation_state::ReservationState;
+use std::assert_matches;
 use tests::model::lifecycle::LifecycleEvent;
 
 impl DatabaseAndModel {
@@ -30,7 +31,7 @@ impl DatabaseAndModel {
         let concert_id = self.region.concert.concert_id;
         let payment = PaymentToAttach { concert_id, payable, opened, signed_id: "text".into() };
         let attached = payments::attach(db, &[payment]).await.unwrap();
-        assert!(matches!(attached[..], [AttachOutcome::New { .. }]), "{attached:?}");
+        assert_matches!(attached[..], [AttachOutcome::New { .. }]);
         row.intent = Some(intent);
     }
 

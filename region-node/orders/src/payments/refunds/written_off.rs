@@ -23,9 +23,9 @@ use store::db::due_work::WorkKind;
 use tokio_util::sync::CancellationToken;
 
 /// Pause before the next search through the same payments.
-pub(crate) const REPEAT_PAUSE: Duration = Duration::from_secs(3600);
+pub(crate) const REPEAT_PAUSE: Duration = Duration::from_hours(1);
 /// Another node may repeat a page after this time. Longer than the provider may take.
-pub(crate) const PAGE_LEASE: Duration = Duration::from_secs(60);
+pub(crate) const PAGE_LEASE: Duration = Duration::from_mins(1);
 /// Pause before each check of a refund, because the regions that still sell share the provider's
 /// limit. A check makes up to four calls.
 const REFUND_CHECK_PAUSE: Duration = Duration::from_millis(400);

@@ -63,6 +63,7 @@ pub(super) fn refusal(status: u16, body: &[u8]) -> ProviderError {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::assert_matches;
 
     #[test]
     fn bad_input_and_a_double_click_are_no_faults_of_the_provider() {
@@ -82,10 +83,10 @@ mod tests {
         .as_bytes();
         assert!(refusal(404, body).is("resource_missing"));
         assert!(refusal(400, b"<html>").is("400"));
-        assert!(matches!(refusal(401, body), ProviderError::Unreachable(_)));
-        assert!(matches!(refusal(429, b""), ProviderError::Unreachable(_)));
-        assert!(matches!(refusal(409, body), ProviderError::Unreachable(_)));
-        assert!(matches!(refusal(500, body), ProviderError::Unknown(_)));
-        assert!(matches!(refusal(302, b""), ProviderError::Unknown(_)));
+        assert_matches!(refusal(401, body), ProviderError::Unreachable(_));
+        assert_matches!(refusal(429, b""), ProviderError::Unreachable(_));
+        assert_matches!(refusal(409, body), ProviderError::Unreachable(_));
+        assert_matches!(refusal(500, body), ProviderError::Unknown(_));
+        assert_matches!(refusal(302, b""), ProviderError::Unknown(_));
     }
 }

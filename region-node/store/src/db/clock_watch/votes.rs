@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn an_old_reading_shows_a_jump_but_no_drift() {
-        let (start, day) = (Instant::now(), Duration::from_secs(86_400));
+        let (start, day) = (Instant::now(), Duration::from_hours(24));
         let old = ClockReading { at: start, time_ms: NOW_MS, error_ms: 500 };
         for (ahead_ms, certain_ms) in [(0, 0), (9_000, 0), (-60_000, 50_850), (60_000, 50_850)] {
             let time_ms = (NOW_MS + 86_400_000).saturating_add_signed(ahead_ms);

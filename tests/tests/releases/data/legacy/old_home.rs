@@ -17,7 +17,7 @@ use tokio::process::Command;
 use tokio_postgres::Client;
 
 /// Longest wait for steps that run several programs, on a busy machine.
-pub(super) const PROGRAMS_WITHIN: Duration = Duration::from_secs(120);
+pub(super) const PROGRAMS_WITHIN: Duration = Duration::from_mins(2);
 
 /// The working folder, and the databases of each region in it.
 pub(super) struct OldHome {
