@@ -136,7 +136,7 @@ impl ExpiryWarnings {
 }
 
 /// Watches PEM files for certificates that are about to expire, as long as the process runs.
-pub async fn watch_expiry(files: Vec<PathBuf>) {
+pub(crate) async fn watch_expiry(files: Vec<PathBuf>) {
     let mut warnings = ExpiryWarnings::default();
     while !files.is_empty() {
         for file in &files {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 /// The value for servers without TLS.
 pub const TLS_OFF: &str = "off";
 /// The value for the authorities of the system, and the default beyond loopback.
-pub const SYSTEM_AUTHORITY: &str = "system";
+pub(crate) const SYSTEM_AUTHORITY: &str = "system";
 /// The public authorities on Debian, and in the image.
 pub const SYSTEM_AUTHORITY_FILE: &str = "/etc/ssl/certs/ca-certificates.crt";
 

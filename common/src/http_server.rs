@@ -78,7 +78,7 @@ pub async fn serve_with_changing_tls<S>(
 }
 
 /// Like [`serve_with_changing_tls`], but a connection waits for its client for `idle_timeout`.
-pub async fn serve_with_idle_timeout<S>(
+pub(crate) async fn serve_with_idle_timeout<S>(
     listener: TcpListener,
     tls: impl Fn() -> Option<TlsAcceptor>,
     service: impl Fn(IpAddr) -> S,

@@ -47,7 +47,7 @@ pub fn render_once(record: impl FnOnce()) -> String {
 }
 
 /// Empties the recorder's buffers again and again, as its documentation asks.
-pub async fn upkeep() {
+pub(crate) async fn upkeep() {
     let mut interval = tokio::time::interval(METRICS_UPKEEP_INTERVAL);
     loop {
         interval.tick().await;

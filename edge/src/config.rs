@@ -334,7 +334,7 @@ impl Default for HealthCheckConfig {
 
 impl HealthCheckConfig {
     /// Time between two checks; at least 10 ms.
-    pub fn interval(&self) -> Duration {
+    pub(crate) fn interval(&self) -> Duration {
         Duration::from_millis(self.interval_ms.max(10))
     }
 

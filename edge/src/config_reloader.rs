@@ -85,7 +85,7 @@ impl ConfigReloader {
     }
 
     /// The operator's token, if one is configured.
-    pub fn admin_token(&self) -> Option<Secret> {
+    pub(crate) fn admin_token(&self) -> Option<Secret> {
         self.in_force.lock().token.clone()
     }
 

@@ -47,7 +47,10 @@ impl ResolvedNames {
     ///
     /// # Errors
     /// [`NameLookupError`] if a region's address or node is not known.
-    pub async fn look_up(config: &EdgeSettings, previous: &Self) -> Result<Self, NameLookupError> {
+    pub(crate) async fn look_up(
+        config: &EdgeSettings,
+        previous: &Self,
+    ) -> Result<Self, NameLookupError> {
         let mut wanted = Vec::new();
         for region in &config.regions {
             wanted.extend(required_names(region)?.into_iter().map(|name| (name, true)));
@@ -110,7 +113,7 @@ impl ResolvedNames {
     ///
     /// # Errors
     /// As [`ResolvedNames::look_up`].
-    pub fn look_up_blocking(config: &EdgeSettings) -> Result<Self, NameLookupError> {
+    pub(crate) fn look_up_blocking(config: &EdgeSettings) -> Result<Self, NameLookupError> {
         let failed = |problem: String| NameLookupError::Resolvers(problem);
         let look_up = || {
             let runtime = tokio::runtime::Runtime::new().map_err(|e| failed(e.to_string()))?;
@@ -121,17 +124,17 @@ impl ResolvedNames {
     }
 
     /// Whether an address has to be looked up again.
-    pub fn have_expired(&self) -> bool {
+    pub(crate) fn have_expired(&self) -> bool {
         self.valid_until.is_some_and(|until| until <= Instant::now())
     }
 
     /// Whether the addresses are the same, however long they are valid.
-    pub fn same_addresses(&self, other: &Self) -> bool {
+    pub(crate) fn same_addresses(&self, other: &Self) -> bool {
         self.addresses == other.addresses
     }
 
     /// The configuration with the regions' addresses instead of their names.
-    pub fn apply(&self, config: &EdgeSettings) -> EdgeSettings {
+    pub(crate) fn apply(&self, config: &EdgeSettings) -> EdgeSettings {
         let mut config = config.clone();
         self.apply_to(&mut config.regions, &mut config.haproxy);
         config

@@ -130,7 +130,7 @@ impl ServedZone {
     }
 
     /// Domain name of the zone.
-    pub fn apex(&self) -> &DomainName {
+    pub(crate) fn apex(&self) -> &DomainName {
         &self.apex
     }
 
@@ -155,7 +155,7 @@ impl ServedZone {
     }
 
     /// Offset of the zone's own name within `name`, which lies in the zone.
-    pub fn apex_offset(&self, name: &QueryName) -> usize {
+    pub(crate) fn apex_offset(&self, name: &QueryName) -> usize {
         name.wire().len().saturating_sub(self.apex.wire().len())
     }
 

@@ -126,7 +126,7 @@ impl StateBackup {
     ///
     /// # Errors
     /// If its log cannot be read.
-    pub fn of_stored(stored: &StoredRaftState) -> Result<Self, BackupError> {
+    pub(crate) fn of_stored(stored: &StoredRaftState) -> Result<Self, BackupError> {
         let mut state = ReplicatedState::default();
         let taken = stored.snapshot.get_metadata().index;
         if taken > 0 {
@@ -160,7 +160,7 @@ impl StateBackup {
     }
 
     /// The contents of the file.
-    pub fn to_bytes(&self) -> Vec<u8> {
+    pub(crate) fn to_bytes(&self) -> Vec<u8> {
         // Serialising plain data into memory cannot fail.
         serde_json::to_vec(self).unwrap_or_default()
     }

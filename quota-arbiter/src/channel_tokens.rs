@@ -47,7 +47,10 @@ impl ChannelTokens {
     ///
     /// # Errors
     /// If they cannot be used now.
-    pub fn watch(file: PathBuf, operators: OperatorTokens) -> anyhow::Result<Reloaded<Self>> {
+    pub(crate) fn watch(
+        file: PathBuf,
+        operators: OperatorTokens,
+    ) -> anyhow::Result<Reloaded<Self>> {
         let files = vec![file.clone()];
         let read = move |_: Option<&Self>| {
             let tokens = Self::load(&Config::load(&file)?.channels, &operators);

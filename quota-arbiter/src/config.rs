@@ -355,7 +355,7 @@ impl Config {
     }
 
     /// Raft ids of the first members.
-    pub fn voters(&self) -> Vec<u64> {
+    pub(crate) fn voters(&self) -> Vec<u64> {
         self.cluster.members.iter().map(|member| member.id).collect()
     }
 

@@ -12,7 +12,7 @@ pub const ALL: &[&str] = &[
 ];
 
 /// Safeguards that the sabotage of a drill can switch off.
-pub const SAFEGUARDS: &[&str] = &[
+pub(crate) const SAFEGUARDS: &[&str] = &[
     // Restored arbiters grant nothing until the regions have registered their counters again.
     "quota.recovery",
     // Followers elect another leader when theirs is silent.
@@ -20,6 +20,6 @@ pub const SAFEGUARDS: &[&str] = &[
 ];
 
 /// Marks a fail point.
-pub fn fail_point(name: &str) {
+pub(crate) fn fail_point(name: &str) {
     fail::fail_point!(name);
 }

@@ -8,24 +8,24 @@ pub use arbiter_raft::limits::*;
 pub use arbiter_state::limits::*;
 
 /// Concerts that one request for the list looks at: a few milliseconds of the node's thread.
-pub const CONCERTS_SEARCHED_MAX: usize = 10_000;
+pub(crate) const CONCERTS_SEARCHED_MAX: usize = 10_000;
 
 /// Room in a write-off for the sales of each tier that exists: the longest names and numbers.
-pub const WRITE_OFF_TIER_SIZE_BYTES: usize = 200;
+pub(crate) const WRITE_OFF_TIER_SIZE_BYTES: usize = 200;
 
 /// The same for each seat: a number of six digits and a comma.
-pub const WRITE_OFF_SEAT_SIZE_BYTES: usize = 7;
+pub(crate) const WRITE_OFF_SEAT_SIZE_BYTES: usize = 7;
 
 /// A command with seats in the program's log. The sets of a stadium would fill a megabyte.
-pub const LOGGED_SEATS_COMMAND_MAX_CHARS: usize = 4_000;
+pub(crate) const LOGGED_SEATS_COMMAND_MAX_CHARS: usize = 4_000;
 
 /// Time after an election until all nodes have sent vitals: one wait at the former leader, and the
 /// pause before a repetition.
-pub const NODES_FIND_LEADER_MS: u64 = arbiter_api::limits::VITALS_WAIT_MS + 1_000;
+pub(crate) const NODES_FIND_LEADER_MS: u64 = arbiter_api::limits::VITALS_WAIT_MS + 1_000;
 
 /// How long the first use of a new format waits for servers to show their support: longer than
 /// that time, and well below the timeout of `ops`.
-pub const SUPPORT_WAIT: Duration = Duration::from_secs(4);
+pub(crate) const SUPPORT_WAIT: Duration = Duration::from_secs(4);
 
 /// Wait for the tickets that the lower limit of a code takes back. Commands wait for 10 s.
 pub(crate) const LOWER_LIMIT_WAIT: Duration = Duration::from_secs(5);
@@ -42,7 +42,7 @@ pub(crate) const LOWER_LIMIT_PAUSE: Duration = Duration::from_millis(200);
 pub(crate) const HELD_SEATS_WAIT: Duration = Duration::from_secs(1);
 
 /// Interval between two looks during that wait.
-pub const SUPPORT_POLL: Duration = Duration::from_millis(100);
+pub(crate) const SUPPORT_POLL: Duration = Duration::from_millis(100);
 
 /// Wait for a backup region to count its copies before a write-off. Commands wait for 10 s.
 pub(crate) const COPIES_WAIT: Duration = Duration::from_secs(5);
@@ -57,92 +57,92 @@ pub(crate) const OPEN_CALLS_MAX: usize = 64;
 pub(crate) const CALL_TAKEN_TIMEOUT: Duration = Duration::from_millis(NODES_FIND_LEADER_MS);
 
 /// When a channel should repeat that call. Regions return tickets within a round trip.
-pub const CHANNEL_RETRY_AFTER: Duration = Duration::from_secs(1);
+pub(crate) const CHANNEL_RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// Tokens of channels. Each call is compared with all of them.
-pub const CHANNEL_TOKENS_MAX: usize = 1_000;
+pub(crate) const CHANNEL_TOKENS_MAX: usize = 1_000;
 
 /// Requests waiting for the node's thread. Further requests are refused and further raft messages
 /// dropped.
-pub const REQUESTS_WAITING_MAX: usize = 4_096;
+pub(crate) const REQUESTS_WAITING_MAX: usize = 4_096;
 
 /// Requests handled in one transaction. A full queue costs only a few disk syncs.
-pub const REQUESTS_PER_TURN_MAX: usize = 1_024;
+pub(crate) const REQUESTS_PER_TURN_MAX: usize = 1_024;
 
 /// Ticks repeated after the process was suspended: less than an election timeout.
-pub const TICKS_CAUGHT_UP_MAX: u32 = 5;
+pub(crate) const TICKS_CAUGHT_UP_MAX: u32 = 5;
 
 /// Waiting heartbeats of one region: one for each node, and some of broken connections.
-pub const POLLS_PER_REGION_MAX: usize = 8;
+pub(crate) const POLLS_PER_REGION_MAX: usize = 8;
 
 /// How long a client waits for a proposal. An election takes two seconds.
-pub const PROPOSAL_WAIT_MAX_MS: u64 = 5_000;
+pub(crate) const PROPOSAL_WAIT_MAX_MS: u64 = 5_000;
 
 /// Interval between two attempts of a linearizable read.
-pub const READ_RETRY_MS: u64 = 300;
+pub(crate) const READ_RETRY_MS: u64 = 300;
 
 /// How long a linearizable read may take in total.
-pub const READ_WAIT_MAX_MS: u64 = 3_000;
+pub(crate) const READ_WAIT_MAX_MS: u64 = 3_000;
 
 /// TLS handshakes under way at one port. A further one evicts about the oldest, so an attacker
 /// needs this many connections per round trip to disturb others.
-pub const HANDSHAKES_MAX: usize = 2_048;
+pub(crate) const HANDSHAKES_MAX: usize = 2_048;
 
 /// Open connections of one role, for instance of all nodes of one region. A node needs a few.
-pub const CONNECTIONS_PER_ROLE_MAX: usize = 512;
+pub(crate) const CONNECTIONS_PER_ROLE_MAX: usize = 512;
 
 /// Open connections at one port whose clients have no certificate with a role. Those without a
 /// valid token are evicted when there are more.
-pub const CONNECTIONS_WITHOUT_ROLE_MAX: usize = 1_024;
+pub(crate) const CONNECTIONS_WITHOUT_ROLE_MAX: usize = 1_024;
 
 /// Open files that an arbiter needs under attack: handshakes and anonymous connections of two
 /// ports, and a few thousand connections of regions.
-pub const OPEN_FILES_MIN: u64 = 16_384;
+pub(crate) const OPEN_FILES_MIN: u64 = 16_384;
 
 /// A TLS handshake must be complete this long after the connection opened: time to repeat a lost
 /// packet twice.
-pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Time for a request's headers, from the handshake or the previous response. Arbiters and regions
 /// send a request each second.
-pub const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Size of request line and headers.
-pub const HEADER_SIZE_MAX_BYTES: usize = 16 * 1024;
+pub(crate) const HEADER_SIZE_MAX_BYTES: usize = 16 * 1024;
 
 /// Time for the remaining requests during shutdown.
-pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Time to connect to another arbiter.
-pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+pub(crate) const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Bytes for which a request with raft messages may take a millisecond longer: 8 Mbit/s.
 /// A snapshot or a write-off is a single message that grows with the concerts.
-pub const PEER_BYTES_PER_MS: u64 = 1_000;
+pub(crate) const PEER_BYTES_PER_MS: u64 = 1_000;
 
 /// Time for a request with a snapshot, in addition to that for its size: 64 MiB at 2 Mbit/s.
-pub const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_mins(5);
+pub(crate) const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// Messages waiting for one arbiter. The oldest are dropped above it; raft sends them again.
-pub const PEER_QUEUE_MAX: usize = 1_024;
+pub(crate) const PEER_QUEUE_MAX: usize = 1_024;
 
 /// Size of a request with raft messages, unless it has only one.
-pub const PEER_BATCH_MAX_BYTES: usize = 1024 * 1024;
+pub(crate) const PEER_BATCH_MAX_BYTES: usize = 1024 * 1024;
 
 /// How long a leader waits during shutdown until another one has taken over.
-pub const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
+pub(crate) const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Pause after a failed request to another arbiter: less than a heartbeat.
-pub const PEER_RETRY_PAUSE: Duration = Duration::from_millis(50);
+pub(crate) const PEER_RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// Raft messages in one request. A sender's queue is shorter.
-pub const RAFT_MESSAGES_PER_REQUEST_MAX: usize = 2 * PEER_QUEUE_MAX;
+pub(crate) const RAFT_MESSAGES_PER_REQUEST_MAX: usize = 2 * PEER_QUEUE_MAX;
 
 /// Interval between two attempts to finish a recovery. Each is a log entry.
-pub const FINISH_RECOVERY_RETRY_MS: u64 = 5_000;
+pub(crate) const FINISH_RECOVERY_RETRY_MS: u64 = 5_000;
 
 /// Personal tokens. Each request is compared with all of them.
-pub const OPERATORS_MAX: usize = 1_000;
+pub(crate) const OPERATORS_MAX: usize = 1_000;
 
 /// Open connections at the console's public port. Those without a session are evicted above it.
 pub(crate) const CONSOLE_CONNECTIONS_MAX: usize = 2_048;

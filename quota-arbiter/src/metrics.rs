@@ -5,7 +5,7 @@ use metrics::gauge;
 use crate::node::ArbiterNodeStatus;
 
 /// All metrics in the Prometheus text format.
-pub fn render(status: &ArbiterNodeStatus) -> String {
+pub(crate) fn render(status: &ArbiterNodeStatus) -> String {
     gauge!("boxoffice_arbiter_raft_term").set(status.term as f64);
     gauge!("boxoffice_arbiter_raft_applied_index").set(status.applied as f64);
     gauge!("boxoffice_arbiter_is_leader").set(f64::from(u8::from(status.leads)));

@@ -77,7 +77,7 @@ impl OperatorTokens {
     }
 
     /// Whether this is the token that allows only the metrics.
-    pub fn is_reader(&self, token: &[u8]) -> bool {
+    pub(crate) fn is_reader(&self, token: &[u8]) -> bool {
         self.reader.is_some_and(|reader| reader.ct_eq(&digest(token)).into())
     }
 

@@ -61,7 +61,7 @@ impl TlsIdentity {
     ///
     /// # Errors
     /// If they cannot be used now.
-    pub fn watch(files: TlsFiles, id: u64) -> Result<Reloaded<Self>, TlsError> {
+    pub(crate) fn watch(files: TlsFiles, id: u64) -> Result<Reloaded<Self>, TlsError> {
         let paths = [&files.ca_file, &files.certificate_file, &files.key_file];
         let paths = paths.map(Clone::clone).into();
         Reloaded::watch("tls", paths, move |_| Self::read(&files, id), log_reload)

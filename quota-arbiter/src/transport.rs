@@ -30,9 +30,9 @@ use crate::{
 /// Header with the [`DiskId`] of the sender.
 pub const FROM_DISK: &str = "x-boxoffice-from-disk";
 /// Header with the [`DiskId`] of the receiver, if the sender knows one.
-pub const TO_DISK: &str = "x-boxoffice-to-disk";
+pub(crate) const TO_DISK: &str = "x-boxoffice-to-disk";
 /// Header with the latest version of log entries that the sender reads. Absent before version 3.
-pub const LOG_VERSION: &str = "x-boxoffice-log-version";
+pub(crate) const LOG_VERSION: &str = "x-boxoffice-log-version";
 
 /// Contents of a queue.
 #[derive(Clone, Copy, PartialEq, Eq)]

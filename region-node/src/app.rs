@@ -220,13 +220,13 @@ impl AppState {
     }
 
     /// Whether an operator has drained this node or the whole region.
-    pub fn is_draining(&self) -> bool {
+    pub(crate) fn is_draining(&self) -> bool {
         self.draining.load(Ordering::Relaxed) || self.services.arbiter_lease.is_draining()
     }
 
     /// Whether other regions should forward joins to this node. Buyers who ask here directly can
     /// also join while the database is lost.
-    pub fn join_intake(&self) -> JoinIntake {
+    pub(crate) fn join_intake(&self) -> JoinIntake {
         if self.outage_watch.is_database_lost() {
             return JoinIntake::NoDatabase;
         }
@@ -243,7 +243,7 @@ impl AppState {
     }
 
     /// Risks with which this node still sells.
-    pub fn warnings(&self) -> Vec<String> {
+    pub(crate) fn warnings(&self) -> Vec<String> {
         let findings = self.services.setting_findings().into_iter();
         let settings = findings.filter(|finding| !finding.stops_sales());
         let texts = settings.map(|finding| finding.text).chain(self.backups.warnings());
@@ -325,7 +325,7 @@ impl AppState {
     }
 
     /// Reasons why this node accepts no reservations. Empty when it is ready.
-    pub fn readiness_problems(&self) -> Vec<ReadinessProblem> {
+    pub(crate) fn readiness_problems(&self) -> Vec<ReadinessProblem> {
         let mut readiness_problems = Vec::new();
         let mut add = |name: &str, detail: Option<String>| {
             readiness_problems.push(ReadinessProblem { name: name.to_owned(), detail })

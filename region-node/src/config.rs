@@ -475,12 +475,12 @@ impl Config {
     }
 
     /// Like [`Config::load`], but parses `text`. Errors mention `file`.
-    pub fn from_toml(text: &str, file: &str) -> Result<Self, ConfigError> {
+    pub(crate) fn from_toml(text: &str, file: &str) -> Result<Self, ConfigError> {
         config::parse(text, Path::new(file))
     }
 
     /// Reads all secrets, so that missing ones are reported before anything starts.
-    pub fn read_secrets(&self) -> Result<NodeSecrets, ConfigError> {
+    pub(crate) fn read_secrets(&self) -> Result<NodeSecrets, ConfigError> {
         let Self { postgres, redis, payments, mail, .. } = self;
         let authority =
             |key, file: Option<PathBuf>| file.map(|it| read_authority(key, &it)).transpose();
@@ -548,13 +548,13 @@ impl Config {
     }
 
     /// Whether the node has this role.
-    pub fn has_role(&self, role: NodeRole) -> bool {
+    pub(crate) fn has_role(&self, role: NodeRole) -> bool {
         self.roles.contains(&role)
     }
 
     /// Whether this node is for development and tests only: no real payments, and reachable only
     /// from this machine.
-    pub fn is_sandbox(&self) -> bool {
+    pub(crate) fn is_sandbox(&self) -> bool {
         let peer = self.peer_port.as_ref().map(|port| port.listen);
         let tls =
             self.public.tls.iter().flat_map(|it| it.redirect_listen.iter().chain([&it.listen]));
@@ -564,7 +564,7 @@ impl Config {
     }
 
     /// Whether browsers use HTTPS to reach this region.
-    pub fn uses_https(&self) -> bool {
+    pub(crate) fn uses_https(&self) -> bool {
         self.public.base_url.scheme() == "https"
     }
 }

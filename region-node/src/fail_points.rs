@@ -66,7 +66,7 @@ pub const ALL: &[&str] = &[
 ];
 
 /// Safeguards that the sabotage of a drill can switch off.
-pub const SAFEGUARDS: &[&str] = &[
+pub(crate) const SAFEGUARDS: &[&str] = &[
     // Cursors move in the transaction that writes the decisions.
     "allocator.atomic_cursors",
     // Other nodes decide the concerts of a dead one.

@@ -11,15 +11,15 @@ pub use store::limits::*;
 use std::time::Duration;
 
 /// Largest webhook body, bytes: Stripe's events with expanded objects exceed all other requests.
-pub const WEBHOOK_MAX_BYTES: usize = 256 * 1024;
+pub(crate) const WEBHOOK_MAX_BYTES: usize = 256 * 1024;
 /// Time for a body after its headers: a phone with a bad connection needs a second.
-pub const BODY_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Memory for arriving bodies of all clients, bytes. A client whose body takes a round trip of 0.3
 /// s is only affected if others send 200 MB per second.
-pub const BODY_MEMORY_MAX_BYTES: usize = 64 * 1024 * 1024;
+pub(crate) const BODY_MEMORY_MAX_BYTES: usize = 64 * 1024 * 1024;
 /// Smaller bodies are not counted: they fit into the read buffer of each connection. Joins have 300
 /// bytes.
-pub const BODY_UNCOUNTED_BYTES: usize = 4 * 1024;
+pub(crate) const BODY_UNCOUNTED_BYTES: usize = 4 * 1024;
 /// Time for an uploaded picture: the largest one at 1 Mbit/s.
 pub(crate) const UPLOAD_TIMEOUT: Duration = Duration::from_secs(90);
 /// Wait of a picture for the conversion of others, each of which takes a few seconds at most.
@@ -32,25 +32,25 @@ pub(crate) const PICTURE_READS_WAITING_MAX: usize = 256;
 pub(crate) const PICTURE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Default for open connections of buyers: each takes about 10 KiB, so all take about 650 MiB.
 /// Those of `public.tls` take up to four times as much.
-pub const CONNECTIONS_MAX: usize = 65_536;
+pub(crate) const CONNECTIONS_MAX: usize = 65_536;
 /// Default for open connections of one client network: providers put hundreds of customers behind
 /// one address, and a browser opens up to six.
-pub const CONNECTIONS_PER_NETWORK_MAX: usize = 1_000;
+pub(crate) const CONNECTIONS_PER_NETWORK_MAX: usize = 1_000;
 /// Share of open files for connections from buyers and from other regions, percent. The rest is for
 /// databases, calls to other regions, and files.
-pub const CONNECTION_FILES_PERCENT: usize = 85;
+pub(crate) const CONNECTION_FILES_PERCENT: usize = 85;
 /// Accept backlog. When it is full, clients retry after a second. The kernel's `net.core.somaxconn`
 /// (4,096 by default) limits it too.
 pub const BACKLOG: u32 = 16_384;
 /// Default for requests in progress: with more, a request would wait longer than its client does.
-pub const REQUESTS_MAX: usize = 30_000;
+pub(crate) const REQUESTS_MAX: usize = 30_000;
 /// Share of request slots for joins, percent: most requests at the opening of a sale.
-pub const JOIN_SLOTS_PERCENT: usize = 50;
+pub(crate) const JOIN_SLOTS_PERCENT: usize = 50;
 /// Share for status polls: each waits for one database query that many share.
-pub const POLL_SLOTS_PERCENT: usize = 25;
+pub(crate) const POLL_SLOTS_PERCENT: usize = 25;
 /// Share for payments, cancellations and tickets: few at a time, but each may wait seconds for the
 /// payment provider.
-pub const PAYMENT_SLOTS_PERCENT: usize = 10;
+pub(crate) const PAYMENT_SLOTS_PERCENT: usize = 10;
 /// Share that the returns of one concert may take: a fifth of the slots for payments, so that a
 /// locked concert leaves most of them to other concerts and doors.
 pub(crate) const RETURN_SLOTS_PERCENT: usize = 2;
@@ -61,9 +61,9 @@ pub(crate) const RETURN_TIMEOUT: Duration = Duration::from_secs(9);
 /// about ticket limits. A region whose answers fail is skipped.
 pub(crate) const LIST_SLOTS_PERCENT: usize = 2;
 /// Share for webhooks: separate from payments, because webhooks complete them.
-pub const WEBHOOK_SLOTS_PERCENT: usize = 5;
+pub(crate) const WEBHOOK_SLOTS_PERCENT: usize = 5;
 /// Share for sessions and concerts, which are answered from memory.
-pub const OTHER_SLOTS_PERCENT: usize = 10;
+pub(crate) const OTHER_SLOTS_PERCENT: usize = 10;
 /// Tasks in tokio's shared run queue above which joins and polls wait for a turn. Fewer take some
 /// tens of milliseconds, which does not justify scheduling each request twice.
 pub(crate) const RUNNABLE_TASKS_MAX: usize = 1_024;
@@ -113,27 +113,27 @@ pub(crate) const HTTP2_POLLS_PER_BATCH_MAX: usize = 4;
 /// Idle time of a connection while the node stops. A sleeping phone never confirms the `GOAWAY`.
 pub(crate) const HTTP2_STOP_IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Default for event streams of a node: each needs a task and a timer while it is open.
-pub const EVENT_STREAMS_MAX: usize = 10_000;
+pub(crate) const EVENT_STREAMS_MAX: usize = 10_000;
 /// Event streams of one reservation: a phone and a computer. A further one replaces the oldest,
 /// which may belong to a lost connection.
-pub const EVENT_STREAMS_PER_RESERVATION_MAX: usize = 2;
+pub(crate) const EVENT_STREAMS_PER_RESERVATION_MAX: usize = 2;
 /// Event streams of one buyer, for all reservations: three concerts on two devices.
-pub const EVENT_STREAMS_PER_BUYER_MAX: usize = 6;
+pub(crate) const EVENT_STREAMS_PER_BUYER_MAX: usize = 6;
 /// Default for requests being forwarded to one other region: if that region does not respond, they
 /// occupy only a part of the request slots.
-pub const FORWARDS_PER_REGION_MAX: usize = 1_000;
+pub(crate) const FORWARDS_PER_REGION_MAX: usize = 1_000;
 /// Longest pause in another region's response: event streams send something every
 /// [`EVENTS_KEEPALIVE`].
-pub const FORWARD_SILENCE_MAX: Duration = Duration::from_secs(45);
+pub(crate) const FORWARD_SILENCE_MAX: Duration = Duration::from_secs(45);
 /// Life of another region's connection, after which a node that came back gets its share.
-pub const PEER_CONNECTION_LIFE: Duration = Duration::from_mins(1);
+pub(crate) const PEER_CONNECTION_LIFE: Duration = Duration::from_mins(1);
 /// The same while the node is not ready. Not zero: if no node is ready, each request would cost a
 /// handshake.
-pub const PEER_CONNECTION_LIFE_NOT_READY: Duration = Duration::from_secs(2);
+pub(crate) const PEER_CONNECTION_LIFE_NOT_READY: Duration = Duration::from_secs(2);
 /// Reservations of one buyer in an overview: more than a person makes in a year.
-pub const OVERVIEW_RESERVATIONS_MAX: usize = 200;
+pub(crate) const OVERVIEW_RESERVATIONS_MAX: usize = 200;
 /// Copied tickets of one buyer in an overview: as many as a concert may allow one person.
-pub const OVERVIEW_TICKETS_MAX: usize = region_api::limits::PER_PERSON_MAX as usize;
+pub(crate) const OVERVIEW_TICKETS_MAX: usize = region_api::limits::PER_PERSON_MAX as usize;
 /// Such requests of one client network: enough for the guests in a venue's wireless network.
 pub(crate) const FINDS_PER_CLIENT: BurstAndRate =
     BurstAndRate { burst: 20, every: Duration::from_secs(30) };
@@ -218,10 +218,10 @@ pub(crate) const DEMAND_KEPT: Duration = Duration::from_secs(4);
 /// How long it stays open after the start of a concert without an end. The shop lists one as long.
 pub(crate) const CONCERT_LENGTH_MS: u64 = 12 * 3_600_000;
 /// Time to solve a challenge. Its nonce is remembered as used for as long.
-pub const CHALLENGE_LIFE: Duration = Duration::from_mins(5);
+pub(crate) const CHALLENGE_LIFE: Duration = Duration::from_mins(5);
 /// Difficulty of a challenge, leading zero bits: about a quarter of a million hashes, a second on a
 /// phone.
-pub const CHALLENGE_BITS: u8 = 18;
+pub(crate) const CHALLENGE_BITS: u8 = 18;
 /// Time for a sign-in at the identity provider: enough to open an account and wait for an SMS.
 pub(crate) const SIGN_IN_LIFE: Duration = Duration::from_mins(30);
 /// Sign-ins that one browser can have begun. Each has up to 800 bytes, and a cookie at most 4,096.
@@ -279,44 +279,44 @@ pub(crate) const OUTSIDE_DOCUMENT_MAX_BYTES: usize = 256 * 1024;
 /// Longest wait for such a document, during which sign-ins wait too.
 pub(crate) const OUTSIDE_DOCUMENT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Age at which the identity provider's keys are fetched again.
-pub const JWKS_FRESH: Duration = Duration::from_mins(10);
+pub(crate) const JWKS_FRESH: Duration = Duration::from_mins(10);
 /// Shortest interval between fetches that tokens of unknown keys cause.
-pub const JWKS_RETRY: Duration = Duration::from_secs(15);
+pub(crate) const JWKS_RETRY: Duration = Duration::from_secs(15);
 /// Characters of a search: longer than a title.
-pub const SEARCH_LENGTH_MAX: usize = 200;
+pub(crate) const SEARCH_LENGTH_MAX: usize = 200;
 /// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB
 /// each.
-pub const PUBLIC_PAGES_MAX: usize = 1_000;
+pub(crate) const PUBLIC_PAGES_MAX: usize = 1_000;
 /// Prepared page parts of one kind per thread: enough for the rounded places of a long queue. The
 /// largest kind has a few kilobytes for a usual concert.
-pub const PREPARED_PARTS_MAX: usize = 1_000;
+pub(crate) const PREPARED_PARTS_MAX: usize = 1_000;
 /// Default for undecided reservations of a region: 200 bytes of Redis memory each, two gigabytes in
 /// total.
-pub const QUEUE_MAX: u64 = 10_000_000;
+pub(crate) const QUEUE_MAX: u64 = 10_000_000;
 /// Interval at which an event stream checks for changes.
-pub const EVENTS_CADENCE: Duration = Duration::from_secs(1);
+pub(crate) const EVENTS_CADENCE: Duration = Duration::from_secs(1);
 /// Interval of keep-alive comments in an idle event stream, so that proxies keep the connection.
-pub const EVENTS_KEEPALIVE: Duration = Duration::from_secs(15);
+pub(crate) const EVENTS_KEEPALIVE: Duration = Duration::from_secs(15);
 /// Longest life of an event stream. Browsers reconnect automatically.
-pub const EVENTS_LIFE: Duration = Duration::from_mins(30);
+pub(crate) const EVENTS_LIFE: Duration = Duration::from_mins(30);
 /// Time for another region's part of a search or count at a door.
 pub(crate) const DOOR_REGION_WAIT: Duration = Duration::from_secs(3);
 /// The same for this region's own part. The door page and the console wait 10 s.
 pub(crate) const DOOR_DATABASE_WAIT: Duration = Duration::from_secs(8);
 /// Shortest bearer token of operators, monitoring and door staff: 16 random bytes in Base64.
-pub const TOKEN_MIN_BYTES: usize = 22;
+pub(crate) const TOKEN_MIN_BYTES: usize = 22;
 /// Operators with their own tokens: each request is compared with all of them.
-pub const OPERATORS_MAX: usize = 100;
+pub(crate) const OPERATORS_MAX: usize = 100;
 /// Failed authentications of one client network that are answered without delay.
 pub const REFUSED_CREDENTIALS_FREE: u32 = 200;
 /// One failed authentication per network is forgiven in this time.
 pub const REFUSED_CREDENTIALS_EVERY: Duration = Duration::from_millis(500);
 /// Longest delay of a response to a failed authentication.
-pub const REFUSED_CREDENTIALS_DELAY_MAX: Duration = Duration::from_secs(5);
+pub(crate) const REFUSED_CREDENTIALS_DELAY_MAX: Duration = Duration::from_secs(5);
 /// Delayed responses at once: each occupies a connection and a request slot.
-pub const REFUSED_CREDENTIALS_WAITING_MAX: usize = 200;
+pub(crate) const REFUSED_CREDENTIALS_WAITING_MAX: usize = 200;
 /// Networks whose failed authentications are counted. Further ones are not delayed.
-pub const REFUSED_CREDENTIALS_NETWORKS_MAX: usize = 10_000;
+pub(crate) const REFUSED_CREDENTIALS_NETWORKS_MAX: usize = 10_000;
 /// Entries at the head of each queue shard in which a return looks for a buyer. The allocator moves
 /// those that it cannot serve to the deferred queue, so later ones count soon.
 pub(crate) const RETURN_DEMAND_ENTRIES_MAX: usize = 200;
@@ -328,27 +328,27 @@ pub(crate) const WRONG_LINKS_MAX: usize = 10_000;
 /// address has at most 255 bytes.
 pub(crate) const CHOICES_QUERY_MAX_BYTES: usize = 190;
 /// Queue entries read at once to determine the queue's demand.
-pub const QUEUE_DEMAND_PAGE: usize = 1_000;
+pub(crate) const QUEUE_DEMAND_PAGE: usize = 1_000;
 /// Queue entries read in total for that: a thousand reads, some seconds of Redis time.
-pub const QUEUE_DEMAND_READ_MAX: usize = 1_000_000;
+pub(crate) const QUEUE_DEMAND_READ_MAX: usize = 1_000_000;
 /// Joins per second that a node may trace. The history of each is read about ten times.
-pub const TRACES_PER_S_MAX: u32 = 10;
+pub(crate) const TRACES_PER_S_MAX: u32 = 10;
 /// Sets of request counters. Up to this many threads count without sharing a cache line.
-pub const REQUEST_COUNT_SHARDS: usize = 16;
+pub(crate) const REQUEST_COUNT_SHARDS: usize = 16;
 /// Pause between two attempts of a starting node to reach its database.
-pub const DATABASE_RETRY: Duration = Duration::from_millis(500);
+pub(crate) const DATABASE_RETRY: Duration = Duration::from_millis(500);
 /// Shortest pause between two reports of vitals, even while an operator's search keeps failing.
-pub const VITALS_GAP_MIN: Duration = Duration::from_millis(100);
+pub(crate) const VITALS_GAP_MIN: Duration = Duration::from_millis(100);
 /// Time limit for reading the draws for the vitals: a hundred short queries of a busy database.
-pub const DRAW_VITALS_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const DRAW_VITALS_TIMEOUT: Duration = Duration::from_secs(10);
 /// The same for the metrics, which must also be served while the database hangs.
-pub const DRAW_METRICS_TIMEOUT: Duration = Duration::from_secs(2);
+pub(crate) const DRAW_METRICS_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long after its time a finished draw keeps its metrics, and so its alarms: a day.
-pub const DRAW_METRICS_KEPT_MS: u64 = 86_400_000;
+pub(crate) const DRAW_METRICS_KEPT_MS: u64 = 86_400_000;
 /// Interval between two calls to the beacon while an operator looks at a draw's readiness list.
-pub const BEACON_CHECK_INTERVAL: Duration = Duration::from_secs(30);
+pub(crate) const BEACON_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Age of the round that such a call asks for, so that every relay has it: three periods.
-pub const BEACON_CHECK_AGE_MS: u64 = 10_000;
+pub(crate) const BEACON_CHECK_AGE_MS: u64 = 10_000;
 /// Running calls of the console at which a node leaves further ones to other nodes.
 pub(crate) const RELAYED_CALLS_MAX: usize = 16;
 /// Time limit of such a call: twice the console's longest wait.
@@ -357,19 +357,19 @@ pub(crate) const RELAYED_CALL_TIMEOUT: Duration = Duration::from_mins(1);
 /// arrives within milliseconds, and after an election within [`VITALS_RETRY_PAUSE`].
 pub(crate) const TEAM_COPY_WAIT: Duration = Duration::from_secs(2);
 /// Pause after vitals that no arbiter took: about an election.
-pub const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
+pub(crate) const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// Time limit of a query for the console. Vitals must arrive also while the database hangs.
-pub const VITALS_QUERY_TIMEOUT: Duration = Duration::from_secs(2);
+pub(crate) const VITALS_QUERY_TIMEOUT: Duration = Duration::from_secs(2);
 /// The same for one page of an export. The next vitals must arrive before the last ones expire.
-pub const EXPORT_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
+pub(crate) const EXPORT_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 /// Time for each attempt of a diagnosis. The longest makes five calls to the payment provider.
-pub const DIAGNOSIS_PROBE_TIMEOUT: Duration = Duration::from_secs(8);
+pub(crate) const DIAGNOSIS_PROBE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Period over which the rates in vitals are averaged, as the arbiters do for sales.
-pub const VITALS_RATE_PERIOD: Duration = Duration::from_secs(10);
+pub(crate) const VITALS_RATE_PERIOD: Duration = Duration::from_secs(10);
 /// Interval for reading the certificate files for vitals.
-pub const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
+pub(crate) const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval between calls that only check the payment provider. They count against its limit.
-pub const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
+pub(crate) const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Pause between two checks of disks, certificates and refunds. An alert is due in two minutes.
 pub(crate) const FINDINGS_INTERVAL: Duration = Duration::from_secs(10);
 /// Concerts that a node names for one kind of finding, so that its vitals stay small.
@@ -379,7 +379,7 @@ pub(crate) const MAIL_FAULT_MIN: Duration = Duration::from_secs(20);
 /// Longest wait of a starting node for its holds to be moved. Commits may wait for a lost standby.
 pub(crate) const HOLD_CLOCK_START_WAIT: Duration = Duration::from_secs(2);
 /// Failed calls to the provider in the period of rates below which there is no alarm.
-pub const PROVIDER_FAILURES_MIN: u64 = 3;
+pub(crate) const PROVIDER_FAILURES_MIN: u64 = 3;
 /// Shortest pause of a buyer whose payment opens soon: far from polling too often.
 pub(crate) const OPENING_POLL_PAUSE_MIN_MS: u64 = 1_000;
 /// Buyers ahead from which a place is far back. Before it, the usual pause between polls is short
@@ -401,33 +401,33 @@ pub(crate) const PROGRESS_POINTS_MAX: usize = 32;
 
 /// Longest pause of an entrant while a draw is far: a million open pages then make about a thousand
 /// requests a second, and still show a notice soon.
-pub const DRAW_POLL_MAX_MS: u64 = 15 * 60_000;
+pub(crate) const DRAW_POLL_MAX_MS: u64 = 15 * 60_000;
 /// After the time of a draw, entrants read why it waits. A draw without faults has ended by then.
 pub(crate) const DRAW_LATE_MS: u64 = 60_000;
 /// Concurrent reads of draws' statuses for buyers, and as many of their entries. Most database
 /// connections are reserved for other work.
-pub const DRAW_READS_MAX: usize = 3;
+pub(crate) const DRAW_READS_MAX: usize = 3;
 /// Longest wait for the turn of such a read. Beyond it, the buyer is told to try again.
-pub const DRAW_READ_WAIT: Duration = Duration::from_secs(5);
+pub(crate) const DRAW_READ_WAIT: Duration = Duration::from_secs(5);
 /// Longest wait for the status of a draw, which another request may be reading.
-pub const DRAW_STATUS_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const DRAW_STATUS_TIMEOUT: Duration = Duration::from_secs(10);
 /// Statuses kept for a second each, including the names of draws that do not exist.
-pub const DRAW_STATUSES_MAX: usize = 1_000;
+pub(crate) const DRAW_STATUSES_MAX: usize = 1_000;
 /// Estimated length of an entry in a draw's list, bytes: a name of 32 letters and two wishes.
-pub const DRAW_LINE_BYTES: u64 = 100;
+pub(crate) const DRAW_LINE_BYTES: u64 = 100;
 /// Memory for the lists and files of draws that are being sent, bytes: the file of a million
 /// entries, and all its lists.
-pub const LARGE_DOCUMENTS_MAX_BYTES: u64 = 256 * 1024 * 1024;
+pub(crate) const LARGE_DOCUMENTS_MAX_BYTES: u64 = 256 * 1024 * 1024;
 /// Interval at which such a file leaves the memory if no download uses it.
-pub const LARGE_DOCUMENT_LIFE: Duration = Duration::from_mins(1);
+pub(crate) const LARGE_DOCUMENT_LIFE: Duration = Duration::from_mins(1);
 /// Wait for the end of a sale before its concert is deleted. Commands wait for 10 s.
 pub(crate) const DELETION_CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Pause between two looks at that sale.
 pub(crate) const DELETION_CLOSE_POLL: Duration = Duration::from_millis(100);
 /// Size of the pieces of a download, bytes. A phone reads one within the idle timeout.
-pub const DOWNLOAD_CHUNK_BYTES: usize = 256 * 1024;
+pub(crate) const DOWNLOAD_CHUNK_BYTES: usize = 256 * 1024;
 /// Public downloads at once that may take longer than the idle timeout of a connection.
-pub const LONG_DOWNLOADS_MAX: usize = 100;
+pub(crate) const LONG_DOWNLOADS_MAX: usize = 100;
 pub use region_api::limits::{
     COLOUR_CONTRAST_MIN, LOGO_MAX_BYTES, SELLER_ADDRESS_MAX_CHARS, SELLER_TEXT_MAX_CHARS,
 };
@@ -436,21 +436,21 @@ pub(crate) const SELLER_LANGUAGES_MAX: usize = 40;
 /// Size of a seller's Fluent file: several times a whole translation in UTF-16.
 pub(crate) const TEXT_FILE_MAX_BYTES: usize = 500_000;
 /// Characters of a description in the preview of a link. Messengers show only a few lines.
-pub const PREVIEW_TEXT_MAX_CHARS: usize = 200;
+pub(crate) const PREVIEW_TEXT_MAX_CHARS: usize = 200;
 /// Hosts of pictures. A header of every page names them all.
-pub const PICTURE_HOSTS_MAX: usize = 10;
+pub(crate) const PICTURE_HOSTS_MAX: usize = 10;
 /// Shortest secret of gates. Every visitor gets a signed text, and can try secrets against it.
-pub const GATE_SECRET_MIN_BYTES: usize = 32;
+pub(crate) const GATE_SECRET_MIN_BYTES: usize = 32;
 /// Content of the cookie of a gate, bytes. Browsers keep cookies of 4,096 (RFC 6265, 6.1).
-pub const GATE_COOKIE_MAX_BYTES: usize = 3_500;
+pub(crate) const GATE_COOKIE_MAX_BYTES: usize = 3_500;
 /// Life of that cookie, seconds: the entry of a draw may be open for days.
-pub const GATE_COOKIE_LIFE_S: u64 = 7 * 86_400;
+pub(crate) const GATE_COOKIE_LIFE_S: u64 = 7 * 86_400;
 /// Time after a visit in which a returning visitor reads that it has ended.
-pub const ENDED_VISIT_SHOWN_MS: u64 = 10 * 60_000;
+pub(crate) const ENDED_VISIT_SHOWN_MS: u64 = 10 * 60_000;
 /// Every pass admits for a minute, so the shop has refused one whose visitor is back earlier.
-pub const PASS_REPEAT_MS: u64 = 60_000;
+pub(crate) const PASS_REPEAT_MS: u64 = 60_000;
 /// Refused passes in a row after which a visitor gets an explanation instead of another redirect.
-pub const PASS_REPEATS_MAX: u8 = 2;
+pub(crate) const PASS_REPEATS_MAX: u8 = 2;
 
 /// With a longer queue, a concert's page has no map for choosing seats: they would be gone at the
 /// buyer's turn, and a crowd would ask for the map. A shorter queue is decided in a moment.

@@ -106,12 +106,12 @@ pub struct HttpMetrics {
 
 impl HttpMetrics {
     /// The start of a request. Without metrics, the clock is not read.
-    pub fn start_timer(&self) -> Option<Instant> {
+    pub(crate) fn start_timer(&self) -> Option<Instant> {
         self.is_enabled.then(Instant::now)
     }
 
     /// Counts and latencies of all routes, in Prometheus's text format.
-    pub fn render_routes(&self) -> String {
+    pub(crate) fn render_routes(&self) -> String {
         if !self.is_enabled {
             return String::new();
         }
@@ -157,7 +157,7 @@ pub(crate) fn record_urgent(finding: &region_api::wire::ServerFinding) {
 
 /// Sets the metrics of a concert from the view that answers polls, without a query. The numbers
 /// come from the region's database and Redis, so all nodes of a region export the same.
-pub fn record_concert(concert: &ConcertName, view: &ConcertView) {
+pub(crate) fn record_concert(concert: &ConcertName, view: &ConcertView) {
     let labels = [("concert", concert.to_string())];
     let snapshot = &view.parts().snapshot;
     let tickets = |of_tier: fn(&TierStock) -> u64| snapshot.stock.iter().map(of_tier).sum::<u64>();

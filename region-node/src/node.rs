@@ -504,13 +504,13 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
 }
 
 /// Forbids core dumps and debuggers of the same user, because the process memory holds keys.
-pub fn forbid_core_dumps() -> io::Result<()> {
+pub(crate) fn forbid_core_dumps() -> io::Result<()> {
     Ok(prctl::set_dumpable(false)?)
 }
 
 /// Raises the limit on open files as far as possible, and returns how many connections fit.
 /// The rest stays reserved: a node without free file descriptors could not accept anybody.
-pub fn connections_max() -> io::Result<usize> {
+pub(crate) fn connections_max() -> io::Result<usize> {
     let files = usize::try_from(raise_open_files_limit()?).unwrap_or(usize::MAX);
     Ok(files / 100 * limits::CONNECTION_FILES_PERCENT)
 }

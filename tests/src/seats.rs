@@ -25,9 +25,9 @@ pub const BALCONY: &str = "<b>Balcony</b> & Co";
 /// The 20 seats of tier A.
 pub const STALLS_SEATS: &str = "0-5,7-12,14-21";
 /// The 20 seats of tier B.
-pub const BALCONY_SEATS: &str = "27-36,38-47";
+pub(crate) const BALCONY_SEATS: &str = "27-36,38-47";
 /// The only seat of tier W.
-pub const WHEELCHAIR_SPACE: u32 = 23;
+pub(crate) const WHEELCHAIR_SPACE: u32 = 23;
 
 /// Parses a set like `0-3,7`.
 pub fn seats(text: &str) -> SeatSet {

@@ -1,7 +1,7 @@
 //! Limits of the arbiters' API, with their reasons.
 
 /// Name of a revoked certificate: a host name with room to spare.
-pub const CERTIFICATE_NAME_MAX_BYTES: usize = 100;
+pub(crate) const CERTIFICATE_NAME_MAX_BYTES: usize = 100;
 
 /// How long a heartbeat may wait for changes: the longest configurable interval between heartbeats.
 pub const WAIT_MS_MAX: u64 = 10_000;
@@ -25,7 +25,7 @@ pub const CHANNEL_TIERS_LISTED_MAX: usize = 1_000;
 pub const CHANNEL_BODY_MAX_BYTES: usize = 1024;
 
 /// A channel's counters. Every JSON parser reads them exactly, and no sum of them overflows.
-pub const CHANNEL_COUNTER_MAX: u64 = 1_000_000_000_000;
+pub(crate) const CHANNEL_COUNTER_MAX: u64 = 1_000_000_000_000;
 
 /// Entries in one page of the log.
 pub const LOG_PAGE_MAX: usize = 1_000;
@@ -34,7 +34,7 @@ pub const LOG_PAGE_MAX: usize = 1_000;
 pub const TEXT_MAX_CHARS: usize = 500;
 
 /// The largest raft id. Every JSON parser reads numbers up to it exactly.
-pub const MEMBER_ID_MAX: u64 = (1 << 53) - 1;
+pub(crate) const MEMBER_ID_MAX: u64 = (1 << 53) - 1;
 
 /// How long the leader keeps a node's vitals before it answers, which is also their interval.
 pub const VITALS_WAIT_MS: u64 = 2_000;

@@ -19,7 +19,7 @@ pub fn tier_seats<'a>(definition: &'a ConcertDefinition, pool: &PoolId) -> Optio
 }
 
 /// The pools of a definition's tiers with seats.
-pub fn seats_by_pool(
+pub(crate) fn seats_by_pool(
     concert: ConcertId,
     definition: &ConcertDefinition,
 ) -> impl Iterator<Item = (PoolId, &SeatSet)> {

@@ -1,7 +1,7 @@
 //! Limits of the shared wire types, each with its reason.
 
 /// Characters of a typed price: twice the longest amount with separators and currency.
-pub const PRICE_TEXT_MAX_CHARS: usize = 64;
+pub(crate) const PRICE_TEXT_MAX_CHARS: usize = 64;
 /// Titles and venues, in characters as a reader counts them: a few lines on a ticket.
 pub const TITLE_MAX_CHARS: usize = 200;
 /// Mean size of such a character in a text of full length: a Thai letter with two marks has nine.

@@ -109,7 +109,10 @@ pub fn invariant_slice_seats(
 ///
 /// # Errors
 /// If the invariant is broken.
-pub fn invariant_seat_agreement(slice: &SeatSet, own: &SliceSeats) -> Result<(), BrokenInvariant> {
+pub(crate) fn invariant_seat_agreement(
+    slice: &SeatSet,
+    own: &SliceSeats,
+) -> Result<(), BrokenInvariant> {
     check_none(&own.owned.difference(slice), "are owned, but not in the region's slice")
 }
 

@@ -22,25 +22,25 @@ pub const REPORTED_TICKETS_MAX: u64 = 1 << 40;
 
 /// Largest epoch that a message may carry: one registration per millisecond for thirty years.
 /// Later epochs must still be representable.
-pub const REPORTED_EPOCH_MAX: u64 = 1 << 40;
+pub(crate) const REPORTED_EPOCH_MAX: u64 = 1 << 40;
 
 /// Wait from which the places of a gate go only to regions with a queue: longer than an allocator
 /// and a heartbeat need for a visitor who finds a free place.
-pub const GATE_QUEUE_AFTER_MS: u64 = 3_000;
+pub(crate) const GATE_QUEUE_AFTER_MS: u64 = 3_000;
 /// Visitors of different regions who arrive within this time share the places of a gate. With a
 /// window near the age of a report, all places would move back and forth.
-pub const GATE_ARRIVAL_WINDOW_MS: u64 = 10_000;
+pub(crate) const GATE_ARRIVAL_WINDOW_MS: u64 = 10_000;
 
 /// Most bytes that the sets of seats take in one page of reports, answers, rows or seeds. The
 /// largest set takes about half of this, so each set fits into a page.
 pub const PAGE_SEATS_SIZE_MAX_BYTES: usize = 2_000_000;
 
 /// Most runs of seats that an error names. A whole set would fill a megabyte.
-pub const RUNS_IN_ERROR_MAX: usize = 20;
+pub(crate) const RUNS_IN_ERROR_MAX: usize = 20;
 
 /// Portions in which a rush gets the seats of a pool, one per round trip. All reserves together are
 /// about one portion. So buyers who come together sit within about a twentieth of the hall.
-pub const SEAT_PORTIONS: u64 = 20;
+pub(crate) const SEAT_PORTIONS: u64 = 20;
 
 /// Most wishes for seats that a region reports for one pool. Each is served within a second, and
 /// later ones then take their places.

@@ -11,7 +11,7 @@ use crate::{counters::SliceCounters, ids::PoolId, limits::PAGE_SEATS_SIZE_MAX_BY
 const SEAT_NUMBER_BYTES: usize = 7;
 
 /// Upper bound of the length of a set as text.
-pub fn seats_size_bytes(seats: &SeatSet) -> usize {
+pub(crate) fn seats_size_bytes(seats: &SeatSet) -> usize {
     let numbers = seats.runs().iter().map(|run| if run.length == 1 { 1 } else { 2 });
     numbers.sum::<usize>() * SEAT_NUMBER_BYTES
 }

@@ -72,7 +72,7 @@ impl Tickets {
     /// Divides the tickets in proportion to `weights`, by the largest-remainder method; the earlier
     /// part wins ties. The parts add up to the whole, unless all weights are zero: then every part
     /// is zero.
-    pub fn split_by_weight(self, weights: &[u64]) -> Vec<Self> {
+    pub(crate) fn split_by_weight(self, weights: &[u64]) -> Vec<Self> {
         let weight_sum = weights.iter().map(|weight| u128::from(*weight)).sum::<u128>();
         if weight_sum == 0 {
             return vec![Self::ZERO; weights.len()];

@@ -14,7 +14,7 @@ use sha2::Sha256;
 use uuid::Uuid;
 
 /// The parameter of an address that carries a pass.
-pub const PASS_PARAMETER: &str = "queueittoken";
+pub(crate) const PASS_PARAMETER: &str = "queueittoken";
 
 /// The secret that gates share with the shop.
 #[derive(Clone)]

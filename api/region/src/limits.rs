@@ -26,21 +26,21 @@ pub const CLASSES_MAX: usize = 3;
 /// Name of a class: with `-44-45` it is the longest name of a tier.
 pub const CLASS_NAME_MAX_CHARS: usize = 10;
 /// A stop, or the title of a class: three of them make the title of a trip.
-pub const STOP_MAX_CHARS: usize = 60;
+pub(crate) const STOP_MAX_CHARS: usize = 60;
 /// Tickets of one tier: far beyond any stadium, far below what the counters could overflow at.
 pub const TIER_TOTAL_MAX: u64 = 10_000_000;
 /// Price of one ticket in minor units. Payment providers accept [`QUANTITY_MAX`] times this amount.
 pub const PRICE_MINOR_MAX: i64 = 99_999_999;
 /// The same for [`LOW_VALUE_CURRENCIES`]. An order stays within the 12 digits of a card payment.
-pub const LOW_VALUE_PRICE_MINOR_MAX: i64 = 9_999_999_999;
+pub(crate) const LOW_VALUE_PRICE_MINOR_MAX: i64 = 9_999_999_999;
 /// Currencies in which [`PRICE_MINOR_MAX`] is worth less than about 5,000 euros.
-pub const LOW_VALUE_CURRENCIES: [&str; 24] = [
+pub(crate) const LOW_VALUE_CURRENCIES: [&str; 24] = [
     "AMD", "AOA", "ARS", "CDF", "COP", "CRC", "GYD", "HUF", "IDR", "KHR", "KZT", "LAK", "LBP",
     "LKR", "MGA", "MMK", "MNT", "MWK", "NGN", "PKR", "SOS", "TZS", "UZS", "VND",
 ];
 /// All texts, price categories and codes of a concert together, in bytes: a page of concerts has
 /// to fit into an answer of the arbiters.
-pub const CONCERT_TEXTS_MAX_BYTES: usize = 16_000;
+pub(crate) const CONCERT_TEXTS_MAX_BYTES: usize = 16_000;
 /// Description of a concert, in bytes: every region and every arbiter keeps it in memory.
 pub const DESCRIPTION_MAX_BYTES: usize = 2_000;
 /// Languages in which a concert has texts: the console's form has a row for each.
@@ -64,17 +64,17 @@ pub(crate) const REVOKED_RUNS_MAX: usize = 1_000;
 /// Concerts in one report of revenue: more than a page of the console lists.
 pub(crate) const REVENUE_CONCERTS_MAX: usize = 100;
 /// Letters and digits of the shortest code: fewer are guessed in spite of the limit on guesses.
-pub const CODE_MIN_CHARS: usize = 4;
+pub(crate) const CODE_MIN_CHARS: usize = 4;
 /// Characters of the longest code: people type it.
-pub const CODE_MAX_CHARS: usize = 32;
+pub(crate) const CODE_MAX_CHARS: usize = 32;
 /// Characters of a code in a request: the longest one with a space after each letter.
-pub const TYPED_CODE_MAX_CHARS: usize = 2 * CODE_MAX_CHARS;
+pub(crate) const TYPED_CODE_MAX_CHARS: usize = 2 * CODE_MAX_CHARS;
 /// Logical queue shards of a concert; the entry number has room for 2,048.
-pub const SHARDS_MAX: u16 = 1_024;
+pub(crate) const SHARDS_MAX: u16 = 1_024;
 /// Shortest hold: below this nobody can pay in time.
-pub const HOLD_MS_MIN: u64 = 1_000;
+pub(crate) const HOLD_MS_MIN: u64 = 1_000;
 /// Longest hold: a day.
-pub const HOLD_MS_MAX: u64 = 86_400_000;
+pub(crate) const HOLD_MS_MAX: u64 = 86_400_000;
 /// Shortest time between a reminder and the start of its concert.
 pub(crate) const REMINDER_MS_MIN: u64 = 1000;
 /// Longest time between them. Regions keep a message for 30 days.
@@ -84,26 +84,26 @@ pub(crate) const CODES_MS_MIN: u64 = 1000;
 /// Longest time between them.
 pub(crate) const CODES_MS_MAX: u64 = 365 * 24 * 3_600_000;
 /// Hold when the definition names none: ten minutes.
-pub const HOLD_MS_DEFAULT: u64 = 600_000;
+pub(crate) const HOLD_MS_DEFAULT: u64 = 600_000;
 /// Tickets per order and per person when the definition names none.
-pub const PER_ORDER_DEFAULT: u16 = 4;
+pub(crate) const PER_ORDER_DEFAULT: u16 = 4;
 /// Regions that `weights` may name.
-pub const WEIGHTS_MAX: usize = 64;
+pub(crate) const WEIGHTS_MAX: usize = 64;
 /// Largest weight of a region: sums stay far from overflow.
-pub const WEIGHT_MAX: u32 = 1_000_000;
+pub(crate) const WEIGHT_MAX: u32 = 1_000_000;
 
 /// The client's hash of an identity document, in bytes: SHA-512 in hexadecimal is 128.
-pub const IDENTITY_MAX_BYTES: usize = 128;
+pub(crate) const IDENTITY_MAX_BYTES: usize = 128;
 /// A JWT's `sub`, in bytes: OpenID Connect allows 255.
-pub const SUBJECT_MAX_BYTES: usize = 255;
+pub(crate) const SUBJECT_MAX_BYTES: usize = 255;
 /// A JWT as a whole, in bytes: identity providers stay below 8 KiB, the body below 16.
-pub const ID_TOKEN_MAX_BYTES: usize = 12_288;
+pub(crate) const ID_TOKEN_MAX_BYTES: usize = 12_288;
 /// A solution of a challenge, in bytes: a decimal counter is 20 at most.
-pub const SOLUTION_MAX_BYTES: usize = 64;
+pub(crate) const SOLUTION_MAX_BYTES: usize = 64;
 /// Leading zero bits that a challenge may ask for: 2^32 hashes are a minute on one core.
-pub const DIFFICULTY_BITS_MAX: u8 = 32;
+pub(crate) const DIFFICULTY_BITS_MAX: u8 = 32;
 /// Address to which a payment page returns the buyer, in bytes: browsers and proxies accept it.
-pub const RETURN_URL_MAX_BYTES: usize = 2_000;
+pub(crate) const RETURN_URL_MAX_BYTES: usize = 2_000;
 /// Entries on a page of a waiting list: quick to send and to look through.
 pub const LIST_ENTRIES_PER_PAGE: usize = 100;
 /// Guests in one question about a guest list, so that it fits into [`BODY_MAX_BYTES`].
@@ -118,7 +118,7 @@ pub(crate) const ORDER_PAGE_MAX: u16 = 1_000;
 pub(crate) const ORDER_SEARCH_MAX_BYTES: usize = 1_000;
 
 /// Longest text of a message to all buyers: about a page. The arbiters' snapshots hold it.
-pub const MESSAGE_TEXT_MAX_BYTES: usize = 4_000;
+pub(crate) const MESSAGE_TEXT_MAX_BYTES: usize = 4_000;
 
 /// The same message within this time is taken for a repeated request.
 pub(crate) const MESSAGE_REPEAT_MS: u64 = 10 * 60_000;
@@ -141,22 +141,22 @@ pub(crate) const DOOR_SEARCH_MAX_BYTES: usize = 800;
 /// Tickets that it finds: enough for a family name, and no list of all guests.
 pub const DOOR_TICKETS_MAX: usize = 20;
 /// Longest reason that an operator may give, in bytes.
-pub const REASON_MAX_BYTES: usize = 1_000;
+pub(crate) const REASON_MAX_BYTES: usize = 1_000;
 
 /// Name of a buyer, in characters: longer than names on identity documents.
-pub const CONTACT_NAME_MAX_CHARS: usize = 100;
+pub(crate) const CONTACT_NAME_MAX_CHARS: usize = 100;
 /// The same in bytes, because a letter can have any number of marks.
-pub const CONTACT_NAME_MAX_BYTES: usize = 1_000;
+pub(crate) const CONTACT_NAME_MAX_BYTES: usize = 1_000;
 /// Lines of a billing address: enough for a department, a street, a town and a country.
-pub const BILLING_ADDRESS_LINES_MAX: usize = 6;
+pub(crate) const BILLING_ADDRESS_LINES_MAX: usize = 6;
 /// The same in bytes: every document of the order keeps a copy.
-pub const BILLING_ADDRESS_MAX_BYTES: usize = 1_000;
+pub(crate) const BILLING_ADDRESS_MAX_BYTES: usize = 1_000;
 /// A buyer's VAT identification number, in characters: twice the longest, for spaces and dots.
-pub const VAT_ID_MAX_CHARS: usize = 40;
+pub(crate) const VAT_ID_MAX_CHARS: usize = 40;
 /// E-mail address, in bytes: the longest that SMTP can deliver to.
-pub const CONTACT_EMAIL_MAX_BYTES: usize = 254;
+pub(crate) const CONTACT_EMAIL_MAX_BYTES: usize = 254;
 /// An address as it is typed or pasted, in bytes: with a name before it, and in any script.
-pub const TYPED_EMAIL_MAX_BYTES: usize = 1_024;
+pub(crate) const TYPED_EMAIL_MAX_BYTES: usize = 1_024;
 
 /// A session lives half an hour; a sale's page renews it long before.
 pub const SESSION_MS: u64 = 30 * 60 * 1_000;
@@ -170,10 +170,10 @@ pub const SESSION_RENEW_MS: u64 = 24 * 60 * 60 * 1_000;
 /// A guest's recovery token: from the sale to the concert's door can be a year.
 pub const RECOVERY_MS: u64 = 400 * 24 * 60 * 60 * 1_000;
 /// Former guests in a session, and in a browser's guest links. Each costs a join one look at Redis.
-pub const FORMER_GUESTS_MAX: usize = 8;
+pub(crate) const FORMER_GUESTS_MAX: usize = 8;
 /// How long a revocation of a signed-in user's sessions is kept. Sessions end a day after their
 /// last renewal; the other six days are for an isolated region, where they could still be renewed.
-pub const REVOCATION_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+pub(crate) const REVOCATION_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
 /// Revocations in one message from region to region: up to 170 bytes each, so half of a body.
 pub const REVOCATIONS_PER_MESSAGE_MAX: usize = 50;
 
@@ -201,33 +201,33 @@ pub const WEBHOOK_MESSAGES_MAX: usize = 100;
 pub const LEDGER_PAGE_ROWS_MAX: usize = 1_000;
 
 /// Secrets of the key ring, in bytes: no shorter than the hash's output, no longer than its block.
-pub const SECRET_MIN_BYTES: usize = 32;
+pub(crate) const SECRET_MIN_BYTES: usize = 32;
 /// See [`SECRET_MIN_BYTES`].
-pub const SECRET_MAX_BYTES: usize = 64;
+pub(crate) const SECRET_MAX_BYTES: usize = 64;
 /// Keys of one purpose: the current one and those that still verify.
-pub const KEYS_PER_PURPOSE_MAX: usize = 16;
+pub(crate) const KEYS_PER_PURPOSE_MAX: usize = 16;
 /// Signatures of other regions that a node remembers as correct: the buyers of a lost region, in
 /// 35 MB. Beyond that, all are checked once more.
-pub const VERIFIED_SIGNATURES_MAX: usize = 900_000;
+pub(crate) const VERIFIED_SIGNATURES_MAX: usize = 900_000;
 /// Sessions that share one signature. Twice as many would save less than a microsecond each, and
 /// make both cookies of every request 27 characters longer.
 pub const SESSIONS_PER_SIGNATURE_MAX: usize = 16;
 /// Concerts that share one draw: their wishes must fit into [`WISH_RANK_MAX`] ranks.
-pub const DRAW_CONCERTS_MAX: usize = 50;
+pub(crate) const DRAW_CONCERTS_MAX: usize = 50;
 /// Highest rank of a wish, as the public file of a draw defines it.
 pub const WISH_RANK_MAX: u8 = 99;
 /// Leaves of a list that are stored together. A power of two, so that their root is a tree node.
 pub const DRAW_BLOCK_LINES: usize = 1_024;
 /// From the opening of the sale to the close of the entry, by default: punctual buyers are in.
-pub const DRAW_CLOSE_MS_DEFAULT: u64 = 15_000;
+pub(crate) const DRAW_CLOSE_MS_DEFAULT: u64 = 15_000;
 /// From the close to the draw, by default: twice the time allowed for sealing a million entries.
-pub const DRAW_SEAL_MS_DEFAULT: u64 = 120_000;
+pub(crate) const DRAW_SEAL_MS_DEFAULT: u64 = 120_000;
 /// Shortest wait for winners: regions ask each other about once a second.
 pub const DRAW_WAIT_MS_MIN: u64 = 1_000;
 /// Longest such wait: a day, like the longest hold.
 pub const DRAW_WAIT_MS_MAX: u64 = 86_400_000;
 /// That wait when the definition names none: enough for a failover.
-pub const DRAW_WAIT_MS_DEFAULT: u64 = 120_000;
+pub(crate) const DRAW_WAIT_MS_DEFAULT: u64 = 120_000;
 /// Address of a gate's shop, or of a page there: what browsers and proxies accept everywhere.
 pub const SHOP_URL_MAX_BYTES: usize = 2_000;
 /// Visits that begin in a minute: about what one allocator decides.
@@ -235,7 +235,7 @@ pub const ADMIT_PER_MIN_MAX: u32 = 1_000_000;
 /// Time in which a pass must reach a connector of the shop, in seconds.
 pub const PASS_ENTRY_S: u64 = 60;
 /// Shortest visit: a minute to notice it, [`PASS_ENTRY_S`], and a whole minute in the shop.
-pub const VISIT_MS_MIN: u64 = 180_000;
+pub(crate) const VISIT_MS_MIN: u64 = 180_000;
 
 /// Seats of a map: more than any stadium has.
 pub const SEATS_PER_MAP_MAX: u32 = common_api::limits::SEAT_NUMBERS / 2;
@@ -252,7 +252,7 @@ pub const SELLER_TEXT_MAX_CHARS: usize = 100;
 /// Characters of the seller's address: as many as that of a venue.
 pub const SELLER_ADDRESS_MAX_CHARS: usize = 200;
 /// Characters of a link in the shop's settings. Every page contains it.
-pub const SHOP_LINK_MAX_CHARS: usize = 500;
+pub(crate) const SHOP_LINK_MAX_CHARS: usize = 500;
 /// Size of the seller's logo. Every new visitor loads it, also in a rush.
 pub const LOGO_MAX_BYTES: usize = 100_000;
 /// A change of all the shop's settings, with both logos in Base64.
@@ -270,11 +270,11 @@ pub const COMPANIONS_MAX: u64 = 3;
 /// Distance of a point from the origin of its map, so that drawings can calculate with 32 bits.
 pub const MAP_COORDINATE_MAX: u32 = 1_000_000;
 /// Width of a hall's sketch in its own units: about one for each pixel of a phone.
-pub const SKETCH_WIDTH: u32 = 480;
+pub(crate) const SKETCH_WIDTH: u32 = 480;
 /// The path of that sketch: a small part of what a page with its files may have.
 pub const SKETCH_MAX_BYTES: usize = 4_000;
 /// Runs of seats in all tiers of a concert. They take at most 560 kB of its definition.
-pub const SEAT_RUNS_PER_CONCERT_MAX: usize = 40_000;
+pub(crate) const SEAT_RUNS_PER_CONCERT_MAX: usize = 40_000;
 /// A definition with the most runs of seats, or a move of as many.
 pub const SEATED_DEFINITION_MAX_BYTES: usize = 1 << 20;
 /// An uploaded picture: a photo as a phone saves it.

@@ -69,7 +69,13 @@ impl CookieSecrets {
     }
 
     /// Whether an edge with these secrets made the cookie for this client within the last hour.
-    pub fn is_valid(&self, client: [u8; 8], server: &[u8], address: IpAddr, now_s: u32) -> bool {
+    pub(crate) fn is_valid(
+        &self,
+        client: [u8; 8],
+        server: &[u8],
+        address: IpAddr,
+        now_s: u32,
+    ) -> bool {
         let Some((head, sent)) = server.split_first_chunk::<8>() else { return false };
         let made_s = u32::from_be_bytes([head[4], head[5], head[6], head[7]]);
         // The clock's 32 bits may wrap (RFC 9018 §4.3).

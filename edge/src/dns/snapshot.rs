@@ -54,7 +54,7 @@ pub struct AnswerSnapshot {
 
 impl AnswerSnapshot {
     /// The regions for a network, in order, with reasons.
-    pub fn explain(&self, client: ClientNetwork) -> RoutingExplanation {
+    pub(crate) fn explain(&self, client: ClientNetwork) -> RoutingExplanation {
         let Self { policy, geo, availability, step_ms, rules, .. } = self;
         explain_routing(policy, geo, availability, *step_ms, client, |pick| rules.ttl_s(pick))
     }

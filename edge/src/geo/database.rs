@@ -205,7 +205,7 @@ impl GeoDatabases {
     }
 
     /// One line per file: path, type, build time, number of records.
-    pub fn describe(&self) -> Vec<String> {
+    pub(crate) fn describe(&self) -> Vec<String> {
         let line = |d: &GeoDatabase| {
             let metadata = d.reader.metadata();
             let built = metadata.build_epoch;

@@ -13,7 +13,7 @@ pub struct GlobePosition {
 
 impl GlobePosition {
     /// From latitude and longitude in degrees; `None` if they are out of range.
-    pub fn from_degrees(latitude: f64, longitude: f64) -> Option<Self> {
+    pub(crate) fn from_degrees(latitude: f64, longitude: f64) -> Option<Self> {
         if !(-90.0..=90.0).contains(&latitude) || !(-180.0..=180.0).contains(&longitude) {
             return None;
         }
@@ -22,7 +22,7 @@ impl GlobePosition {
     }
 
     /// Distance along the surface, in kilometres.
-    pub fn distance_km(self, other: Self) -> f64 {
+    pub(crate) fn distance_km(self, other: Self) -> f64 {
         let dot = self.x * other.x + self.y * other.y + self.z * other.z;
         dot.clamp(-1.0, 1.0).acos() * EARTH_RADIUS_KM
     }

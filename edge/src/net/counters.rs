@@ -38,7 +38,7 @@ pub struct DnsCounters {
 
 impl DnsCounters {
     /// Adds the counts of one batch, indexed by [`AnswerKind`].
-    pub fn add(&self, transport: DnsTransport, counts: &[u64; 4]) {
+    pub(crate) fn add(&self, transport: DnsTransport, counts: &[u64; 4]) {
         for (to, count) in
             self.answers[transport as usize].iter().zip(counts).filter(|(_, count)| **count > 0)
         {
@@ -47,7 +47,7 @@ impl DnsCounters {
     }
 
     /// Copies all counters to the metrics recorder, with the number of open TCP connections.
-    pub fn publish(&self, tcp_open: usize) {
+    pub(crate) fn publish(&self, tcp_open: usize) {
         for (transport, name) in [(DnsTransport::Udp, "udp"), (DnsTransport::Tcp, "tcp")] {
             for (kind, label) in KINDS {
                 let count = self.answers[transport as usize][kind as usize].load(Ordering::Relaxed);
@@ -98,7 +98,7 @@ impl SharedDnsState {
     }
 
     /// Microseconds since the start, on a monotonic clock.
-    pub fn now_us(&self) -> u64 {
+    pub(crate) fn now_us(&self) -> u64 {
         self.started.elapsed().as_micros() as u64
     }
 }

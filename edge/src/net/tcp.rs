@@ -53,12 +53,12 @@ impl DnsTcpService {
     }
 
     /// The open connections of all listeners.
-    pub fn open_connections(&self) -> Arc<ConnectionTable> {
+    pub(crate) fn open_connections(&self) -> Arc<ConnectionTable> {
         self.open.clone()
     }
 
     /// Serves a listener until `stop`, and binds its address again after a failure.
-    pub async fn supervise(self, listener: TcpListener) {
+    pub(crate) async fn supervise(self, listener: TcpListener) {
         let address = listener.local_addr();
         let mut listener = Some(listener);
         while !self.stop.is_cancelled() {

@@ -48,7 +48,7 @@ impl Drains {
     ///
     /// # Errors
     /// As [`Drains::open`].
-    pub fn open_as(folder: &Path, file: &str) -> Result<Self, DrainFileError> {
+    pub(crate) fn open_as(folder: &Path, file: &str) -> Result<Self, DrainFileError> {
         let path = folder.join(file);
         let io = |source| DrainFileError::Io { path: path.clone(), source };
         std::fs::create_dir_all(folder).map_err(io)?;

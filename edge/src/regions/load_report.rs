@@ -44,7 +44,7 @@ impl LoadReport {
     ///
     /// # Errors
     /// [`LoadReportError`] with the field.
-    pub fn from_json(body: &[u8]) -> Result<Self, LoadReportError> {
+    pub(crate) fn from_json(body: &[u8]) -> Result<Self, LoadReportError> {
         let report: Self =
             serde_json::from_slice(body).map_err(|e| LoadReportError::Shape(e.to_string()))?;
         report.checked()
@@ -62,7 +62,7 @@ impl LoadReport {
     }
 
     /// Whether the queue is so full that new buyers should go elsewhere.
-    pub fn is_queue_full(&self) -> bool {
+    pub(crate) fn is_queue_full(&self) -> bool {
         self.queue_max.is_some_and(|max| self.queue.saturating_mul(10) >= max.saturating_mul(9))
     }
 }

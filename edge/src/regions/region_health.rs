@@ -63,7 +63,7 @@ impl RegionHealth {
     }
 
     /// Changes the thresholds and keeps the counts.
-    pub fn set_damping(&mut self, damping: HealthThresholds) {
+    pub(crate) fn set_damping(&mut self, damping: HealthThresholds) {
         let state = self.state;
         *self = Self::new(damping);
         self.state = state;
@@ -107,7 +107,7 @@ impl RegionHealth {
     }
 
     /// Minimum number of checks until the region can go up or down.
-    pub fn checks_to_change(&self) -> u32 {
+    pub(crate) fn checks_to_change(&self) -> u32 {
         match self.state {
             HealthState::Unknown { bad } => {
                 self.damping.first_down_after().saturating_sub(bad).max(1)
@@ -118,7 +118,7 @@ impl RegionHealth {
     }
 
     /// The state in words, with the counts.
-    pub fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let HealthThresholds { up_after, down_after, .. } = self.damping;
         match self.state {
             HealthState::Unknown { bad: 0 } => "not checked yet".to_owned(),

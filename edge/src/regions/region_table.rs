@@ -190,7 +190,12 @@ impl RegionTable {
     }
 
     /// Counts a health check.
-    pub fn record_check(&mut self, region: RegionIndex, result: Result<(), String>, now_ms: u64) {
+    pub(crate) fn record_check(
+        &mut self,
+        region: RegionIndex,
+        result: Result<(), String>,
+        now_ms: u64,
+    ) {
         let Some(entry) = self.entries.get_mut(region.index()) else { return };
         let ok = result.is_ok();
         entry.last_error = result.err();
@@ -201,7 +206,7 @@ impl RegionTable {
     }
 
     /// Stores a load report that was pushed.
-    pub fn record_report(&mut self, region: RegionIndex, report: LoadReport, now_ms: u64) {
+    pub(crate) fn record_report(&mut self, region: RegionIndex, report: LoadReport, now_ms: u64) {
         if let Some(entry) = self.entries.get_mut(region.index()) {
             entry.report = Some((now_ms, report));
             entry.pushed_ms = Some(now_ms);
@@ -210,7 +215,12 @@ impl RegionTable {
 
     /// Stores a load report derived from the region's status, unless a pushed one is still valid:
     /// that one knows more.
-    pub fn record_derived_report(&mut self, region: RegionIndex, report: LoadReport, now_ms: u64) {
+    pub(crate) fn record_derived_report(
+        &mut self,
+        region: RegionIndex,
+        report: LoadReport,
+        now_ms: u64,
+    ) {
         let life_ms = self.report_life_ms;
         let Some(entry) = self.entries.get_mut(region.index()) else { return };
         if entry.pushed_ms.is_none_or(|at| now_ms.saturating_sub(at) > life_ms) {
@@ -219,7 +229,7 @@ impl RegionTable {
     }
 
     /// Sets or ends a drain.
-    pub fn set_drained(&mut self, region: RegionIndex, drained: bool, now_ms: u64) {
+    pub(crate) fn set_drained(&mut self, region: RegionIndex, drained: bool, now_ms: u64) {
         if let Some(entry) = self.entries.get_mut(region.index()).filter(|e| e.drained != drained) {
             entry.drained = drained;
             self.next_step_ms = now_ms;
@@ -227,7 +237,7 @@ impl RegionTable {
     }
 
     /// Makes the next step of spillover if it is due. Returns whether it was.
-    pub fn advance(&mut self, now_ms: u64) -> bool {
+    pub(crate) fn advance(&mut self, now_ms: u64) -> bool {
         if now_ms < self.next_step_ms {
             return false;
         }

@@ -101,7 +101,7 @@ impl RegionTableHandle {
     ///
     /// # Errors
     /// [`RegionTableError`]. Then nothing has changed.
-    pub async fn set_drained(
+    pub(crate) async fn set_drained(
         &self,
         region: String,
         drained: bool,

@@ -34,7 +34,7 @@ pub struct RegionAvailability {
 
 impl RegionAvailability {
     /// Whether buyers may be sent to the region.
-    pub fn is_usable(&self) -> bool {
+    pub(crate) fn is_usable(&self) -> bool {
         self.healthy && !self.drained
     }
 }

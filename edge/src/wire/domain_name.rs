@@ -50,12 +50,12 @@ impl DomainName {
     }
 
     /// The name in wire format and lower case, root label included.
-    pub fn wire(&self) -> &[u8] {
+    pub(crate) fn wire(&self) -> &[u8] {
         &self.0
     }
 
     /// Whether this name is `zone` or lies below it.
-    pub fn is_under(&self, zone: &DomainName) -> bool {
+    pub(crate) fn is_under(&self, zone: &DomainName) -> bool {
         let mut rest = self.wire();
         loop {
             if rest == zone.wire() {

@@ -42,9 +42,9 @@ pub mod rtype {
 /// Record classes.
 pub mod class {
     /// The Internet.
-    pub const IN: u16 = 1;
+    pub(crate) const IN: u16 = 1;
     /// Chaos: questions about the server itself.
-    pub const CH: u16 = 3;
+    pub(crate) const CH: u16 = 3;
     /// Any class; only in questions.
     pub const ANY: u16 = 255;
 }

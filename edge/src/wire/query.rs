@@ -16,7 +16,7 @@ pub struct QueryName {
 
 impl QueryName {
     /// The name in wire format and lower case, root label included.
-    pub fn wire(&self) -> &[u8] {
+    pub(crate) fn wire(&self) -> &[u8] {
         &self.octets[..usize::from(self.len)]
     }
 }

@@ -86,12 +86,12 @@ impl<'b> AnswerWriter<'b> {
     }
 
     /// Sets the AA bit.
-    pub fn set_authoritative(&mut self) {
+    pub(crate) fn set_authoritative(&mut self) {
         self.out[2] |= 0x04;
     }
 
     /// Appends a TXT record in class CHAOS.
-    pub fn chaos_text(&mut self, data: &[u8]) {
+    pub(crate) fn chaos_text(&mut self, data: &[u8]) {
         let class_at = self.out.len() + 4;
         self.record(AnswerSection::Answer, 12, super::rtype::TXT, 0, data);
         if let Some(class) = self.out.get_mut(class_at..class_at + 2) {
@@ -114,7 +114,7 @@ impl<'b> AnswerWriter<'b> {
     }
 
     /// Whether records are missing.
-    pub fn is_truncated(&self) -> bool {
+    pub(crate) fn is_truncated(&self) -> bool {
         self.truncated
     }
 

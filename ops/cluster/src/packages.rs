@@ -35,7 +35,7 @@ pub const HAPROXY: RequiredPackage =
 pub const NGINX: RequiredPackage =
     RequiredPackage { package: "nginx-light", present: || on_root_path("nginx") };
 /// Changes the clock of single programs.
-pub const FAKETIME: RequiredPackage =
+pub(crate) const FAKETIME: RequiredPackage =
     RequiredPackage { package: "faketime", present: || on_path("faketime") };
 
 /// Fonts for tickets in the scripts that the node's own fonts lack.

@@ -357,7 +357,7 @@ impl BuyerClient {
     }
 
     /// Reads the code that a ticket shows at the door.
-    pub async fn fetch_ticket_code(
+    pub(crate) async fn fetch_ticket_code(
         &self,
         session: &str,
         ticket: &str,

@@ -104,11 +104,11 @@ impl Default for CrowdTally {
 
 impl CrowdTally {
     /// Counts an outcome.
-    pub fn count_outcome(&self, outcome: BuyerOutcome) {
+    pub(crate) fn count_outcome(&self, outcome: BuyerOutcome) {
         *self.ended.lock().entry(outcome).or_default() += 1;
     }
     /// Counts an error by its code and keeps the first message of each code.
-    pub fn count_error(&self, error: &CallError) {
+    pub(crate) fn count_error(&self, error: &CallError) {
         let mut problems = self.problems.lock();
         problems.entry(error.code().to_owned()).or_insert_with(|| (0, error.to_string())).0 += 1;
     }
@@ -118,11 +118,11 @@ impl CrowdTally {
         causes.entry(error.code().to_owned()).or_insert_with(|| (0, error.to_string())).0 += 1;
     }
     /// Records the latency of a join.
-    pub fn record_latency(&self, took: Duration) {
+    pub(crate) fn record_latency(&self, took: Duration) {
         self.latency_us.lock().saturating_record(took.as_micros() as u64);
     }
     /// Records the time from an accepted join to its payment at the provider.
-    pub fn record_payment(&self, after_join: Duration) {
+    pub(crate) fn record_payment(&self, after_join: Duration) {
         self.join_to_payment_us.lock().saturating_record(after_join.as_micros() as u64);
     }
     pub(crate) fn record_sale(&self, started: Instant, tickets: u16) {

@@ -123,7 +123,7 @@ impl DnsRouting {
 
     /// Looks up the region of a buyer who arrives, and returns its index. `draw` selects the
     /// buyer's network.
-    pub async fn route_buyer(&self, draw: u64) -> Result<usize, CallError> {
+    pub(crate) async fn route_buyer(&self, draw: u64) -> Result<usize, CallError> {
         let (network, CachedRoute { region, outcome, .. }) = self.look_up(draw).await?;
         let mut report = self.report.lock();
         match outcome {
@@ -159,7 +159,7 @@ impl DnsRouting {
     }
 
     /// Checks that the address belongs to the region that answered.
-    pub fn check_arrival(&self, region: usize, answered_by: &str) -> Result<(), CallError> {
+    pub(crate) fn check_arrival(&self, region: usize, answered_by: &str) -> Result<(), CallError> {
         let named = &self.targets.regions[region];
         if named.region == answered_by {
             return Ok(());
@@ -171,12 +171,12 @@ impl DnsRouting {
     }
 
     /// Counts a buyer who continues in another region.
-    pub fn count_region_switch(&self) {
+    pub(crate) fn count_region_switch(&self) {
         self.report.lock().wandered += 1;
     }
 
     /// Counts a buyer who lost a place in a queue and got another one `after` some time.
-    pub fn count_lost_place(&self, after: Duration) {
+    pub(crate) fn count_lost_place(&self, after: Duration) {
         let mut report = self.report.lock();
         report.lost_places += 1;
         report.lost_places_max_ms = report.lost_places_max_ms.max(after.as_millis() as u64);

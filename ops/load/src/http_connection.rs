@@ -82,7 +82,7 @@ impl<S> HttpConnection<S> {
     }
 
     /// False after an exchange that failed or was cancelled, and after the server's last response.
-    pub fn is_reusable(&self) -> bool {
+    pub(crate) fn is_reusable(&self) -> bool {
         self.is_reusable
     }
 

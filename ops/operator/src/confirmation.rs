@@ -16,7 +16,7 @@ pub struct Confirmation {
 
 impl Confirmation {
     /// Whether [`Self::ask`] waits for a person.
-    pub fn is_interactive(self) -> bool {
+    pub(crate) fn is_interactive(self) -> bool {
         !self.yes
     }
 

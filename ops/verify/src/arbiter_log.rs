@@ -19,7 +19,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, HashSet};
 
 /// Index of the state that every new cluster starts with.
-pub const INITIAL_INDEX: u64 = 1;
+pub(crate) const INITIAL_INDEX: u64 = 1;
 /// Latest supported format of snapshots.
 const SNAPSHOT_VERSION: u64 = ConcertDefinition::FORMAT_VERSION as u64;
 

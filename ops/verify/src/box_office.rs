@@ -71,7 +71,7 @@ struct IssuedTicket<'a> {
 }
 
 /// Adds up the tickets of the box office, also those of regions that were written off.
-pub fn box_office_accounts(all: &[ConcertBooks]) -> Vec<BoxOfficeAccount> {
+pub(crate) fn box_office_accounts(all: &[ConcertBooks]) -> Vec<BoxOfficeAccount> {
     let mut accounts = BTreeMap::new();
     for books in all {
         let products = Products::new(&books.state.definition);

@@ -83,7 +83,7 @@ impl ConcertBooks {
     }
 
     /// The entries of a draw that is not done. Afterwards each must have its answer elsewhere.
-    pub fn entries_in_draw(&self) -> &[DrawEntryRow] {
+    pub(crate) fn entries_in_draw(&self) -> &[DrawEntryRow] {
         if self.awaits_draw() { &self.draw_entries } else { &[] }
     }
 

@@ -147,7 +147,7 @@ pub fn invariant_conservation(books: &ConcertBooks, problems: &mut ProblemList) 
 
 /// Checks that no quota row starts with sales of an earlier database: that only happens after a
 /// write-off, which needs arbiters.
-pub fn invariant_nothing_seeded(books: &ConcertBooks, problems: &mut ProblemList) {
+pub(crate) fn invariant_nothing_seeded(books: &ConcertBooks, problems: &mut ProblemList) {
     for quota in books.state.quota.iter().filter(|quota| quota.seeded != 0) {
         let detail = format!(
             "tier {}: starts with {} sales of an earlier database, but was never written off",
@@ -390,7 +390,7 @@ pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
 
 /// Quota counters of each tier, computed from the ledger and from the sales that a new database
 /// started with. Includes sales that are pending for the rollup.
-pub fn tier_counters(books: &ConcertBooks) -> BTreeMap<i16, QuotaCounters> {
+pub(crate) fn tier_counters(books: &ConcertBooks) -> BTreeMap<i16, QuotaCounters> {
     let tiers = sum_by_tier(books);
     let seeded = |tier: i16| {
         books.state.quota.iter().find(|row| row.tier == tier).map_or(0, |row| row.seeded)
@@ -407,7 +407,7 @@ pub fn tier_counters(books: &ConcertBooks) -> BTreeMap<i16, QuotaCounters> {
 }
 
 /// Where the tickets of each tier are, computed from the ledger.
-pub fn tier_tickets(books: &ConcertBooks) -> BTreeMap<i16, RegionTickets> {
+pub(crate) fn tier_tickets(books: &ConcertBooks) -> BTreeMap<i16, RegionTickets> {
     let tier = |columns: QuotaCounters| RegionTickets {
         granted: columns.granted,
         returned: columns.returned,

@@ -29,7 +29,7 @@ pub struct LostRegions {
 impl LostRegions {
     /// Finds lost regions in the arbiters' history. Written-off regions whose tables could still be
     /// read do not count as lost.
-    pub fn from_history(history: Option<&ReplayedHistory>, books: &[ConcertBooks]) -> Self {
+    pub(crate) fn from_history(history: Option<&ReplayedHistory>, books: &[ConcertBooks]) -> Self {
         let read = |region: &RegionId| {
             books.iter().any(|books| books.state.region.as_str() == region.as_str())
         };
@@ -63,7 +63,7 @@ impl LostRegions {
 
     /// True if buyers may have been told that what the region accepted at this time has ended,
     /// whatever its tables say.
-    pub fn has_ended_all(&self, region: &str, at_ms: u64) -> bool {
+    pub(crate) fn has_ended_all(&self, region: &str, at_ms: u64) -> bool {
         self.written_off_ms.get(region).is_some_and(|written_off_ms| at_ms <= *written_off_ms)
     }
 

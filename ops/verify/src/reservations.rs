@@ -182,7 +182,7 @@ fn was_lost(books: &ConcertBooks, entry: i64) -> bool {
 }
 
 /// Checks that a closed concert has no deferred queue.
-pub fn invariant_closed(books: &ConcertBooks, problems: &mut ProblemList) {
+pub(crate) fn invariant_closed(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_closed";
     if books.state.closed_at.is_some() && !books.deferred_queue.is_empty() {
         problems.add(

@@ -3,20 +3,21 @@
 use std::time::Duration;
 
 /// How long sales are kept for the console: the night of a sale.
-pub const SALES_HISTORY_S: u64 = 2 * 3_600;
+pub(crate) const SALES_HISTORY_S: u64 = 2 * 3_600;
 
 /// Concerts whose sales are kept per second, with up to 200 kB each. Others are kept per minute.
-pub const DETAILED_CONCERTS_MAX: usize = 50;
+pub(crate) const DETAILED_CONCERTS_MAX: usize = 50;
 
 /// Points in a chart of sales: about one for four pixels.
-pub const CHART_POINTS_MAX: u64 = 120;
+pub(crate) const CHART_POINTS_MAX: u64 = 120;
 
 /// Period over which the console's rate of sales is averaged. Regions count sales in batches, so a
 /// shorter one would jump.
 pub const SALES_RATE_PERIOD_S: u64 = 10;
 
 /// How long a node's vitals count. Three may be lost.
-pub const VITALS_VALID: Duration = Duration::from_millis(4 * arbiter_api::limits::VITALS_WAIT_MS);
+pub(crate) const VITALS_VALID: Duration =
+    Duration::from_millis(4 * arbiter_api::limits::VITALS_WAIT_MS);
 
 /// Nodes of one region whose vitals are kept, so that a stolen certificate cannot fill the memory.
 pub const NODES_PER_REGION_MAX: usize = 128;
@@ -28,7 +29,7 @@ pub(crate) const MAP_USES_PER_READ: usize = 2_000;
 pub const CONCERT_CHANGE_POLL: Duration = Duration::from_millis(200);
 
 /// Time for a request's body; for raft messages, the longest pause within it.
-pub const BODY_TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const BODY_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Time for a request with raft messages: an election timeout.
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(2);

@@ -13,41 +13,41 @@ pub(crate) const INDEXED_PER_READ_MAX: usize = 1_000;
 pub(crate) const CONCERT_LENGTH_ASSUMED_MS: u64 = 12 * 3_600_000;
 
 /// Concerts on the console's live screen.
-pub const LISTED_CONCERTS_MAX: usize = 10;
+pub(crate) const LISTED_CONCERTS_MAX: usize = 10;
 
 /// How long all viewers get the same overview: half of the interval of its page.
-pub const OVERVIEW_SHARED_TIME: Duration = Duration::from_millis(500);
+pub(crate) const OVERVIEW_SHARED_TIME: Duration = Duration::from_millis(500);
 
 /// Moves of tickets in the overview.
-pub const LISTED_FLOWS_MAX: usize = 5;
+pub(crate) const LISTED_FLOWS_MAX: usize = 5;
 
 /// Draws in the overview. Each has a row for every region.
-pub const LISTED_DRAWS_MAX: usize = 5;
+pub(crate) const LISTED_DRAWS_MAX: usize = 5;
 
 /// How long before its entry and after its time a draw is shown among all sales.
-pub const DRAW_SHOWN_MS: u64 = 86_400_000;
+pub(crate) const DRAW_SHOWN_MS: u64 = 86_400_000;
 
 /// Delay of a round after which the console raises an alarm: three periods of the beacon.
-pub const BEACON_LATE_MS: u64 = 10_000;
+pub(crate) const BEACON_LATE_MS: u64 = 10_000;
 
 /// How long winners may wait for tickets without an alarm. Moving them takes seconds.
-pub const WINNERS_WAITING_MS: u64 = 60_000;
+pub(crate) const WINNERS_WAITING_MS: u64 = 60_000;
 
 /// Shortest entry, time for the seals and wait for winners that the readiness list accepts. Sealing
 /// a million entries or a failover may take as long.
-pub const DRAW_STEP_MS_MIN: u64 = 60_000;
+pub(crate) const DRAW_STEP_MS_MIN: u64 = 60_000;
 
 /// After an entry of this length, few winners have their page open.
-pub const BALLOT_ENTRY_MS: u64 = 86_400_000;
+pub(crate) const BALLOT_ENTRY_MS: u64 = 86_400_000;
 
 /// Shortest hold that the readiness list accepts for them: time to notice a mail.
-pub const BALLOT_HOLD_MS_MIN: u64 = 3_600_000;
+pub(crate) const BALLOT_HOLD_MS_MIN: u64 = 3_600_000;
 
 /// How long an operator waits for the regions' answers about an order: several of their vitals.
-pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Wait for the regions' sold seats. They arrive like the result of a search.
-pub const TAKEN_SEATS_TIMEOUT: Duration = ORDER_SEARCH_TIMEOUT;
+pub(crate) const TAKEN_SEATS_TIMEOUT: Duration = ORDER_SEARCH_TIMEOUT;
 
 /// Names and ranges in a field for rows or seats. Each is compared with all names of the hall.
 pub(crate) const TYPED_SEAT_NAMES_MAX: usize = 50;
@@ -57,19 +57,19 @@ pub(crate) const SHOP_LINK_ATTEMPTS: u32 = 15;
 
 /// How long a download waits for one page of an export: a node's pause after failed vitals, its
 /// measurements and its query.
-pub const EXPORT_PAGE_TIMEOUT: Duration = Duration::from_secs(8);
+pub(crate) const EXPORT_PAGE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Questions for one page of an export. The second one reaches another node if the first has died.
-pub const EXPORT_PAGE_ATTEMPTS: usize = 2;
+pub(crate) const EXPORT_PAGE_ATTEMPTS: usize = 2;
 
 /// An export in the console, which the leader keeps in memory: about 200,000 tickets.
-pub const EXPORT_FILE_MAX_BYTES: usize = 64 * 1024 * 1024;
+pub(crate) const EXPORT_FILE_MAX_BYTES: usize = 64 * 1024 * 1024;
 
 /// Personal codes in a download: about as much memory as [`EXPORT_FILE_MAX_BYTES`].
 pub(crate) const CODES_PER_DOWNLOAD_MAX: u32 = 2_500_000;
 
 /// Exports in memory at once: the tickets and the invoices of one concert.
-pub const EXPORTS_AT_ONCE_MAX: usize = 2;
+pub(crate) const EXPORTS_AT_ONCE_MAX: usize = 2;
 
 /// Invoices and credit notes in a download: about as much memory as [`EXPORT_FILE_MAX_BYTES`].
 pub(crate) const EXPORTED_DOCUMENTS_MAX: usize = 100_000;
@@ -116,33 +116,33 @@ pub const CONSOLE_UPLOAD_MAX_BYTES: usize = 64 * 1024 * 1024;
 pub const CONSOLE_UPLOAD_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// Plans that an arbiter keeps, each of a few kilobytes at most. A further one replaces the oldest.
-pub const PLANS_KEPT_MAX: usize = 1_000;
+pub(crate) const PLANS_KEPT_MAX: usize = 1_000;
 
 /// How long regions go on calling the payment provider after a readiness list was shown.
-pub const READINESS_WATCH_TIME: Duration = Duration::from_secs(20);
+pub(crate) const READINESS_WATCH_TIME: Duration = Duration::from_secs(20);
 
 /// Different characters that nodes look up in their fonts: more than everyday Chinese has, and few
 /// enough for a node's vitals.
-pub const WATCHED_CHARACTERS_MAX: usize = 4_000;
+pub(crate) const WATCHED_CHARACTERS_MAX: usize = 4_000;
 
 /// Offset of a region's clock that the readiness list accepts. Synchronised clocks stay far below.
-pub const CLOCK_OFFSET_MAX_MS: u64 = 100;
+pub(crate) const CLOCK_OFFSET_MAX_MS: u64 = 100;
 
 /// How long certificates should last beyond the opening of a sale: time to renew them calmly.
-pub const CERTIFICATE_RESERVE_MS: u64 = 7 * 86_400_000;
+pub(crate) const CERTIFICATE_RESERVE_MS: u64 = 7 * 86_400_000;
 
 /// How long a call to the payment provider shows that it works. Nodes repeat it twice as often.
-pub const PROVIDER_CALL_VALID_MS: u64 = 60_000;
+pub(crate) const PROVIDER_CALL_VALID_MS: u64 = 60_000;
 
 /// How long a backup, a load test and a check of the books count for the readiness list.
-pub const DAILY_CHECK_VALID: Duration = Duration::from_hours(24);
+pub(crate) const DAILY_CHECK_VALID: Duration = Duration::from_hours(24);
 
 /// The same for the state of the edges, which is quick to ask for.
-pub const HOURLY_CHECK_VALID: Duration = Duration::from_hours(1);
+pub(crate) const HOURLY_CHECK_VALID: Duration = Duration::from_hours(1);
 
 /// How long buyers may wait without any sale before the console raises an alarm. After an opening,
 /// the first buyers need a minute to pay.
-pub const SALES_STALLED_MS: u64 = 120_000;
+pub(crate) const SALES_STALLED_MS: u64 = 120_000;
 
 /// How long a buyer must have waited for free tickets to count for that alarm. Tickets from another
 /// region need a few seconds.
@@ -158,16 +158,16 @@ pub(crate) const DEMAND_REFRESH: Duration = Duration::from_secs(5);
 pub(crate) const DEMAND_FIRST_WAIT: Duration = Duration::from_millis(500);
 
 /// Time after an election in which every region should have reported to the new leader.
-pub const FIRST_REPORTS_MS: u64 = 10_000;
+pub(crate) const FIRST_REPORTS_MS: u64 = 10_000;
 
 /// Period for which the console shows moves of tickets.
-pub const RECENT_MOVES_MS: u64 = 60_000;
+pub(crate) const RECENT_MOVES_MS: u64 = 60_000;
 
 /// Sessions of operators in the console. Above it, the oldest one ends.
-pub const CONSOLE_SESSIONS_MAX: usize = 1_000;
+pub(crate) const CONSOLE_SESSIONS_MAX: usize = 1_000;
 
 /// Lifetime of a session in the console: the night of a sale.
-pub const CONSOLE_SESSION_TIME: Duration = Duration::from_hours(12);
+pub(crate) const CONSOLE_SESSION_TIME: Duration = Duration::from_hours(12);
 
 /// Time to answer a passkey's challenge: enough to fetch a phone and set up its PIN.
 pub(crate) const PASSKEY_CHALLENGE_TIME: Duration = Duration::from_mins(10);
@@ -189,7 +189,7 @@ pub(crate) const WRONG_TRIES_NETWORKS_MAX: usize = 1_000;
 
 /// A form of an operator who is logged in: the largest definition with seats, or the sold seats of
 /// several stadiums, with every comma as three characters.
-pub const CONSOLE_FORM_MAX_BYTES: usize = 4 * 1024 * 1024;
+pub(crate) const CONSOLE_FORM_MAX_BYTES: usize = 4 * 1024 * 1024;
 
 /// Time for which the findings of `alerts watch` count: several of its rounds.
 pub(crate) const WATCHED_FINDINGS_VALID: Duration = Duration::from_mins(1);

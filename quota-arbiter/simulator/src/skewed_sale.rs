@@ -48,7 +48,7 @@ pub struct BuyerOdds {
 
 impl BuyerOdds {
     /// Part of the buyers who were offered tickets.
-    pub fn offered_part(&self) -> f64 {
+    pub(crate) fn offered_part(&self) -> f64 {
         self.offered as f64 / self.came as f64
     }
 }

@@ -134,19 +134,19 @@ impl NodeHandle {
     }
 
     /// Reports that another arbiter could not be reached. Raft would notice it later by itself.
-    pub fn report_unreachable(&self, id: u64) {
+    pub(crate) fn report_unreachable(&self, id: u64) {
         drop(self.requests.try_send(NodeRequest::Unreachable(id)));
     }
 
     /// Reports whether a snapshot reached another arbiter. Returns `false` if the node is busy. The
     /// report must be repeated then, because the other arbiter gets nothing else before it.
-    pub fn report_snapshot(&self, to: u64, arrived: bool) -> bool {
+    pub(crate) fn report_snapshot(&self, to: u64, arrived: bool) -> bool {
         let reported = self.requests.try_send(NodeRequest::SnapshotSent { to, arrived });
         !matches!(reported, Err(mpsc::TrySendError::Full(_)))
     }
 
     /// Reports the draws whose winners a region has computed. It repeats them with its vitals.
-    pub fn report_drawn(&self, region: RegionId, draws: Vec<ConcertId>) {
+    pub(crate) fn report_drawn(&self, region: RegionId, draws: Vec<ConcertId>) {
         drop(self.requests.try_send(NodeRequest::Drawn { region, draws }));
     }
 
@@ -165,7 +165,7 @@ impl NodeHandle {
     ///
     /// # Errors
     /// [`NodeUnavailable`]
-    pub async fn claim_tickets(
+    pub(crate) async fn claim_tickets(
         &self,
         pool: PoolId,
         wanted: Tickets,
@@ -186,7 +186,7 @@ impl NodeHandle {
     ///
     /// # Errors
     /// [`NodeUnavailable`]
-    pub async fn propose(
+    pub(crate) async fn propose(
         &self,
         payload: EntryPayload,
     ) -> Result<(LogPosition, AppliedEntry), NodeUnavailable> {
@@ -198,7 +198,7 @@ impl NodeHandle {
     ///
     /// # Errors
     /// [`NodeUnavailable`]
-    pub async fn heartbeat(
+    pub(crate) async fn heartbeat(
         &self,
         heartbeat: RegionHeartbeat,
     ) -> Result<HeartbeatReply, NodeUnavailable> {
@@ -235,7 +235,10 @@ impl NodeHandle {
     ///
     /// # Errors
     /// [`ChangeMembersError`]
-    pub async fn change_members(&self, change: MembershipChange) -> Result<(), ChangeMembersError> {
+    pub(crate) async fn change_members(
+        &self,
+        change: MembershipChange,
+    ) -> Result<(), ChangeMembersError> {
         Ok(self.call(|reply| NodeRequest::Members { change, reply }).await??)
     }
 

@@ -17,7 +17,7 @@ pub enum LogFeature {
 
 impl LogFeature {
     /// The feature that a format of definitions has added, unless all servers read that format.
-    pub fn of_format(format: u32) -> Option<Self> {
+    pub(crate) fn of_format(format: u32) -> Option<Self> {
         (format > ConcertDefinition::BASE_FORMAT).then_some(Self::NewerSetting(format))
     }
 

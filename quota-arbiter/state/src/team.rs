@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 /// The member as whom the link of a local cluster signs in.
-pub const LOCAL_ADMIN: &str = "local-admin";
+pub(crate) const LOCAL_ADMIN: &str = "local-admin";
 
 /// SHA-256 of the secret of an invitation or a session, in hexadecimal.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -78,7 +78,7 @@ pub(crate) struct MemberSession {
 
 impl MemberAccount {
     /// The invitation, unless it has expired.
-    pub fn open_invitation(&self, now: Timestamp) -> Option<&Invitation> {
+    pub(crate) fn open_invitation(&self, now: Timestamp) -> Option<&Invitation> {
         self.invitation.as_ref().filter(|invitation| now < invitation.expires_at)
     }
 

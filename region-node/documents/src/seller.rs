@@ -27,7 +27,7 @@ impl Seller {
     }
 
     /// The title of a ticket or the subject of a mail, which says if it is a test.
-    pub fn mark_test(&self, language: &PageLanguage, title: &str) -> String {
+    pub(crate) fn mark_test(&self, language: &PageLanguage, title: &str) -> String {
         match self.is_test {
             true => format!("[{}] {title}", language.say("seller-test").to_plain_text()),
             false => title.to_owned(),
@@ -35,7 +35,7 @@ impl Seller {
     }
 
     /// What a test means for the buyer.
-    pub fn explain_test(&self, language: &PageLanguage) -> Option<String> {
+    pub(crate) fn explain_test(&self, language: &PageLanguage) -> Option<String> {
         self.is_test.then(|| language.say("seller-test-why").to_plain_text())
     }
 

@@ -12,24 +12,24 @@ pub const TAKEOVER_AFTER: Duration = Duration::from_secs(5);
 /// [`TAKEOVER_AFTER`] later, so a restart of PostgreSQL moves no buyers.
 pub const DATABASE_LOST_AFTER: Duration = Duration::from_secs(5);
 /// Time for opening a connection to another region: two round trips around the world.
-pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+pub(crate) const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time before the next node of a region is tried too. Their round trips differ by less.
-pub const PEER_NODE_HEAD_START: Duration = Duration::from_millis(25);
+pub(crate) const PEER_NODE_HEAD_START: Duration = Duration::from_millis(25);
 /// Life of an unused connection to another region: shorter than at the server, which could
 /// otherwise close it while a request is on its way.
-pub const PEER_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const PEER_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval of asking another region whether it takes joins.
-pub const PEER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+pub(crate) const PEER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Time for the answer to that: round trips around the world to open a connection and to ask, and
 /// some time for a busy region.
 pub const PEER_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// Age of copies from which a node warns: longer than a restart or a request that times out.
-pub const TICKET_COPY_AGE_MAX: Duration = Duration::from_secs(15);
+pub(crate) const TICKET_COPY_AGE_MAX: Duration = Duration::from_secs(15);
 /// How long a node that returns waits for the backup region to report its admissions: load
 /// balancers and the backup region each need a few seconds to notice the return.
-pub const USE_REPORT_WAIT: Duration = Duration::from_secs(10);
+pub(crate) const USE_REPORT_WAIT: Duration = Duration::from_secs(10);
 /// How long one ticket check waits for that report: usually enough, and a person waits at the door.
-pub const TICKET_CHECK_WAIT: Duration = Duration::from_secs(2);
+pub(crate) const TICKET_CHECK_WAIT: Duration = Duration::from_secs(2);
 /// Interval of reading the stock and the queues of active concerts. Changed definitions are looked
 /// for twice as often.
 pub const CATALOG_REFRESH: Duration = Duration::from_secs(1);
@@ -40,52 +40,52 @@ pub(crate) const PASSED_CROWD: u64 = 1_000;
 /// region is deciding about their buyers.
 pub(crate) const DEFERRED_QUEUE_FRONT: i64 = 100;
 /// A concert leaves the cache if no request has used it for this long.
-pub const CACHED_CONCERT_LIFE: Duration = Duration::from_mins(1);
+pub(crate) const CACHED_CONCERT_LIFE: Duration = Duration::from_mins(1);
 /// Requests that may wait for concerts that are not cached. Further ones are refused.
-pub const CONCERT_LOOKUPS_MAX: usize = 10_000;
+pub(crate) const CONCERT_LOOKUPS_MAX: usize = 10_000;
 /// Time for loading a concert or a list for a request: longer than a busy database needs.
-pub const CONCERT_LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const CONCERT_LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 /// The newest concerts, and as many halted ones, are always cached and in a node's status.
-pub const NOTABLE_CONCERTS_MAX: usize = 20;
+pub(crate) const NOTABLE_CONCERTS_MAX: usize = 20;
 /// Concerts in a node's status and metrics, 1 KB each: edges read the status every second.
-pub const STATUS_CONCERTS_MAX: usize = 250;
+pub(crate) const STATUS_CONCERTS_MAX: usize = 250;
 /// Bounds of the interval of summing up the tickets of all concerts on sale. Active concerts are
 /// reported singly, so these sums change slowly.
-pub const TICKET_SUMS_INTERVALS: RangeInclusive<Duration> =
+pub(crate) const TICKET_SUMS_INTERVALS: RangeInclusive<Duration> =
     Duration::from_secs(10)..=Duration::from_secs(30);
 /// That interval for each concert on sale: about a thousand times what its rows take to read.
-pub const TICKET_SUMS_PAUSE_PER_CONCERT: Duration = Duration::from_millis(15);
+pub(crate) const TICKET_SUMS_PAUSE_PER_CONCERT: Duration = Duration::from_millis(15);
 /// Longest pause of a background task that polls and finds no work.
 pub const IDLE_TASK_PAUSE: Duration = Duration::from_secs(1);
 /// Pages of lists that a node keeps, each up to a megabyte.
-pub const CACHED_LISTS_MAX: usize = 32;
+pub(crate) const CACHED_LISTS_MAX: usize = 32;
 /// A concert gets its queue this long before its sale opens: enough for some thousand that open
 /// together.
-pub const QUEUE_LEAD: Duration = Duration::from_mins(1);
+pub(crate) const QUEUE_LEAD: Duration = Duration::from_mins(1);
 /// A concert stays active this long after its last join, even if nobody waits: the rate of its
 /// demand and its metrics need some time to settle.
-pub const MARK_LIFE: Duration = Duration::from_mins(1);
+pub(crate) const MARK_LIFE: Duration = Duration::from_mins(1);
 /// Queues that the allocator creates in a second, and sales that it closes: some milliseconds each.
-pub const DUE_CONCERTS_MAX: usize = 300;
+pub(crate) const DUE_CONCERTS_MAX: usize = 300;
 /// Sales without a queue that are closed in a second, by one statement.
-pub const SALES_CLOSED_MAX: usize = 2_000;
+pub(crate) const SALES_CLOSED_MAX: usize = 2_000;
 /// A batch of this size makes a sale hot. A smaller one costs mostly its round trips, so it is
 /// filled up first if further entries have been read, and is written without `COPY`.
 pub const HOT_BATCH_MIN: usize = 100;
 /// Hot sales that are decided at once. Each needs two database connections and keeps about one
 /// processor of the database busy.
-pub const HOT_SALES_AT_ONCE: usize = 2;
+pub(crate) const HOT_SALES_AT_ONCE: usize = 2;
 /// Small sales that are decided at once, with two connections each. They mostly wait for commits.
 pub const SMALL_SALES_AT_ONCE: usize = 4;
 /// Turns of small sales, including those that wait for other regions or for a shared transaction.
 /// They wait for up to two round trips: at 120 ms, that allows about 400 turns a second.
-pub const SMALL_TURNS_MAX: usize = 128;
+pub(crate) const SMALL_TURNS_MAX: usize = 128;
 /// Batches in one shared transaction. It keeps the locks of all their concerts, for up to 6,400
 /// rows.
-pub const SHARED_BATCHES_MAX: usize = 64;
+pub(crate) const SHARED_BATCHES_MAX: usize = 64;
 /// Longest wait of a shared transaction for a lock, so that one concert does not delay the others.
 /// It also ends a deadlock before PostgreSQL looks for one and may cancel the other transaction.
-pub const SHARED_LOCK_WAIT_MAX: Duration = Duration::from_millis(100);
+pub(crate) const SHARED_LOCK_WAIT_MAX: Duration = Duration::from_millis(100);
 /// Work on a concert counts as stalled after this time, and other concerts no longer wait for it.
 /// Several times as long as a full batch keeps the concert lock.
 pub(crate) const STALLED_AFTER: Duration = Duration::from_secs(1);
@@ -101,10 +101,10 @@ pub(crate) const ALLOCATOR_CONNECTIONS_MAX: usize = HOT_SALES_AT_ONCE + SMALL_SA
 /// Lost entries that one transaction restores: some tens of milliseconds under the concert lock.
 pub(crate) const RECLAIM_BATCH_MAX: usize = 500;
 /// Cancellations in one transaction: some tens of milliseconds of the database.
-pub const CANCEL_BATCH_MAX: usize = 1_000;
+pub(crate) const CANCEL_BATCH_MAX: usize = 1_000;
 /// Pause after a single cancellation of a concert; longer after a batch. From 20 a second, they
 /// share transactions.
-pub const CANCEL_PAUSE: Duration = Duration::from_millis(50);
+pub(crate) const CANCEL_PAUSE: Duration = Duration::from_millis(50);
 /// Age of the catalog at which `/readyz` reports the database as unavailable. Joins are still
 /// accepted.
 pub const CATALOG_STALE: Duration = Duration::from_secs(10);
@@ -114,19 +114,19 @@ pub(crate) const BUSY_CATALOG_STALE: Duration = Duration::from_mins(1);
 pub(crate) const STANDBY_SILENT_AFTER: Duration = Duration::from_secs(2);
 /// Time during which status requests are collected for one query, once they overlap. Starting the
 /// query costs more than reading a few rows.
-pub const STATUS_GATHER: Duration = Duration::from_millis(20);
+pub(crate) const STATUS_GATHER: Duration = Duration::from_millis(20);
 /// Status requests in one query.
-pub const STATUS_BATCH_MAX: usize = 1_000;
+pub(crate) const STATUS_BATCH_MAX: usize = 1_000;
 /// Status requests that may wait. Further ones are refused.
-pub const STATUS_QUEUE_MAX: usize = 20_000;
+pub(crate) const STATUS_QUEUE_MAX: usize = 20_000;
 /// How long a reservation's row is cached for polls.
-pub const STATUS_FRESH: Duration = Duration::from_millis(900);
+pub(crate) const STATUS_FRESH: Duration = Duration::from_millis(900);
 /// Cached rows of a node, about 200 bytes each.
-pub const STATUS_CACHE_MAX: usize = 500_000;
+pub(crate) const STATUS_CACHE_MAX: usize = 500_000;
 /// Deferred entries of a concert beyond its unsold tickets, in equal shares for its tiers. Each
 /// needs a row per tier, and would only be served after all before it gave up. Further entries are
 /// rejected as sold out.
-pub const DEFERRED_QUEUE_MAX: u64 = 100_000;
+pub(crate) const DEFERRED_QUEUE_MAX: u64 = 100_000;
 /// Interval of looking for silent buyers, and of the clock of polls. Each look reads the deferred
 /// queue.
 pub(crate) const PRESENCE_INTERVAL: Duration = Duration::from_secs(5);
@@ -157,19 +157,19 @@ pub(crate) const DEFERRED_QUEUE_SCAN_BATCHES_MAX: usize = 10;
 pub(crate) const LATE_ROWS_MS: u64 = 30_000;
 /// Buyers that a node remembers, 24 bytes each. For others only the allocator checks the limit per
 /// person.
-pub const BUYERS_MAX: usize = 1_000_000;
+pub(crate) const BUYERS_MAX: usize = 1_000_000;
 /// Sales read in one query for that: a fraction of a second of database time at the first start.
-pub const BUYERS_READ_MAX: u32 = 50_000;
+pub(crate) const BUYERS_READ_MAX: u32 = 50_000;
 /// Such queries in one refresh of the catalog. The next refresh reads the rest.
-pub const BUYERS_READS_MAX: u32 = 8;
+pub(crate) const BUYERS_READS_MAX: u32 = 8;
 /// Revocations that a node remembers, about 60 bytes each: as many sign-outs as a large sale has
 /// buyers. Beyond it the oldest are ignored. Revocations by operators count separately.
-pub const REVOCATIONS_MAX: usize = 1_000_000;
+pub(crate) const REVOCATIONS_MAX: usize = 1_000_000;
 /// Interval of reading all revocations, which drops expired ones. They are valid for at least a
 /// week.
-pub const REVOCATIONS_RELOAD: Duration = Duration::from_hours(1);
+pub(crate) const REVOCATIONS_RELOAD: Duration = Duration::from_hours(1);
 /// Longest pause between two attempts to send revocations to another region.
-pub const REVOCATIONS_SEARCH: Duration = Duration::from_secs(5);
+pub(crate) const REVOCATIONS_SEARCH: Duration = Duration::from_secs(5);
 /// Extension of a hold at the buyer's request, once: enough to look for another card. The next
 /// buyer waits as long.
 pub const MORE_TIME: Duration = Duration::from_mins(3);

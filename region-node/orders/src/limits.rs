@@ -4,13 +4,13 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 /// Interval of copying another region's tickets: a copy is to be at most five seconds old.
-pub const TICKET_COPY_INTERVAL: Duration = Duration::from_secs(1);
+pub(crate) const TICKET_COPY_INTERVAL: Duration = Duration::from_secs(1);
 /// Tickets in one message between regions: a megabyte of JSON.
 pub const TICKET_COPIES_PER_MESSAGE: usize = 2_000;
 /// Tickets whose links are asked for at once: 39 bytes each, so most of a body.
 pub(crate) const LINK_DIGESTS_PER_MESSAGE: i64 = 350;
 /// Longest time from a hold until its money arrives: the provider closes payment pages after a day.
-pub const PAYMENT_LIFE: Duration = Duration::from_hours(26);
+pub(crate) const PAYMENT_LIFE: Duration = Duration::from_hours(26);
 /// Payments in one check of expired holds. While webhooks are late, these checks make all sales, so
 /// their batches are as large as those of webhooks.
 pub(crate) const EXPIRY_CHECKS_MAX: i64 = 256;
@@ -151,7 +151,7 @@ pub(crate) const CHARGES_SCHEDULED_MAX: i64 = 2_000;
 pub(crate) const CHARGE_CHECK_PAUSE_MAX: Duration = Duration::from_secs(15);
 /// Times that the buyer of a reservation can change name and address. Each change after the sale
 /// sends a mail, and nobody should be able to flood a stranger with them.
-pub const CONTACT_CHANGES_MAX: i16 = 10;
+pub(crate) const CONTACT_CHANGES_MAX: i16 = 10;
 /// A number of times at once, and then one in each period.
 #[derive(Debug, Clone, Copy)]
 pub struct BurstAndRate {
@@ -247,7 +247,7 @@ pub(crate) const TEST_MAILS_PER_REGION: BurstAndRate =
 /// How long a message waits for another region. After that, a buyer of both may get it twice.
 pub(crate) const MESSAGE_PEER_WAIT: Duration = Duration::from_mins(10);
 /// Names and e-mail addresses are removed so many days after the concert.
-pub const CONTACT_DAYS: i32 = 30;
+pub(crate) const CONTACT_DAYS: i32 = 30;
 /// The same after the last order of a concert without a date, whose tickets may be used much later.
 pub(crate) const UNDATED_CONTACT_DAYS: i32 = 365;
 /// Words of a name by which staff can find it. Each is a row.
@@ -268,28 +268,28 @@ pub(crate) const NAME_MATCHES_COUNTED_MAX: i64 = 10_000;
 pub(crate) const ORDER_EVENTS_SHOWN_MAX: i64 = 100;
 /// Payment ids of an archived concert are kept this long: card networks allow disputes for up to
 /// 540 days.
-pub const ARCHIVED_PAYMENT_MONTHS: i32 = 18;
+pub(crate) const ARCHIVED_PAYMENT_MONTHS: i32 = 18;
 /// Rows of archived concerts that one transaction deletes: few enough not to delay a sale.
-pub const DELETION_BATCH_ROWS: i64 = 2_000;
+pub(crate) const DELETION_BATCH_ROWS: i64 = 2_000;
 /// Blocks of a draw's lists that one transaction deletes: about 7 MB.
-pub const DELETION_DRAW_BLOCKS: i64 = 100;
+pub(crate) const DELETION_DRAW_BLOCKS: i64 = 100;
 /// Archived concerts that are deleted together, so that small ones share their statements.
-pub const DELETION_CONCERTS_MAX: i64 = 100;
+pub(crate) const DELETION_CONCERTS_MAX: i64 = 100;
 /// Time between archiving and deletion: other nodes stop using the concert, so that they write no
 /// new keys to Redis.
-pub const DELETION_DELAY: Duration = Duration::from_secs(2);
+pub(crate) const DELETION_DELAY: Duration = Duration::from_secs(2);
 /// How often a node looks for concerts that another node has archived, and for old payment ids.
-pub const DELETION_INTERVAL: Duration = Duration::from_mins(1);
+pub(crate) const DELETION_INTERVAL: Duration = Duration::from_mins(1);
 /// Notifications of one channel that a node delivers at the same time, so that a slow one does not
 /// delay the others.
-pub const DELIVERIES_AT_ONCE: usize = 16;
+pub(crate) const DELIVERIES_AT_ONCE: usize = 16;
 /// Pause after the record of one delivery; longer after a batch. Short beside a real mail server.
 pub(crate) const DELIVERY_RECORD_PAUSE: Duration = Duration::from_millis(10);
 /// An unused connection to the mail server is closed within twice this time: before a server or a
 /// firewall drops it silently.
 pub(crate) const MAIL_CONNECTION_IDLE_MAX: Duration = Duration::from_secs(10);
 /// Highest `mail.connections`: each mail also reads from the database, which buyers need more.
-pub const MAIL_CONNECTIONS_MAX: usize = 64;
+pub(crate) const MAIL_CONNECTIONS_MAX: usize = 64;
 /// `mails_per_s` of a node. At a slower pace, urgent mails would wait for minutes behind a claim.
 pub(crate) const MAILS_PER_S: RangeInclusive<f64> = 0.1..=10_000.0;
 /// With a pace, only the mails of so many seconds are in progress: urgent ones wait behind them.
@@ -342,7 +342,7 @@ pub(crate) const HOLD_MAIL_PAUSE_MIN: Duration = Duration::from_secs(30);
 pub(crate) const MAIL_PAUSE_MAX: Duration = Duration::from_mins(5);
 /// Time for one attempt to deliver a notification: slow mail servers check a mail while the sender
 /// waits.
-pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the notifications of a dead node stay claimed: a small part of a hold.
 pub(crate) const DELIVERY_LEASE: Duration = Duration::from_secs(20);
 /// Interval of a claim's renewals. The claim outlasts two that fail.
@@ -353,7 +353,7 @@ pub(crate) const WEBHOOK_OVERLOAD_PAUSE: Duration = Duration::from_secs(5);
 pub(crate) const WEBHOOK_GONE_PAUSE: Duration = Duration::from_mins(1);
 /// Pauses between the attempts to deliver a notification, three days in total: a receiver may be
 /// away for a weekend.
-pub const DELIVERY_PAUSES: [Duration; 10] = [
+pub(crate) const DELIVERY_PAUSES: [Duration; 10] = [
     Duration::from_secs(2),
     Duration::from_secs(30),
     Duration::from_mins(5),
@@ -367,19 +367,19 @@ pub const DELIVERY_PAUSES: [Duration; 10] = [
 ];
 /// Key that signs messages to the seller's system, bytes: as the specification Standard Webhooks
 /// demands.
-pub const WEBHOOK_KEY_SIZE_BYTES: RangeInclusive<usize> = 24..=64;
+pub(crate) const WEBHOOK_KEY_SIZE_BYTES: RangeInclusive<usize> = 24..=64;
 /// Between two rounds of the task that exports spans.
-pub const TRACE_INTERVAL: Duration = Duration::from_secs(1);
+pub(crate) const TRACE_INTERVAL: Duration = Duration::from_secs(1);
 /// Histories read per round, one after the other: bounds the database's work for traces.
-pub const TRACES_READ_MAX: i64 = 100;
+pub(crate) const TRACES_READ_MAX: i64 = 100;
 /// Longest pause between two readings of a traced reservation. Its spans appear that late.
-pub const TRACE_READ_PAUSE_MAX: Duration = Duration::from_mins(5);
+pub(crate) const TRACE_READ_PAUSE_MAX: Duration = Duration::from_mins(5);
 /// A trace ends after this time, even if its buyer is still in the deferred queue.
-pub const TRACE_FOLLOWED_FOR: Duration = Duration::from_hours(24);
+pub(crate) const TRACE_FOLLOWED_FOR: Duration = Duration::from_hours(24);
 /// How long the trace id of a reservation is known. Collectors rarely keep traces longer.
-pub const TRACE_KEPT_FOR: Duration = Duration::from_hours(14 * 24);
+pub(crate) const TRACE_KEPT_FOR: Duration = Duration::from_hours(14 * 24);
 /// Results of sampled joins that wait for the next round: two each, for some slow rounds.
-pub const TRACE_EVENTS_MAX: usize = 256;
+pub(crate) const TRACE_EVENTS_MAX: usize = 256;
 /// Longest pause that another service can ask for, so that one wrong header does little harm.
 pub(crate) const RETRY_AFTER_MAX: Duration = Duration::from_hours(1);
 /// Spans that wait for a busy collector: about a megabyte in one request.
@@ -389,4 +389,4 @@ pub(crate) const TRACE_EXPORT_ATTEMPTS: u32 = 5;
 /// Largest answer of a collector that is read: a number and one message.
 pub(crate) const TRACE_ANSWER_MAX_BYTES: usize = 16 * 1024;
 /// Time that a collector has for the spans of a round.
-pub const TRACE_EXPORT_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const TRACE_EXPORT_TIMEOUT: Duration = Duration::from_secs(5);

@@ -471,7 +471,7 @@ pub fn draw_ticket(ticket: &Ticket) -> Result<String, TicketError> {
 }
 
 /// Draws a ticket code as a QR code in SVG.
-pub fn draw_qr_code(code: &str) -> Result<String, TicketError> {
+pub(crate) fn draw_qr_code(code: &str) -> Result<String, TicketError> {
     let image = QrCode::new(code)?
         .render::<svg::Color<'_>>()
         .module_dimensions(MODULE_PIXELS, MODULE_PIXELS)

@@ -76,7 +76,7 @@ pub(crate) const MARK_RETRY_MAX: Duration = Duration::from_secs(10);
 pub(crate) const FINAL_ENTRIES_MAX: usize = 2_000;
 
 /// The unpaid hold after which the user must wait: one is forgiven.
-pub const LAPSES_MAX: u32 = 2;
+pub(crate) const LAPSES_MAX: u32 = 2;
 
 /// Wait after unpaid holds: long enough to slow down hoarding, short enough after an honest
 /// mistake.

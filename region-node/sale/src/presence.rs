@@ -9,7 +9,7 @@ use crate::waiting_list::{ListSurvey, ListWish, WishStage};
 use common_api::product_numbers::{ProductNo, unpack_products};
 
 /// Time after a missed poll from which its buyer is away: three polls of a hidden tab, or a tunnel.
-pub const AWAY_AFTER_MS: u64 = 180_000;
+pub(crate) const AWAY_AFTER_MS: u64 = 180_000;
 /// Time after which a reader of the progress document polls in any case, as in `queue.js`.
 pub const READER_POLLS_AFTER_MS: u64 = 300_000;
 /// A sign of life is stored for at least this much longer than needed, so that the next polls
@@ -18,7 +18,7 @@ const SIGN_SLACK_MIN_MS: u64 = 45_000;
 /// Time after which an unseen hold gives way: nearly two of the longest pauses between polls.
 pub const UNSEEN_HOLD_MS: u64 = 150_000;
 /// A hold that is made this soon after the join never gives way: its buyer may lock the phone.
-pub const EARLY_HOLD_MS: u64 = 120_000;
+pub(crate) const EARLY_HOLD_MS: u64 = 120_000;
 /// Time for which tickets stay free before an away buyer gets them. Other regions and the waiting
 /// list take theirs within seconds, also after an election.
 pub const UNWANTED_AFTER_MS: u64 = 15_000;

@@ -28,7 +28,7 @@ impl TicketsByTier {
     }
 
     /// Tickets of the scarcest of these tiers.
-    pub fn in_pools(&self, pools: &[u8]) -> u64 {
+    pub(crate) fn in_pools(&self, pools: &[u8]) -> u64 {
         pools.iter().map(|&pool| self.in_tier(pool)).min().unwrap_or(0)
     }
 

@@ -40,7 +40,7 @@ impl Default for PollCounter {
 
 impl PollCounter {
     /// Counts a poll. Returns whether it exceeds the limit.
-    pub fn record_poll(&self, concert_id: i32, entry: Entry) -> bool {
+    pub(crate) fn record_poll(&self, concert_id: i32, entry: Entry) -> bool {
         self.record_poll_at(concert_id, entry, self.started.elapsed().as_millis() as u64)
     }
 

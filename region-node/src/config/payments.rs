@@ -168,7 +168,7 @@ impl PaymentProviderConfig {
 
     /// The methods by currency in capitals. A variable, whose key is in lower case, overrides the
     /// file.
-    pub fn methods_by_currency(&self) -> BTreeMap<String, Vec<String>> {
+    pub(crate) fn methods_by_currency(&self) -> BTreeMap<String, Vec<String>> {
         self.methods.iter().map(|(key, names)| (key.to_ascii_uppercase(), names.clone())).collect()
     }
 }

@@ -5,7 +5,7 @@ use url::{Host, Url};
 
 impl Config {
     /// One warning for each such address. They are accepted, because a tunnel may protect them.
-    pub fn plain_http_warnings(&self) -> Vec<String> {
+    pub(crate) fn plain_http_warnings(&self) -> Vec<String> {
         let Self { payments, jwt, telemetry, .. } = self;
         let otlp_url = telemetry.otlp_headers_file.as_ref().and(telemetry.otlp_url.as_ref());
         let authorize_url = jwt.as_ref().and_then(|jwt| jwt.authorize_url.as_ref());

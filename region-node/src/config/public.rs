@@ -93,7 +93,7 @@ impl Checked for PublicConfig {
 
 impl PublicConfig {
     /// Limits for the connections of this interface.
-    pub fn connections(&self) -> ConnectionLimits {
+    pub(crate) fn connections(&self) -> ConnectionLimits {
         let before_tls = self.tls.iter().flat_map(|tls| &tls.clients.trusted_proxies);
         ConnectionLimits {
             total_max: self.limits.connections_max,

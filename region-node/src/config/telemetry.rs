@@ -32,7 +32,7 @@ impl Default for TelemetryConfig {
 
 impl TelemetryConfig {
     /// `traces_per_s`, or its default.
-    pub fn sampled_per_s(&self) -> u32 {
+    pub(crate) fn sampled_per_s(&self) -> u32 {
         self.traces_per_s.unwrap_or(u32::from(self.otlp_url.is_some()))
     }
 

@@ -107,7 +107,7 @@ impl RequestAdmission {
     }
 
     /// Requests in progress.
-    pub fn inflight(&self) -> usize {
+    pub(crate) fn inflight(&self) -> usize {
         self.slots.used()
     }
 

@@ -8,27 +8,27 @@ use std::time::Duration;
 pub const CACHED_CONCERTS_MAX: usize = 2_000;
 /// A concert is cached this long before its sale opens, so that its first buyers need no query.
 /// Below inventory's `CACHED_CONCERT_LIFE`, so that it is still cached when they come.
-pub const CACHE_LEAD: Duration = Duration::from_secs(30);
+pub(crate) const CACHE_LEAD: Duration = Duration::from_secs(30);
 /// A page of the ledger ends with the row that reaches so many runs of seats: about 250 kB. One
 /// grant may have thousands.
 pub const LEDGER_PAGE_SEAT_RUNS_MAX: usize = 20_000;
 /// Time for which the reader of a ledger snapshot may take no page. The snapshot occupies a pooled
 /// connection, and PostgreSQL ends a transaction that is idle for longer.
-pub const LEDGER_READER_SILENCE_MAX: Duration = Duration::from_secs(10);
+pub(crate) const LEDGER_READER_SILENCE_MAX: Duration = Duration::from_secs(10);
 /// Time for which a migration waits for a table, and the sale behind it. Above PostgreSQL's
 /// `deadlock_timeout` of 1 s, after which an autovacuum gives way.
-pub const MIGRATION_LOCK_WAIT_MAX: Duration = Duration::from_secs(2);
+pub(crate) const MIGRATION_LOCK_WAIT_MAX: Duration = Duration::from_secs(2);
 /// Pause before a blocked migration is tried again, in which the sale catches up.
-pub const MIGRATION_RETRY_PAUSE: Duration = Duration::from_secs(5);
+pub(crate) const MIGRATION_RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// Pause between two checks of PostgreSQL's settings. A node sells so long after a bad change.
-pub const SETTINGS_CHECK_INTERVAL: Duration = Duration::from_secs(2);
+pub(crate) const SETTINGS_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Time limit of one such check, so that a dead primary does not delay the check of the next one.
-pub const SETTINGS_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const SETTINGS_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Time in which the first standby must become synchronous after it has caught up. Covers two of
 /// Patroni's rounds, which take 10 s by default.
-pub const NEW_STANDBY_GRACE: Duration = Duration::from_secs(20);
+pub(crate) const NEW_STANDBY_GRACE: Duration = Duration::from_secs(20);
 /// A standby whose slot is at most this far behind has caught up: one file of the log.
-pub const STANDBY_CURRENT_LAG_MAX_BYTES: i64 = 16 << 20;
+pub(crate) const STANDBY_CURRENT_LAG_MAX_BYTES: i64 = 16 << 20;
 /// Wait for a concert's turn at the pool. It occupies no connection, and has to cover several of
 /// the allocator's batches on a busy machine.
 pub(crate) const CONCERT_TURN_WAIT_MAX: Duration = Duration::from_secs(10);
@@ -43,7 +43,7 @@ pub(crate) const SHARED_QUERY_KEYS_MAX: usize = 512;
 /// Pause after a shared query for one key; longer after a batch. From 100 a second, they share one.
 pub(crate) const SHARED_QUERY_PAUSE: Duration = Duration::from_millis(10);
 /// Concerts in a `PerConcert` before the unused ones are dropped. Each may have idle tasks.
-pub const PER_CONCERT_KEPT: usize = 256;
+pub(crate) const PER_CONCERT_KEPT: usize = 256;
 /// Pause between two searches for a promoted standby while the pool is full. Each connects to all
 /// standbys. Shorter than a search that waits for a dead server.
 pub(crate) const BUSY_SEARCH_PAUSE: Duration = Duration::from_millis(100);
@@ -58,7 +58,7 @@ pub(crate) const DEFINITION_LOCK_WAIT: Duration = Duration::from_millis(500);
 /// Concerts in one answer: about 700 KiB.
 pub const CONCERTS_LISTED_MAX: usize = 1_000;
 /// Shortest wait before a payment that buyers are told of. They need that long to press the button.
-pub const PAYMENT_WAIT_MIN: Duration = Duration::from_secs(1);
+pub(crate) const PAYMENT_WAIT_MIN: Duration = Duration::from_secs(1);
 /// Opening times that one statement moves: their rows are locked for some tens of milliseconds.
 pub(crate) const OPENINGS_MOVED_MAX: usize = 1_000;
 /// The openings of so many seconds are kept without gaps: longer than a late pass of the allocator.
@@ -83,7 +83,7 @@ pub(crate) const OPENING_FAILURES_MIN: usize = 10;
 pub(crate) const OPENING_FAILURES_LIFE: Duration = Duration::from_mins(1);
 /// Calls for expired holds and refunds should be made this soon, because the next buyers wait for
 /// the tickets. Payments open slower if necessary.
-pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
+pub(crate) const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
 
 /// Time without a commit or an active concert after which a region may be idle. Longer than the
 /// pauses between the steps of background work.
@@ -130,6 +130,6 @@ pub(crate) const HOLDS_MOVED_MAX: i64 = 5_000;
 pub(crate) const LIST_ENTRIES_PER_BATCH: i64 = 5_000;
 
 /// JSON of the seat maps in a node's memory: 16 stadiums, or 3,000 theatres. Reading triples it.
-pub const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;
+pub(crate) const CACHED_SEAT_MAPS_MAX_BYTES: usize = 32 << 20;
 /// Days for which a map without a concert is kept: longer than a theatre's break between seasons.
-pub const UNUSED_SEAT_MAP_DAYS: i32 = 180;
+pub(crate) const UNUSED_SEAT_MAP_DAYS: i32 = 180;

@@ -44,7 +44,7 @@ impl SliceSeats {
 
     /// The seats that an answer adds to a slice with these counters; `None` if it has no higher
     /// grant, or one that the region must not take.
-    pub fn added_by(&self, counters: &SliceCounters, slice: &SliceGrant) -> Option<SeatSet> {
+    pub(crate) fn added_by(&self, counters: &SliceCounters, slice: &SliceGrant) -> Option<SeatSet> {
         let more = slice.granted.checked_sub(counters.granted).filter(|more| !more.is_zero())?;
         let all = slice.seats.as_ref()?;
         let added = all.difference(&self.owned);

@@ -144,7 +144,7 @@ impl Holder {
     }
 
     /// The last registration, of this database or of the one that it is a copy of.
-    pub fn stored_registration(&self) -> Option<StoredRegistration> {
+    pub(crate) fn stored_registration(&self) -> Option<StoredRegistration> {
         self.stored.registration
     }
 

@@ -227,7 +227,10 @@ impl Issuer {
     ///
     /// # Errors
     /// If the pools cannot have these seats.
-    pub fn check_set_seats(&self, new: &BTreeMap<PoolId, SeatSet>) -> Result<(), CommandRefused> {
+    pub(crate) fn check_set_seats(
+        &self,
+        new: &BTreeMap<PoolId, SeatSet>,
+    ) -> Result<(), CommandRefused> {
         let Some(concert) = new.keys().next().map(|id| id.concert) else { return Ok(()) };
         for (id, all) in new {
             if id.concert != concert {

@@ -56,7 +56,7 @@ impl AccessCode {
     }
 
     /// Refuses a field `code` of a request that is too long to be one.
-    pub fn check_typed(typed: &str) -> Result<(), InvalidField> {
+    pub(crate) fn check_typed(typed: &str) -> Result<(), InvalidField> {
         Self::check_typed_in("code", typed)
     }
 

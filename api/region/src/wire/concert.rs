@@ -333,7 +333,9 @@ pub struct ConcertTier {
 
 impl ConcertTier {
     /// If these tiers have tickets on hold and no free one: about when the last hold ends.
-    pub fn all_on_hold_until<'a>(tiers: impl IntoIterator<Item = &'a Self>) -> Option<Timestamp> {
+    pub(crate) fn all_on_hold_until<'a>(
+        tiers: impl IntoIterator<Item = &'a Self>,
+    ) -> Option<Timestamp> {
         let unsold = tiers.into_iter().filter(|it| it.availability != TierAvailability::SoldOut);
         unsold.map(|tier| tier.on_hold_until).collect::<Option<Vec<_>>>()?.into_iter().max()
     }

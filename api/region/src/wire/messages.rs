@@ -37,7 +37,7 @@ pub enum MessageAudience {
 
 impl MessageAudience {
     /// Whether it is not narrowed.
-    pub fn is_all_buyers(&self) -> bool {
+    pub(crate) fn is_all_buyers(&self) -> bool {
         *self == Self::Buyers
     }
 

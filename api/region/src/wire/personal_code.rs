@@ -112,7 +112,7 @@ impl SeriesKey {
     }
 
     /// The number of the code that has this identity, if it is one of this series.
-    pub fn number_of_identity(&self, identity: IdentityHash) -> Option<u32> {
+    pub(crate) fn number_of_identity(&self, identity: IdentityHash) -> Option<u32> {
         let number = identity.code_number()?;
         (self.identity(number) == identity).then_some(number)
     }

@@ -104,7 +104,7 @@ impl OrderLine {
     }
 
     /// Whether no part is negative, and all together stay within the price.
-    pub fn has_sound_parts(&self) -> bool {
+    pub(crate) fn has_sound_parts(&self) -> bool {
         let take = |left: i64, part: &PartRefund| {
             (0..=left).contains(&part.amount).then(|| left - part.amount)
         };

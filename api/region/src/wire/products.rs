@@ -263,7 +263,7 @@ impl ConcertTier {
     }
 
     /// The window of a tier, or those of a pass.
-    pub fn admission_windows(&self) -> Vec<AdmissionWindow> {
+    pub(crate) fn admission_windows(&self) -> Vec<AdmissionWindow> {
         match self.admits_from.zip(self.admits_until) {
             Some((from, until)) => vec![AdmissionWindow { from, until }],
             None => self.windows.clone(),

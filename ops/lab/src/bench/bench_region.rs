@@ -137,7 +137,7 @@ impl BenchRegion {
 
     /// Fills PostgreSQL's write-ahead log once, because creating a log file of 16 MiB delays
     /// commits and reusing one does not. Call before measuring writes.
-    pub async fn warm_up_log(&self) -> Result<()> {
+    pub(crate) async fn warm_up_log(&self) -> Result<()> {
         const LOG_MIB: usize = 512;
         let sql = self.region.sql_superuser().await?;
         let write = "SELECT pg_logical_emit_message(false, 'run in', repeat('x', 1048576))";
@@ -166,7 +166,7 @@ impl BenchRegion {
     }
 
     /// Stores a map, so that concerts can name it.
-    pub async fn store_seat_map(&self, map: &SeatMap) -> Result<()> {
+    pub(crate) async fn store_seat_map(&self, map: &SeatMap) -> Result<()> {
         let access = self.region.admin()?;
         let request = self.region.http().put(format!("{}/v1/seat-maps/{}", access.url, map.id()));
         let request = request.header(http::header::CONTENT_TYPE, "application/json");
@@ -181,12 +181,12 @@ impl BenchRegion {
 
     /// Number of queued reservations, counted in Redis. Equals the number of deduplication entries,
     /// because every buyer of a bench joins once.
-    pub async fn count_queued(&self) -> Result<u64> {
+    pub(crate) async fn count_queued(&self) -> Result<u64> {
         count_queued_in(&mut self.region.redis.connect().await?).await
     }
 
     /// Reads the processor time of the servers.
-    pub fn processor_times(&self) -> Result<RegionProcessorTimes> {
+    pub(crate) fn processor_times(&self) -> Result<RegionProcessorTimes> {
         let of = |pid: Option<i32>| processor_time_of(pid.context("a server has ended")? as u32);
         let node = of(self.region.nodes[0].pid())?;
         let redis = of(self.region.redis.record().map(|process| process.pid()))?;
@@ -195,19 +195,19 @@ impl BenchRegion {
     }
 
     /// Fetches the node's metrics, as Prometheus does.
-    pub async fn fetch_metrics(&self) -> Result<String> {
+    pub(crate) async fn fetch_metrics(&self) -> Result<String> {
         let access = self.region.admin()?;
         let request = self.region.http().get(format!("{}/metrics", access.url));
         Ok(request.bearer_auth(access.token).send().await?.error_for_status()?.text().await?)
     }
 
     /// Redis's `used_memory` in bytes.
-    pub async fn read_redis_memory(&self) -> Result<u64> {
+    pub(crate) async fn read_redis_memory(&self) -> Result<u64> {
         read_memory_of(&mut self.region.redis.connect().await?).await
     }
 
     /// Waits until the node has read its queues again, which it does about once a second.
-    pub async fn wait_for_queue_read(&self) {
+    pub(crate) async fn wait_for_queue_read(&self) {
         tokio::time::sleep(Duration::from_millis(2_500)).await;
     }
 
@@ -218,7 +218,7 @@ impl BenchRegion {
     }
 
     /// Restarts the node with other sections in its configuration, and waits until it is ready.
-    pub async fn reconfigure_node(&mut self, sections: &str) -> Result<()> {
+    pub(crate) async fn reconfigure_node(&mut self, sections: &str) -> Result<()> {
         self.restart_changed(sections)?;
         self.region.wait_until_ready().await
     }

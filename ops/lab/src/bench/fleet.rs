@@ -71,7 +71,7 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
 }
 
 /// Runs `bench openings`. All rounds use one cluster, like the sales of one day.
-pub async fn run_openings(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+pub(crate) async fn run_openings(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let cluster = TestCluster::start(TestClusterSpec::for_benches()).await?;
     for region in &cluster.regions {
         let quality = LinkQuality { delay: options.delay, ..LinkQuality::default() };

@@ -27,7 +27,7 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
 }
 
 /// Runs `bench waitlist`. The second tier stays free, so the allocator reads the whole queue.
-pub async fn run_on_deferred_queue(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+pub(crate) async fn run_on_deferred_queue(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let rounds = measure(&["intake", "allocator"], HELD_TICKETS, options).await?;
     Ok(vec![BenchResult::with_baseline("waitlist", "polls in the deferred queue", "1/s", &rounds)])
 }

@@ -30,17 +30,17 @@ pub struct ProgramUsage {
 
 /// Processor time of this process and its descendants since they began, including those that have
 /// ended.
-pub fn processor_time() -> Result<Duration> {
+pub(crate) fn processor_time() -> Result<Duration> {
     processor_time_of(std::process::id())
 }
 
 /// Like [`processor_time`], for another process.
-pub fn processor_time_of(root: u32) -> Result<Duration> {
+pub(crate) fn processor_time_of(root: u32) -> Result<Duration> {
     Ok(process_tree(&[root])?.values().map(|process| process.time).sum())
 }
 
 /// Usage of the running descendants of this process, by program.
-pub fn usage_of_descendants() -> Result<BTreeMap<String, ProgramUsage>> {
+pub(crate) fn usage_of_descendants() -> Result<BTreeMap<String, ProgramUsage>> {
     let mut programs = BTreeMap::<_, ProgramUsage>::new();
     let own = std::process::id();
     for (id, process) in process_tree(&[own])?.into_iter().filter(|(id, _)| *id != own) {
@@ -53,7 +53,7 @@ pub fn usage_of_descendants() -> Result<BTreeMap<String, ProgramUsage>> {
 
 /// Usage of these processes and their descendants. The time is precise enough for measurements of
 /// a second.
-pub fn usage_of(roots: &[u32]) -> Result<ProgramUsage> {
+pub(crate) fn usage_of(roots: &[u32]) -> Result<ProgramUsage> {
     let mut usage = ProgramUsage::default();
     for (id, process) in process_tree(roots)? {
         // Both are lower bounds: ticks are rounded down, and the other omits ended threads.
@@ -64,7 +64,7 @@ pub fn usage_of(roots: &[u32]) -> Result<ProgramUsage> {
 }
 
 /// Processor time of this process without its children.
-pub fn own_processor_time() -> Result<Duration> {
+pub(crate) fn own_processor_time() -> Result<Duration> {
     let own = parse_stat(&std::fs::read_to_string("/proc/self/stat")?).context("reading /proc")?;
     Ok(own.time.saturating_sub(own.children_time))
 }

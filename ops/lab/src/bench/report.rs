@@ -56,7 +56,7 @@ impl BenchResult {
     }
 
     /// A value without a baseline.
-    pub fn without_baseline(
+    pub(crate) fn without_baseline(
         bench: &'static str,
         name: impl Into<String>,
         value: f64,
@@ -74,7 +74,7 @@ impl BenchResult {
     }
 
     /// A value with its baseline, from rounds of `(value, baseline)`.
-    pub fn with_baseline(
+    pub(crate) fn with_baseline(
         bench: &'static str,
         name: impl Into<String>,
         unit: &'static str,
@@ -96,7 +96,7 @@ impl BenchResult {
 }
 
 /// Runs an external measuring program and parses its output, one result per line.
-pub async fn run_measuring_program(
+pub(crate) async fn run_measuring_program(
     bench: &'static str,
     mut command: Command,
     options: &BenchOptions,

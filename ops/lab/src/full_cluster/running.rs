@@ -186,7 +186,7 @@ impl FullCluster {
     }
 
     /// Sets the quality of all links between regions and arbiters.
-    pub fn set_link_quality(&self, quality: LinkQuality) {
+    pub(crate) fn set_link_quality(&self, quality: LinkQuality) {
         for server in self.names_with("arbiter").iter().map(String::as_str).chain(REGIONS) {
             self.network.set_quality(server, quality);
         }
@@ -250,7 +250,7 @@ impl FullCluster {
     }
 
     /// Copies the logs of all servers that have one into a folder.
-    pub fn copy_logs(&self, folder: &Path) {
+    pub(crate) fn copy_logs(&self, folder: &Path) {
         for ClusterServer { name, .. } in &self.servers {
             let _ = self.runner.copy_log(name, &folder.join(format!("{name}.log")));
         }

@@ -142,7 +142,7 @@ impl LocalRedis {
     }
 
     /// URL with the password.
-    pub fn url_with_password(&self) -> String {
+    pub(crate) fn url_with_password(&self) -> String {
         format!("redis://:{}@{}:{}", self.spec.password, self.spec.address, self.spec.port)
     }
 

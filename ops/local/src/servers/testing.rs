@@ -148,7 +148,7 @@ pub async fn private_postgres() -> Result<LocalPostgres, LocalServerError> {
 }
 
 /// Like [`private_postgres`], with the settings for another purpose.
-pub async fn private_postgres_for(
+pub(crate) async fn private_postgres_for(
     purpose: PostgresPurpose,
 ) -> Result<LocalPostgres, LocalServerError> {
     let folder = temporary_path("postgres")?;
@@ -217,7 +217,7 @@ pub fn stop_shared_if_unused() {
 }
 
 /// Stops the shared server if it is running. Tests that still use it fail.
-pub fn stop_shared() {
+pub(crate) fn stop_shared() {
     if let Some(shared) = read_shared() {
         shared.keeper.stop(Signal::SIGTERM, Duration::from_secs(20));
     }

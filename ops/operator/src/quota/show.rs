@@ -66,7 +66,7 @@ fn number(tickets: Tickets) -> Cell {
 }
 
 /// Returns a region's state, and whether an operator should look at it.
-pub fn region_state(row: &RegionQuota) -> (String, bool) {
+pub(crate) fn region_state(row: &RegionQuota) -> (String, bool) {
     let last_report = row
         .last_report
         .map_or("no report yet".to_owned(), |at| format!("reported {} ago", output::age(at)));

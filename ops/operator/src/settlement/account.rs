@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use verify::account::ConcertAccount;
 
 /// One row for each concert and currency.
-pub fn account_table(accounts: &BTreeMap<ConcertName, ConcertAccount>) -> TextTable {
+pub(crate) fn account_table(accounts: &BTreeMap<ConcertName, ConcertAccount>) -> TextTable {
     let headings = ["concert", "tickets sold", "refunded"];
     let money_headings = ["received", "paid back", "kept", "at the provider", ""];
     let mut table = output::table(&[&headings[..], &money_headings].concat());

@@ -106,7 +106,10 @@ impl ConcertArchive {
 }
 
 /// The keys in `file`; without one, those of the local cluster's master keys.
-pub fn archive_keys(context: &CommandContext, file: Option<&Path>) -> Result<Vec<PublicKey>> {
+pub(crate) fn archive_keys(
+    context: &CommandContext,
+    file: Option<&Path>,
+) -> Result<Vec<PublicKey>> {
     if let Some(file) = file {
         let reading = || format!("reading {}", file.display());
         let pem = std::fs::read_to_string(file).with_context(reading)?;

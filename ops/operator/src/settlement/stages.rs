@@ -101,7 +101,10 @@ impl SettlementCluster {
     }
 
     /// The status of the selected concerts. Fails unless all may get `stage`, or have it.
-    pub async fn check_order(&self, stage: SettlementStage) -> Result<Vec<SettlementStatus>> {
+    pub(crate) async fn check_order(
+        &self,
+        stage: SettlementStage,
+    ) -> Result<Vec<SettlementStatus>> {
         let all = self.authority()?.status(&self.names).await?;
         let known: BTreeSet<&ConcertName> = all.iter().map(|status| &status.concert).collect();
         if let Some(unknown) = self.names.iter().find(|name| !known.contains(name)) {

@@ -57,7 +57,7 @@ impl ReplicatedState {
 
     /// Removes the pools of a concert forever. Idempotent. Must precede the deletion of the
     /// concert's rows in the regions, which would otherwise be below their floors.
-    pub fn remove_pools(&mut self, concert: &ConcertId, changes: &mut ChangeSet) {
+    pub(crate) fn remove_pools(&mut self, concert: &ConcertId, changes: &mut ChangeSet) {
         changes.pools.extend(self.issuer.pools_of(*concert).map(|(id, _)| *id));
         self.apply_quota_command(&QuotaCommand::RemovePools { concert: *concert }, changes);
     }

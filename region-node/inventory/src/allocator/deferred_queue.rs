@@ -145,7 +145,7 @@ pub async fn load_groups(db: &Db, concert_id: i32) -> Result<Vec<DeferredGroup>,
 }
 
 /// Returns the concerts on sale with undecided entries, as far as the database knows them.
-pub async fn concerts_with_waiting_buyers(db: &Db) -> Result<Vec<i32>, DbError> {
+pub(crate) async fn concerts_with_waiting_buyers(db: &Db) -> Result<Vec<i32>, DbError> {
     let rows = db.query(CONCERTS_WITH_WAITING_BUYERS.sql, &[]).await?;
     Ok(rows.iter().map(|row| row.get(0)).collect())
 }
@@ -181,7 +181,7 @@ pub(crate) async fn load_demand_after(
 
 /// Removes at most `most` entries that `unsold` tickets by tier cannot serve (`None`: any entries).
 /// A rejected range has to cover them. Returns their number.
-pub async fn remove_unservable(
+pub(crate) async fn remove_unservable(
     tx: &Transaction<'_>,
     concert_id: i32,
     unsold: Option<&[u16]>,

@@ -76,7 +76,7 @@ pub struct ShardRange {
 }
 
 /// The range of all entries assigned in a generation; `None` if there are none.
-pub fn whole_generation(generation: &QueueGeneration) -> Option<ShardRange> {
+pub(crate) fn whole_generation(generation: &QueueGeneration) -> Option<ShardRange> {
     let &QueueGeneration { shard, generation, tail_seq, .. } = generation;
     (tail_seq > 0).then_some(ShardRange { shard, generation, from_seq: 1, to_seq: tail_seq })
 }
@@ -149,7 +149,7 @@ pub(super) async fn store_queue_end(
 }
 
 /// Moves cursors to the ends of ranges in which every entry is rejected.
-pub async fn advance_cursors(
+pub(crate) async fn advance_cursors(
     tx: &Transaction<'_>,
     concert_id: i32,
     ranges: &[ShardRange],

@@ -98,7 +98,7 @@ pub async fn run<W: BatchTask>(task: &W, services: &RegionServices, shutdown: &C
 }
 
 /// Pause of a task that polls, after a round that processed `rows`. Doubles while there is no work.
-pub fn next_pause(last: Duration, interval: Duration, rows: u64, rows_max: u64) -> Duration {
+pub(crate) fn next_pause(last: Duration, interval: Duration, rows: u64, rows_max: u64) -> Duration {
     match rows {
         0 => (last * 2).clamp(interval, IDLE_TASK_PAUSE),
         rows if rows < rows_max => interval,

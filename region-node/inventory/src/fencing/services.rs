@@ -422,7 +422,7 @@ impl RegionServices {
     }
 
     /// Waits until a commit sequence was noted.
-    pub async fn guard_changed(&self) {
+    pub(crate) async fn guard_changed(&self) {
         self.rollback_guard.changed().await;
     }
 }
@@ -438,7 +438,7 @@ fn rollback_instructions(concert: &ConcertName, found: u64, noted_seq: u64) -> S
 }
 
 /// Pause after `failures` failures in a row: 50 ms, doubling up to 5 s.
-pub fn backoff(failures: u32) -> Duration {
+pub(crate) fn backoff(failures: u32) -> Duration {
     Duration::from_millis(50u64 << failures.min(7)).min(Duration::from_secs(5))
 }
 

@@ -142,7 +142,7 @@ SELECT entry, intent FROM released");
 }
 
 /// Returns the concerts with expired holds that have no payment intent.
-pub async fn concerts_with_expired_holds(db: &Db) -> Result<Vec<i32>, DbError> {
+pub(crate) async fn concerts_with_expired_holds(db: &Db) -> Result<Vec<i32>, DbError> {
     Ok(db.query(CONCERTS_WITH_EXPIRED_HOLDS.sql, &[]).await?.iter().map(|row| row.get(0)).collect())
 }
 

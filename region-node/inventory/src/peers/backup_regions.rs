@@ -114,7 +114,7 @@ impl BackupRegions {
     }
 
     /// Whether this region copies the tickets of another one.
-    pub fn is_backup_of(&self, region: &RegionName) -> bool {
+    pub(crate) fn is_backup_of(&self, region: &RegionName) -> bool {
         self.backup_of(region) == Some(&self.region)
     }
 

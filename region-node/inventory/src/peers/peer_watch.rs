@@ -148,7 +148,7 @@ impl PeerWatch {
     /// How long a region has been unable to answer questions about buyers. A lost database counts
     /// only once the region may be skipped: checks notice its return late, and ticket limits must
     /// stay exact after a shorter outage.
-    pub fn silence(&self, region: &RegionName) -> Option<Duration> {
+    pub(crate) fn silence(&self, region: &RegionName) -> Option<Duration> {
         let observed = *self.peers.get(region)?.lock();
         let is_long = |since: &CheckTime| since.lasts(PEER_SKIPPED_AFTER, Instant::now());
         let since = observed.lost_since.filter(is_long).or(observed.silent_since);

@@ -109,7 +109,7 @@ impl KeptCodes {
     }
 
     /// Whether a shared code may have been used whose text is not kept.
-    pub fn has_unknown(&self) -> bool {
+    pub(crate) fn has_unknown(&self) -> bool {
         self.shared.iter().any(|text| text == UNKNOWN_CODE)
     }
 

@@ -89,7 +89,7 @@ pub struct PaymentMetadata {
 
 impl PaymentMetadata {
     /// Whether the tickets were put on hold until this time.
-    pub fn is_held_until(&self, until: Timestamp) -> bool {
+    pub(crate) fn is_held_until(&self, until: Timestamp) -> bool {
         let until_s = i64::try_from(until.ms() / 1_000).unwrap_or(i64::MAX);
         self.held_at_s.is_some_and(|held_at_s| held_at_s <= until_s)
     }

@@ -260,7 +260,10 @@ pub struct DeletedConcerts {
 
 /// Loads the concerts whose rows were deleted after `after`. Includes the last minute again,
 /// because transactions do not commit in the order of their times.
-pub async fn load_deleted(db: &Db, after: OffsetDateTime) -> Result<DeletedConcerts, DbError> {
+pub(crate) async fn load_deleted(
+    db: &Db,
+    after: OffsetDateTime,
+) -> Result<DeletedConcerts, DbError> {
     let select = "SELECT concert_id, concert, least(deleted_at, now() - interval '1 minute') AS at
                   FROM concert WHERE deleted_at > $1 ORDER BY deleted_at";
     let rows = db.query(select, &[&after]).await?;
@@ -271,7 +274,7 @@ pub async fn load_deleted(db: &Db, after: OffsetDateTime) -> Result<DeletedConce
 }
 
 /// Deletes one batch of the payment ids that were kept long enough. Returns their number.
-pub async fn delete_expired_payments(db: &Db) -> Result<u64, DbError> {
+pub(crate) async fn delete_expired_payments(db: &Db) -> Result<u64, DbError> {
     let delete = "
         DELETE FROM archived_payment WHERE ctid = ANY (ARRAY(
             SELECT ctid FROM archived_payment
@@ -309,7 +312,7 @@ pub enum LateEventRecord {
 
 /// Records and logs a webhook if its payment is for an archived concert. Fails while the payment is
 /// not yet among the archived ones, so that the webhook is tried again.
-pub async fn record_late_event(
+pub(crate) async fn record_late_event(
     db: &Db,
     intent: &str,
     kind: &str,

@@ -36,7 +36,7 @@ UPDATE concert SET draw = NULL, draw_name = NULL, draw_totals = NULL WHERE draw_
 }
 
 /// Deletes every draw whose concerts are all archived. Can be repeated, also by several nodes.
-pub async fn delete_all(db: &Db) -> Result<(), DbError> {
+pub(crate) async fn delete_all(db: &Db) -> Result<(), DbError> {
     for row in db.query(DUE.sql, &[]).await? {
         let draw: &str = row.get("draw_name");
         while db.execute(DELETE_BLOCKS.sql, &[&draw, &DELETION_DRAW_BLOCKS]).await? > 0 {}

@@ -80,7 +80,7 @@ pub async fn claim(db: &Db) -> Result<Vec<ClaimedTrace>, DbError> {
 }
 
 /// Records all exported spans of a trace. A complete trace is not claimed again.
-pub async fn record_exported(
+pub(crate) async fn record_exported(
     db: &Db,
     id: &ReservationId,
     exported: &[i64],
@@ -92,7 +92,7 @@ pub async fn record_exported(
 }
 
 /// Deletes some of the traces that are older than [`limits::TRACE_KEPT_FOR`].
-pub async fn delete_old(db: &Db) -> Result<(), DbError> {
+pub(crate) async fn delete_old(db: &Db) -> Result<(), DbError> {
     let kept_s = limits::TRACE_KEPT_FOR.as_secs_f64();
     db.execute(DELETE_OLD, &[&limits::TRACES_READ_MAX, &kept_s]).await?;
     Ok(())

@@ -143,7 +143,7 @@ impl StoredListEntry {
     }
 
     /// The entry that the key of a link opens.
-    pub async fn of_link(db: &Db, key: Uuid) -> Result<Option<Self>, DbError> {
+    pub(crate) async fn of_link(db: &Db, key: Uuid) -> Result<Option<Self>, DbError> {
         Self::read(db.query_opt(OF_LINK.sql, &[&key]).await?)
     }
 }

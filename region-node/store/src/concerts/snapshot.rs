@@ -189,7 +189,7 @@ impl TierStock {
         }
     }
     /// The part of [`Self::unsold_anywhere`] that is not on hold.
-    pub fn free_anywhere(&self) -> Option<u64> {
+    pub(crate) fn free_anywhere(&self) -> Option<u64> {
         let not_held_here = self.unsold_anywhere()?.saturating_sub(self.held());
         Some(not_held_here.min(self.reported_free.unwrap_or(u64::MAX)).max(self.available()))
     }

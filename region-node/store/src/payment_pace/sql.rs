@@ -172,7 +172,7 @@ pub(super) async fn scale_in_batches(client: &Object, factor: f64) -> Result<(),
 }
 
 /// Returns how many calls are due for expired holds and refunds.
-pub async fn count_due_follow_ups(db: &Db) -> Result<u64, DbError> {
+pub(crate) async fn count_due_follow_ups(db: &Db) -> Result<u64, DbError> {
     let calls: i64 = db.query_one(COUNT_DUE_FOLLOW_UPS.sql, &[]).await?.get("calls");
     Ok(calls.unsigned_abs())
 }

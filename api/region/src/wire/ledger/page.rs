@@ -322,7 +322,7 @@ pub struct LedgerCursorError;
 
 impl LedgerCursor {
     /// Length of the longest key.
-    pub const KEY_MAX_BYTES: usize = 128;
+    pub(crate) const KEY_MAX_BYTES: usize = 128;
 
     /// The beginning of the first page.
     pub fn start() -> LedgerCursor {

@@ -32,7 +32,7 @@ impl PrefetchedReservations {
     }
 
     /// Adds the reservations that this allocator's own batch wrote under `commit_seq`.
-    pub fn note_own_batch(
+    pub(crate) fn note_own_batch(
         &mut self,
         commit_seq: i64,
         wrote: impl IntoIterator<Item = UserReservation>,

@@ -101,7 +101,7 @@ pub async fn since(db: &Db, since_ms: u64, most: usize) -> Result<Vec<(Revocatio
 }
 
 /// Loads the oldest revocations that still have to be sent to a region, with their ids.
-pub async fn to_send(
+pub(crate) async fn to_send(
     db: &Db,
     region: &RegionName,
     most: usize,

@@ -26,7 +26,11 @@ pub async fn load_each(
 }
 
 /// Records the first generation of these shards. Returns the shards for which this call did so.
-pub async fn record_first(db: &Db, concert_id: i32, shards: &[u16]) -> Result<Vec<u16>, DbError> {
+pub(crate) async fn record_first(
+    db: &Db,
+    concert_id: i32,
+    shards: &[u16],
+) -> Result<Vec<u16>, DbError> {
     let insert = "WITH noted AS (
                       UPDATE concert SET has_queue = true WHERE concert_id = $1 AND NOT has_queue
                   )
@@ -39,7 +43,7 @@ pub async fn record_first(db: &Db, concert_id: i32, shards: &[u16]) -> Result<Ve
 /// Records that Redis lost generation `lost` except for its entries up to `survived_seq`, and that
 /// the next generation begins. Returns the current generation, whichever node recorded it; `None`
 /// if all generation numbers are used up.
-pub async fn record_loss(
+pub(crate) async fn record_loss(
     db: &Db,
     concert_id: i32,
     shard: u16,
@@ -72,7 +76,7 @@ pub async fn record_loss(
 
 /// Records the last sequence numbers that Redis has assigned. If it returns with fewer entries, the
 /// loss is noticed, also by nodes that have not seen them.
-pub async fn note_tails(
+pub(crate) async fn note_tails(
     db: &Db,
     concert_id: i32,
     tails: impl Iterator<Item = ShardState>,
@@ -96,7 +100,7 @@ pub async fn note_tails(
 }
 
 /// Records that more of a lost generation survived than was known before.
-pub async fn raise_survived(
+pub(crate) async fn raise_survived(
     db: &Db,
     concert_id: i32,
     shard: u16,

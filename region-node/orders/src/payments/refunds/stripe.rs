@@ -188,7 +188,10 @@ impl StripeClient {
     }
 
     /// Reads a dispute.
-    pub async fn retrieve_dispute(&self, id: &str) -> Result<ProviderDispute, ProviderError> {
+    pub(crate) async fn retrieve_dispute(
+        &self,
+        id: &str,
+    ) -> Result<ProviderDispute, ProviderError> {
         let request = self.client.get(self.url(&["disputes", id])?);
         let request = request.query(&[("expand[]", "payment_intent.latest_charge")]);
         Ok(self.send::<DisputeResponse>(request).await?.into())

@@ -161,7 +161,10 @@ impl StripeClient {
     }
 
     /// Reads an event, in the same form as the body of its webhook.
-    pub async fn retrieve_event(&self, id: &str) -> Result<serde_json::Value, ProviderError> {
+    pub(crate) async fn retrieve_event(
+        &self,
+        id: &str,
+    ) -> Result<serde_json::Value, ProviderError> {
         self.send(self.client.get(self.url(&["events", id])?)).await
     }
 }

@@ -114,7 +114,7 @@ impl StripeClient {
 
     /// Cancels a payment: cancels its intent or expires its checkout session. Refused if it is
     /// paid, processing or already cancelled.
-    pub async fn cancel_payment(&self, id: &str) -> Result<ProviderPayment, ProviderError> {
+    pub(crate) async fn cancel_payment(&self, id: &str) -> Result<ProviderPayment, ProviderError> {
         if is_payment_page(id) {
             let url = self.url(&["checkout", "sessions", id, "expire"])?;
             let request = self.client.post(url).form(&[("expand[]", "payment_intent")]);

@@ -74,7 +74,7 @@ fn metadata_fields(metadata: &BTreeMap<&'static str, String>) -> Vec<(String, St
 
 impl StripeClient {
     /// Creates the customer to which a card is attached, and returns its id.
-    pub async fn create_customer(
+    pub(crate) async fn create_customer(
         &self,
         idempotency_key: &str,
         metadata: &BTreeMap<&'static str, String>,
@@ -85,7 +85,7 @@ impl StripeClient {
     }
 
     /// Deletes a customer with its cards. Idempotent.
-    pub async fn delete_customer(&self, id: &str) -> Result<(), ProviderError> {
+    pub(crate) async fn delete_customer(&self, id: &str) -> Result<(), ProviderError> {
         match self.send::<IgnoredAny>(self.client.delete(self.url(&["customers", id])?)).await {
             Err(error) if !error.is_refusal(ProviderRefusal::NotFound) => Err(error),
             _ => Ok(()),
@@ -93,7 +93,10 @@ impl StripeClient {
     }
 
     /// Opens the page on which a buyer enters a card.
-    pub async fn open_card_page(&self, new: &NewCardPage) -> Result<CardPage, ProviderError> {
+    pub(crate) async fn open_card_page(
+        &self,
+        new: &NewCardPage,
+    ) -> Result<CardPage, ProviderError> {
         let mut form = method_fields(&[], STRIPE_API_VERSION);
         form.extend(metadata_fields(&new.metadata));
         let fields = [
@@ -113,7 +116,10 @@ impl StripeClient {
     }
 
     /// Reads whether a card was saved on that page.
-    pub async fn retrieve_card_page(&self, id: &str) -> Result<CardPageStatus, ProviderError> {
+    pub(crate) async fn retrieve_card_page(
+        &self,
+        id: &str,
+    ) -> Result<CardPageStatus, ProviderError> {
         let request = self.client.get(self.url(&["checkout", "sessions", id])?);
         let request = request.query(&[("expand[]", "setup_intent.payment_method")]);
         match self.send::<SetupResponse>(request).await {
@@ -123,7 +129,7 @@ impl StripeClient {
     }
 
     /// Opens a payment intent for a saved card. Only [`Self::charge_card`] moves money.
-    pub async fn open_card_payment(
+    pub(crate) async fn open_card_payment(
         &self,
         new: &NewPayment,
         card: &ProviderCard,
@@ -138,7 +144,7 @@ impl StripeClient {
 
     /// Confirms that intent without the buyer. Refused if the bank declines or asks for the buyer.
     /// Needs no idempotency key: an intent is paid at most once, and loses a declined card.
-    pub async fn charge_card(&self, intent: &str) -> Result<ProviderPayment, ProviderError> {
+    pub(crate) async fn charge_card(&self, intent: &str) -> Result<ProviderPayment, ProviderError> {
         let request = self.client.post(self.url(&["payment_intents", intent, "confirm"])?);
         self.send::<IntentResponse>(request.form(&[("off_session", "true")])).await?.try_into()
     }

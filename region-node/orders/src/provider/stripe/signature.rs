@@ -11,7 +11,7 @@ use subtle::ConstantTimeEq;
 pub const HEADER: &str = "Stripe-Signature";
 /// Maximum difference between the signature's time and now, in seconds. Same value as in Stripe's
 /// own libraries.
-pub const TOLERANCE_S: i64 = 300;
+pub(crate) const TOLERANCE_S: i64 = 300;
 /// A header holds a time and one signature per active secret; there are two during a rotation.
 const HEADER_BYTES_MAX: usize = 1024;
 

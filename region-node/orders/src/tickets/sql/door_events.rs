@@ -97,7 +97,11 @@ pub async fn undo(db: &Db, code: &TicketCode, cause: UndoCause) -> Result<bool, 
 }
 
 /// Like [`undo`], for the copy of a lost region's ticket.
-pub async fn undo_copy(db: &Db, code: &TicketCode, cause: UndoCause) -> Result<bool, DbError> {
+pub(crate) async fn undo_copy(
+    db: &Db,
+    code: &TicketCode,
+    cause: UndoCause,
+) -> Result<bool, DbError> {
     undo_before(db, UNDO_COPY.sql, code, cause, Timestamp::MAX).await
 }
 
@@ -124,7 +128,7 @@ async fn undo_before(
 }
 
 /// Loads check-ins that were taken back here, and that the selling region has not recorded.
-pub async fn undone_to_report(
+pub(crate) async fn undone_to_report(
     db: &Db,
     region: &RegionName,
     most: usize,
@@ -144,7 +148,7 @@ pub async fn undone_to_report(
 }
 
 /// Notes that the selling region has recorded this.
-pub async fn mark_reported(db: &Db, undone: &UndoneCheckIn) -> Result<(), DbError> {
+pub(crate) async fn mark_reported(db: &Db, undone: &UndoneCheckIn) -> Result<(), DbError> {
     let (cause, admitted_at) = (undone.cause.as_str(), undone.admitted_at.to_datetime());
     db.execute(MARK_UNDONE_REPORTED.sql, &[&undone.ticket, &cause, &admitted_at]).await.map(drop)
 }
@@ -157,12 +161,12 @@ pub async fn record_undone(db: &Db, undone: &UndoneCheckIn) -> Result<(), DbErro
 }
 
 /// Whether an admission by this scan is recorded.
-pub async fn is_scan_known(db: &Db, ticket: Uuid, scan: Uuid) -> Result<bool, DbError> {
+pub(crate) async fn is_scan_known(db: &Db, ticket: Uuid, scan: Uuid) -> Result<bool, DbError> {
     Ok(db.query_opt(KNOWN_SCAN.sql, &[&ticket, &scan]).await?.is_some())
 }
 
 /// Records what a door did without a connection. Returns whether that is new.
-pub async fn record_wrong_admission(
+pub(crate) async fn record_wrong_admission(
     db: &Db,
     code: &TicketCode,
     wrong: WrongAdmission,

@@ -229,7 +229,7 @@ pub async fn record_uses(db: &Db, uses: &[TicketUse]) -> Result<Vec<Uuid>, DbErr
 }
 
 /// Like [`record_uses`], but also returns the tickets that were void.
-pub async fn record_admissions(
+pub(crate) async fn record_admissions(
     db: &Db,
     uses: &[TicketUse],
 ) -> Result<Vec<(Uuid, WrongAdmission)>, DbError> {
@@ -250,7 +250,7 @@ pub async fn position(db: &Db, region: &RegionName) -> Result<Option<CopyPositio
 }
 
 /// The time since a change of another region's tickets was copied; zero if there was none.
-pub async fn time_since_change(db: &Db, region: &RegionName) -> Result<Duration, DbError> {
+pub(crate) async fn time_since_change(db: &Db, region: &RegionName) -> Result<Duration, DbError> {
     let select = "SELECT (extract(epoch FROM now() - changed_at) * 1000)::bigint AS age_ms
                   FROM copied_region WHERE region = $1";
     let row = db.query_opt(select, &[&region.as_str()]).await?;

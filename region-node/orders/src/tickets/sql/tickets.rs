@@ -181,7 +181,10 @@ pub async fn load(db: &Db, ticket: Uuid) -> Result<Option<TicketRow>, DbError> {
 }
 
 /// Loads tickets with one query, in the same order.
-pub async fn load_many(db: &Db, tickets: &[Uuid]) -> Result<Vec<Option<TicketRow>>, DbError> {
+pub(crate) async fn load_many(
+    db: &Db,
+    tickets: &[Uuid],
+) -> Result<Vec<Option<TicketRow>>, DbError> {
     load_each(db, tickets).await?.into_iter().collect()
 }
 

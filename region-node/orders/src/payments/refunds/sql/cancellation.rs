@@ -231,7 +231,7 @@ async fn void_copies(tx: &Transaction<'_>, concert: &str) -> Result<u64, DbError
 
 /// Stores refunds for a batch of the tickets of cancelled concerts that a region sold before its
 /// write-off. Returns the number of tickets.
-pub async fn refund_copies(
+pub(crate) async fn refund_copies(
     db: &Db,
     region: &RegionName,
     written_off_at: Timestamp,

@@ -44,12 +44,12 @@ WHERE intent = $1";
 }
 
 /// Voids the tickets of a disputed payment.
-pub async fn suspend_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbError> {
+pub(crate) async fn suspend_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbError> {
     set_void(db, event, true).await
 }
 
 /// Makes the tickets of a payment valid again, because the seller has won the dispute.
-pub async fn reinstate_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbError> {
+pub(crate) async fn reinstate_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbError> {
     set_void(db, event, false).await
 }
 

@@ -138,7 +138,7 @@ impl OwedRefund {
 
 /// Claims refunds to request. They can be claimed again after `lease`, which grows with each
 /// attempt.
-pub async fn claim_refunds(
+pub(crate) async fn claim_refunds(
     db: &Db,
     limit: i64,
     lease: Duration,

@@ -161,7 +161,7 @@ impl RefundScope {
 }
 
 /// Stores that a search has come to this payment.
-pub async fn advance_search(
+pub(crate) async fn advance_search(
     db: &Db,
     search: &PaymentSearch,
     position: &str,
@@ -176,7 +176,11 @@ pub async fn advance_search(
 
 /// Stores that a search has come to its end. It begins again after `pause`, as long as buyers may
 /// still pay.
-pub async fn end_search(db: &Db, search: &PaymentSearch, pause: Duration) -> Result<(), DbError> {
+pub(crate) async fn end_search(
+    db: &Db,
+    search: &PaymentSearch,
+    pause: Duration,
+) -> Result<(), DbError> {
     let end = "
         UPDATE payment_search SET position = NULL, first_opened_after = NULL, try_after = CASE
             WHEN now() < written_off_at + make_interval(secs => $3)
@@ -191,7 +195,7 @@ pub async fn end_search(db: &Db, search: &PaymentSearch, pause: Duration) -> Res
 
 /// Stores refunds for those payments that bought no ticket, as far as tickets are copied here. Each
 /// payment is refunded once. Returns the number of new refunds.
-pub async fn refund_without_ticket(db: &Db, paid: &[LostPayment]) -> Result<u64, DbError> {
+pub(crate) async fn refund_without_ticket(db: &Db, paid: &[LostPayment]) -> Result<u64, DbError> {
     let intents: Vec<&str> = paid.iter().map(|payment| payment.intent.as_str()).collect();
     let amounts: Vec<i64> = paid.iter().map(|payment| payment.amount).collect();
     let concerts: Vec<&str> = paid.iter().map(|payment| payment.concert.as_str()).collect();
