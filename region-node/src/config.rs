@@ -475,6 +475,7 @@ impl Config {
     }
 
     /// Like [`Config::load`], but parses `text`. Errors mention `file`.
+    #[cfg(test)]
     pub(crate) fn from_toml(text: &str, file: &str) -> Result<Self, ConfigError> {
         config::parse(text, Path::new(file))
     }

@@ -109,6 +109,7 @@ pub fn invariant_slice_seats(
 ///
 /// # Errors
 /// If the invariant is broken.
+#[cfg(test)]
 pub(crate) fn invariant_seat_agreement(
     slice: &SeatSet,
     own: &SliceSeats,

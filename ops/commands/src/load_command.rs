@@ -33,7 +33,7 @@ struct LoadOutput<'a> {
 }
 
 /// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
-pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
+pub(crate) async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     if !common::program_name::is_installed() {
         choose_build(context, &cluster)?;

@@ -55,7 +55,7 @@ struct RevokeCodesArgs {
     series: Option<String>,
 }
 
-pub(crate) async fn run(context: &CommandContext, args: CodesArgs) -> Result<()> {
+pub async fn run(context: &CommandContext, args: CodesArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     match args.command {
         CodesSubcommand::Export { owner, series } => {

@@ -55,7 +55,7 @@ enum DoorCommand {
 }
 
 /// Runs the command.
-pub(crate) async fn run(context: &CommandContext, args: DoorArgs) -> Result<()> {
+pub async fn run(context: &CommandContext, args: DoorArgs) -> Result<()> {
     let region = any_region(&ClusterFile::read(&context.home)?).await?;
     match args.command {
         DoorCommand::Search { concert, text } => {

@@ -56,7 +56,7 @@ fn parse_name(text: &str) -> Result<String> {
     Ok(text.to_owned())
 }
 
-pub(crate) async fn run(context: &CommandContext, args: TeamArgs) -> Result<()> {
+pub async fn run(context: &CommandContext, args: TeamArgs) -> Result<()> {
     let arbiters = ArbiterClient::of(&ClusterFile::read(&context.home)?);
     let arbiters = arbiters.context("the arbiters keep the team; a standalone region has none")?;
     let reply: CommandReply = match args.command {

@@ -51,7 +51,7 @@ fn parse_name(text: &str) -> Result<String> {
     Ok(text.to_owned())
 }
 
-pub(crate) fn run(context: &CommandContext, args: TokenArgs) -> Result<()> {
+pub fn run(context: &CommandContext, args: TokenArgs) -> Result<()> {
     match args.command {
         TokenCommand::Add { name, role, out } => {
             add(context, &PersonToken::generate(&name, role), &out)

@@ -178,7 +178,7 @@ pub struct BenchOptions {
 
 /// The command line of `bench`.
 #[derive(Debug, clap::Args)]
-pub(crate) struct BenchArgs {
+pub struct BenchArgs {
     #[command(flatten)]
     options: BenchOptions,
     #[command(flatten)]
@@ -193,7 +193,7 @@ fn connections(text: &str) -> Result<usize, String> {
 }
 
 /// Runs the command.
-pub(crate) async fn run_command(context: &CommandContext, args: BenchArgs) -> Result<()> {
+pub async fn run_command(context: &CommandContext, args: BenchArgs) -> Result<()> {
     let BenchArgs { options, visit } = args;
     if !visit.visit {
         return run(context, options).await;

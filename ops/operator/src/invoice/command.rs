@@ -24,7 +24,7 @@ enum InvoiceSubcommand {
 }
 
 /// Runs the subcommand.
-pub(crate) async fn run(context: &CommandContext, args: InvoiceArgs) -> Result<()> {
+pub async fn run(context: &CommandContext, args: InvoiceArgs) -> Result<()> {
     match args.command {
         InvoiceSubcommand::Pdf(args) => pdf::run(context, args, "pdf").await,
         InvoiceSubcommand::Xml(args) => pdf::run(context, args, "xml").await,

@@ -6,5 +6,5 @@ mod export;
 mod pdf;
 
 pub use command::InvoiceArgs;
-pub(crate) use command::run;
+pub use command::run;
 pub(crate) use pdf::{DocumentClient, fetch_pdf, require_new, write_new};

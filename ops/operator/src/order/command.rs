@@ -33,7 +33,7 @@ enum OrderSubcommand {
 }
 
 /// Runs the subcommand.
-pub(crate) async fn run(context: &CommandContext, args: OrderArgs) -> Result<()> {
+pub async fn run(context: &CommandContext, args: OrderArgs) -> Result<()> {
     match args.command {
         OrderSubcommand::List(args) => list::run(context, args).await,
         OrderSubcommand::Show(named) => show::run(context, &named).await,

@@ -8,5 +8,5 @@ mod show;
 
 pub(crate) use changes::{VoidTicketArgs, void_tickets};
 pub use command::OrderArgs;
-pub(crate) use command::run;
+pub use command::run;
 pub(crate) use list::find_concert;

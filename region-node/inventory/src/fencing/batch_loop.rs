@@ -9,7 +9,7 @@
 //! at the lock. Rounds skip its concert meanwhile.
 
 use super::services::{RegionServices, RegionServicesError, backoff};
-use crate::limits::{IDLE_TASK_PAUSE, STALLED_AFTER, STALLED_CONCERTS_MAX};
+use crate::limits::{STALLED_AFTER, STALLED_CONCERTS_MAX};
 use foldhash::HashMap;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
@@ -94,15 +94,6 @@ pub async fn run<W: BatchTask>(task: &W, services: &RegionServices, shutdown: &C
             Some(ended) = batches.running.next() => batches.note_end(ended),
             () = shutdown.cancelled() => return batches.finish().await,
         }
-    }
-}
-
-/// Pause of a task that polls, after a round that processed `rows`. Doubles while there is no work.
-pub(crate) fn next_pause(last: Duration, interval: Duration, rows: u64, rows_max: u64) -> Duration {
-    match rows {
-        0 => (last * 2).clamp(interval, IDLE_TASK_PAUSE),
-        rows if rows < rows_max => interval,
-        _ => Duration::ZERO,
     }
 }
 
