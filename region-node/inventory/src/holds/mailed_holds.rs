@@ -108,8 +108,9 @@ WITH late AS MATERIALIZED (
 }
 
 /// Starts the time of a hold again if its mail is late. Precedes each attempt to send that mail,
-/// which then names the new end.
+/// which then names the new end. From then on the hold does not give way.
 pub async fn restart(db: &Db, concert_id: i32, entry: i64) -> Result<(), DbError> {
+    super::unseen::note_seen(db, vec![(concert_id, entry)]).await?;
     db.execute(RESTART_ONE.sql, &[&concert_id, &entry]).await.map(drop)
 }
 

@@ -16,9 +16,6 @@ use store::db::{Db, DbError, query_one, to_u64};
 
 /// SQL: whether the hold `r` has been ready for a payment for `$unseen` seconds, and none was
 /// tried. A node of an older release may have shown holds for `$gap` seconds after it was noticed.
-///
-/// Its mail must be neither delivered nor on its way. A sender's claim keeps `try_after` up to 20 s
-/// ahead, while the pauses between failed attempts soon get longer.
 macro_rules! is_overdue {
     ($unseen:literal, $gap:literal) => {
         concat!(
@@ -29,15 +26,7 @@ macro_rules! is_overdue {
         AND r.held_at - make_interval(secs => ",
             $gap,
             ")
-            > (SELECT older_node_at FROM poll_clock WHERE only_row)
-        AND NOT EXISTS (
-            SELECT FROM (
-                SELECT event, state, attempts, try_after FROM notification n
-                WHERE n.concert_id = r.concert_id AND n.entry = r.entry OFFSET 0
-            ) n
-            WHERE n.event = 'tickets.held' AND (n.state = 'delivered' OR n.state = 'waiting'
-                AND n.attempts > 0 AND n.try_after BETWEEN now() AND now() + interval '30 s')
-            OFFSET 0)"
+            > (SELECT older_node_at FROM poll_clock WHERE only_row)"
         )
     };
 }
@@ -60,10 +49,8 @@ DELETE FROM unseen_hold WHERE ctid = ANY (ARRAY(
         WHERE r.concert_id = $1 AND r.entry = u.entry LIMIT 1) IS NOT TRUE
     ORDER BY entry FOR UPDATE SKIP LOCKED))";
 
-    OVERDUE finds [
-        "unseen_hold_pkey(concert_id)", "reservation_pkey(concert_id, entry)",
-        "notification_reservation(concert_id, entry)",
-    ] = concat!("
+    OVERDUE finds ["unseen_hold_pkey(concert_id)", "reservation_pkey(concert_id, entry)"] =
+        concat!("
 SELECT u.entry, r.tier FROM unseen_hold u CROSS JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = u.entry LIMIT 1
 ) r

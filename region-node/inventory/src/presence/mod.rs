@@ -5,7 +5,7 @@
 //! buyers as away, and everything that serves or counts the deferred queue leaves those out.
 //!
 //! Invariants: an answer never asks for a longer pause than the stored time covers. A hold gives
-//! way only while its row in `unseen_hold` exists, and that is deleted before an answer shows the
+//! way only while its row in `unseen_hold` exists, and that is deleted before anything shows the
 //! hold. Neither happens to a buyer during the region's own silence: see [`poll_clock`].
 
 pub(crate) mod away_buyers;

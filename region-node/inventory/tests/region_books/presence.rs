@@ -254,16 +254,7 @@ async fn a_hold_stays_if_it_is_early_seen_mailed_not_payable_or_not_awaited() {
     sale.region.exec(LET_HOLDS_WAIT).await;
 
     sale.see_hold(1).await;
-    let mails = format!(
-        "INSERT INTO notification
-             (notification_id, channel, event, concert_id, entry, state, attempts)
-         SELECT gen_random_uuid(), 'mail', 'tickets.held', concert_id, entry, state, 1
-         FROM concert, (VALUES ({}, 'delivered'), ({}, 'waiting')) m (entry, state)",
-        sale.entry(2),
-        sale.entry(4),
-    );
-    sale.region.exec(&mails).await;
-    mailed_holds::restart(sale.db(), sale.region.id(), sale.entry(4)).await.unwrap();
+    mailed_holds::restart(sale.db(), sale.region.id(), sale.entry(2)).await.unwrap();
     let opens = "UPDATE reservation SET pay_opens_at = now() WHERE entry";
     sale.region.exec(&format!("{opens} = {}", sale.entry(3))).await;
     assert_eq!(sale.round().await, "hhhhh");
@@ -273,10 +264,7 @@ async fn a_hold_stays_if_it_is_early_seen_mailed_not_payable_or_not_awaited() {
     sale.stay_silent(&[5], 5).await;
     assert_eq!(sale.round().await, "hhhhha");
     sale.come_back(5).await;
-    sale.region.exec("UPDATE notification SET try_after = now() + interval '20 s'").await;
-    assert_eq!(sale.round().await, "hhhhhw", "the last mail is being sent");
-    sale.region.exec("UPDATE notification SET try_after = now() + interval '5 min'").await;
-    assert_eq!(sale.round().await, "hhhhaw", "it has failed");
+    assert_eq!(sale.round().await, "hhhhaw");
 }
 
 #[tokio::test]
