@@ -110,14 +110,13 @@ fn a_loser_gets_the_list_first_and_chooses_again_only_among_free_tickets() {
 fn a_buyer_on_the_list_is_led_to_the_entry_and_not_asked_to_join() {
     use region_api::wire::WaitingListStatus::{Ended, Waiting};
     let (concert, zone) = (all_on_hold(), TimeZone::UTC);
-    let (chance, reason) = (Some(Chance::Slight), Some(ReservationReason::SoldOut));
-    let queued = Reservation { chance, ..reservation(ReservationStatus::Queued) };
+    let reason = Some(ReservationReason::SoldOut);
     let rejected = Reservation { reason, ..reservation(ReservationStatus::Rejected) };
-    for (shown, status) in [(&queued, Waiting), (&rejected, Waiting), (&rejected, Ended)] {
+    for status in [Waiting, Ended] {
         let facts = ReservationFacts {
             wished: vec![wished(&concert.tiers[0])],
             list_status: Some(status),
-            ..new_facts(&concert, shown)
+            ..new_facts(&concert, &rejected)
         };
         let request = PageRequest::for_tests("en", "/r/abc", &zone);
         let html = render_reservation(&request, facts).unwrap();

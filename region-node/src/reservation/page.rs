@@ -14,7 +14,7 @@ use orders::history::order_state;
 use orders::notifications::sql::ticket_mail;
 use orders::order_access::ContactKey;
 use region_api::wire::{
-    Chance, Concert, Reservation, ReservationReason, ReservationStatus, Ticket, WaitingListStatus,
+    Concert, Reservation, ReservationReason, ReservationStatus, Ticket, WaitingListStatus,
 };
 use region_api::{Code, ReservationId, Timestamp, unpack_products};
 use sale::overload::OverloadLevel;
@@ -296,16 +296,15 @@ async fn show(
     Ok(order_page(app, parts, html, !reservation.seats.is_empty()))
 }
 
-/// The state of the buyer's entry, if the page would offer the waiting list. Under overload and
-/// after a failure the page offers it anyway, which does no harm.
+/// The state of a loser's entry. The queue's page does without it, to save a query for each poll.
+/// Under overload and after a failure the page offers the list anyway, which does no harm.
 async fn find_list_status(
     app: &AppState,
     OwnedReservation { id, view }: &OwnedReservation,
     reservation: &Reservation,
 ) -> Option<WaitingListStatus> {
-    let is_offered = reservation.reason == Some(ReservationReason::SoldOut)
-        || matches!(reservation.chance, Some(Chance::Unlikely | Chance::Slight));
-    if !is_offered || app.admission.overload_level() != OverloadLevel::Normal {
+    let is_loser = reservation.reason == Some(ReservationReason::SoldOut);
+    if !is_loser || app.admission.overload_level() != OverloadLevel::Normal {
         return None;
     }
     Some(app.list_writer.find_of_user(view.concert_id(), id.user).await.ok()??.status)

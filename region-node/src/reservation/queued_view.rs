@@ -13,8 +13,7 @@ use region_api::{ConcertName, TierName, Timestamp};
 use std::rc::Rc;
 
 use super::reservation_view::{
-    ListEntryLink, RequestedTierRow, ReservationFacts, URGENT_POLL_MS, knows_totals, poll_ms,
-    requested_tiers,
+    RequestedTierRow, ReservationFacts, URGENT_POLL_MS, knows_totals, poll_ms, requested_tiers,
 };
 use crate::concerts::concert_view::{ConcertFacts, JoinForm, tickets_left};
 use crate::concerts::trip_choice::TripChoice;
@@ -49,7 +48,6 @@ struct QueuedPage<'a> {
     hidden_poll_ms: Option<u64>,
     watch: Option<WatchedPlace<'a>>,
     names: Option<&'a NameFields>,
-    list_entry: Option<ListEntryLink>,
 }
 
 /// The values that `queue.js` compares with the progress document.
@@ -116,7 +114,6 @@ pub(super) fn render_queued(
         hidden_poll_ms: (hold_third_ms < limits::HIDDEN_TAB_POLL_MS).then_some(hold_third_ms),
         watch,
         names: facts.names.as_ref(),
-        list_entry: facts.list_entry(request),
     })
 }
 

@@ -71,7 +71,7 @@ pub(crate) struct ReservationFacts<'a> {
     pub(crate) names: Option<NameFields>,
     /// The answer to the prices that the buyer has just sent.
     pub(crate) price_notice: Option<&'a PriceNotice>,
-    /// The buyer's entry of the waiting list, if the page would offer that list.
+    /// The entry of the waiting list, for a buyer who got no tickets.
     pub(crate) list_status: Option<WaitingListStatus>,
     /// Other concerts on sale, for reservations that ended without tickets.
     pub(crate) other_concerts: Vec<ListRow>,
