@@ -367,7 +367,7 @@ fn the_seller_s_text_stays_text() {
             .replace("systemd", target)
             .replace("\"east-1\"", "'east'\narbiter_host = 'arbiter.example.org'")
             .replace("\"Tickets <tickets@example.org>\"", &json!(text).to_string());
-        assert!(seller.init(file).steps[0].command.contains(r"it'\''s $x/sites/east'/"));
+        assert!(seller.init(file).steps[0].command.contains(r#"/it's "'$x/sites/east'/"#));
 
         let mut files = seller.files("sites/east");
         let config = files.remove("node/config.toml").unwrap_or_else(|| {
