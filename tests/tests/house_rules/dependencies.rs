@@ -243,7 +243,6 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "quota-protocol",
             "region-api",
             "sale-model",
-            "sale",
             "store",
             "verify",
         ],
