@@ -16,16 +16,11 @@ pub fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
 /// Like [`decode`], but detects an older encoding, and then returns its name. Only for texts that a
 /// person checks in a preview.
 pub(crate) fn decode_any(bytes: &[u8]) -> Result<(String, Option<&'static str>), FileMistake> {
-    // The detector is slow: it tries every encoding on all bytes.
-    if str::from_utf8(bytes).is_ok() {
-        return Ok((decode(bytes)?, None));
-    }
-
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
-    let guessed = detector.guess(None, Utf8Detection::Deny);
+    let guessed = detector.guess(None, Utf8Detection::Allow);
     let (text, is_marked) = decode_as(bytes, guessed)?;
-    Ok((text, (!is_marked).then(|| guessed.name())))
+    Ok((text, (guessed != UTF_8 && !is_marked).then(|| guessed.name())))
 }
 
 /// Returns the text, and whether a byte-order mark has named another encoding.
