@@ -24,7 +24,6 @@ pub enum NameLookupError {
     /// The name has no address, or no resolver answers.
     #[error("{name}: {problem}")]
     Name {
-        /// The name.
         name: String,
         /// Reason.
         problem: String,

@@ -66,7 +66,6 @@ pub fn check(path: &Path) -> Result<(EdgeSettings, AnswerSnapshot), EdgeStartErr
     Ok((config, snapshot))
 }
 
-/// A running edge.
 #[derive(Debug)]
 pub struct RunningEdge {
     /// Addresses served over UDP and TCP, with the ports that the system chose.

@@ -73,7 +73,6 @@ pub enum ZoneError {
     Whole(String),
 }
 
-/// The served zone.
 #[derive(Clone, Debug)]
 pub struct ServedZone {
     apex: DomainName,

@@ -8,7 +8,6 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-/// A certificate authority.
 pub struct CertificateAuthority {
     issuer: Issuer<'static, KeyPair>,
     /// The authority's own certificate.
@@ -18,9 +17,7 @@ pub struct CertificateAuthority {
 /// A certificate with its key, both in PEM.
 #[derive(Clone)]
 pub struct IssuedCertificate {
-    /// The certificate.
     pub pem: String,
-    /// Its key.
     pub key: String,
 }
 

@@ -7,7 +7,6 @@ use reqwest::Response;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-/// The fields of a form.
 pub type FormFields = Vec<(&'static str, String)>;
 
 /// Its counter stays 0, like that of a passkey that several devices share.
@@ -85,9 +84,7 @@ impl SoftwarePasskey {
     }
 }
 
-/// A member's browser.
 pub struct MemberBrowser {
-    /// Its client.
     pub http: reqwest::Client,
     /// The console's address.
     pub origin: String,

@@ -43,7 +43,6 @@ impl WalletFiles {
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
-    /// The path of a file.
     pub fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }

@@ -7,7 +7,6 @@ use serde_json::Value;
 
 use crate::meta::ReplyMeta;
 
-/// A page of the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CommittedLogPage {
     /// The answering arbiter and its position in the log.
@@ -38,7 +37,6 @@ pub struct LogBaseState {
 /// A committed log entry.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CommittedLogItem {
-    /// Log index.
     pub index: u64,
     /// Raft term.
     pub term: u64,
@@ -78,7 +76,6 @@ pub struct OperatorAction {
     pub concerts_version: u64,
 }
 
-/// A page of the operators' actions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct OperatorActionPage {
     /// The answering arbiter and its position in the log.

@@ -79,7 +79,6 @@ impl Checked for ChannelRequest {
 pub struct ChannelCall {
     /// The tier.
     pub pool: PoolId,
-    /// The channel.
     pub channel: ChannelId,
     /// The new counters.
     pub request: ChannelRequest,
@@ -129,7 +128,6 @@ pub enum ChannelRefused {
     AboveLimit {
         /// Tickets that it would have.
         kept: Tickets,
-        /// Its limit.
         limit: Tickets,
     },
     /// The pool has too few unallocated tickets.

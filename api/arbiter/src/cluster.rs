@@ -39,11 +39,9 @@ pub struct ClusterView {
     /// Faults of the answering arbiter's disk and certificates.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<region_api::wire::ServerFinding>,
-    /// All members.
     pub members: Vec<ClusterMember>,
 }
 
-/// A member of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterMember {
     /// Raft id. The id of a removed member is never used again.

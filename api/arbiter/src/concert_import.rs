@@ -66,7 +66,6 @@ pub struct ImportSummary {
 /// A definition that cannot be saved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RefusedDefinition {
-    /// The concert.
     pub concert: ConcertName,
     /// Explanation for the operator.
     pub reason: String,

@@ -84,7 +84,6 @@ fn is_first_key(key: &KeyId) -> bool {
 /// The result of an archived concert's sale, over all tiers and regions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ArchivedTickets {
-    /// All tickets.
     pub total: u64,
     /// Sold and not refunded.
     pub sold: u64,
@@ -119,7 +118,6 @@ impl ConcertOrder {
         }
     }
 
-    /// The size of its messages.
     pub fn messages_size_bytes(&self) -> usize {
         self.messages.iter().map(BuyerMessage::size_bytes).sum()
     }
@@ -162,7 +160,6 @@ impl ConcertOrder {
 pub struct ChangeConcertRequest {
     /// The definition that the operator has read. The command is refused if it has changed since.
     pub from: ConcertDefinition,
-    /// The new definition.
     pub to: ConcertDefinition,
 }
 

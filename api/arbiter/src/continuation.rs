@@ -19,7 +19,6 @@ use serde::{Deserialize, Serialize};
 pub struct RegionRooms {
     /// The arbiters' incarnation.
     pub incarnation: Incarnation,
-    /// The region's epoch.
     pub epoch: Epoch,
     /// Its room in each pool.
     pub concerts: BTreeMap<ConcertId, BTreeMap<TierId, SliceRoom>>,
@@ -101,7 +100,6 @@ pub enum ContinuationStep {
     Fit {
         /// The answer to `Begin`.
         identity: DatabaseIdentity,
-        /// The concert.
         concert: ConcertId,
         /// The room in each tier.
         rooms: BTreeMap<TierId, SliceRoom>,
@@ -198,7 +196,6 @@ pub struct LostPaymentPosition {
 pub struct ReissueRooms {
     /// The answer to `Begin`.
     pub identity: DatabaseIdentity,
-    /// The concert.
     pub concert: ConcertId,
     /// The room in each tier.
     pub tiers: BTreeMap<TierId, SliceRoom>,

@@ -24,12 +24,10 @@ pub struct CopiesAnswer {
     pub copied: CopiedSales,
 }
 
-/// The copies of one pool.
 #[derive(Debug)]
 pub struct PoolCopies {
     /// Copies that are not refunded.
     pub tickets: u64,
-    /// Copies that are refunded.
     pub refunded: u64,
     /// The seats of `tickets`, if the pool has seats.
     pub seats: Option<SeatSet>,

@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 pub struct DeletionQuestion {
     /// Number of the question at the leader.
     pub id: u64,
-    /// The concert.
     pub concert: ConcertId,
 }
 

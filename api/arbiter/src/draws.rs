@@ -81,7 +81,6 @@ pub struct DrawFigures {
     pub entry_closes_at: Timestamp,
     /// The first round of the beacon from then on decides.
     pub draw_at: Timestamp,
-    /// That round.
     pub round: u64,
     /// Entries in the regions that report it.
     pub entries: u64,

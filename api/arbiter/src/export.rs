@@ -14,7 +14,6 @@ pub struct ExportQuestion {
     pub id: u64,
     /// The operator who asks, for the region's audit log.
     pub operator: String,
-    /// The concert.
     pub concert: ConcertName,
     /// The page.
     pub query: ExportQuery,

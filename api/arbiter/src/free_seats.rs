@@ -21,7 +21,6 @@ impl FreeSeats {
     }
 }
 
-/// The free seats of one tier.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FreeTierSeats {
     /// Seats that any region can get, also those on their way between regions.

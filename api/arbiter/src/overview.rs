@@ -74,12 +74,10 @@ pub struct SalesOverview {
     pub time_zone: Option<region_api::VenueZone>,
 }
 
-/// One gate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GateFigures {
     /// Its name.
     pub concert: ConcertId,
-    /// Its title.
     pub title: String,
     /// Whether an operator has paused it.
     pub paused: bool,
@@ -135,7 +133,6 @@ pub struct ConsoleAlarm {
     pub heading: String,
     /// Its consequences for buyers.
     pub meaning: String,
-    /// The next step.
     pub next_step: String,
     /// The command of the next step.
     pub command: Option<String>,
@@ -200,7 +197,6 @@ impl CountBounds {
     }
 }
 
-/// One region.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RegionFigures {
     /// Its name.
@@ -256,12 +252,10 @@ pub struct TicketFlow {
     pub tickets: u64,
 }
 
-/// One concert.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ConcertFigures {
     /// Its name.
     pub concert: ConcertId,
-    /// Its title.
     pub title: String,
     /// Whether an operator has paused its sale.
     pub paused: bool,
@@ -278,13 +272,10 @@ pub struct ConcertFigures {
 /// A sale that has not opened yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NextOpening {
-    /// The concert.
     pub concert: ConcertId,
-    /// Its title.
     pub title: String,
     /// When its sale opens.
     pub at: Timestamp,
-    /// Zone of its venue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<region_api::VenueZone>,
 }

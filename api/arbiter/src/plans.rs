@@ -15,7 +15,6 @@ use crate::limits::PLANNED_REGIONS_MAX;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PlanReport {
-    /// The concert.
     pub concert: ConcertId,
     /// Expected buyers in all regions.
     pub buyers: u64,
@@ -43,7 +42,6 @@ pub struct RegionNeeds {
 /// A plan beside the servers that run. Both lists are empty if these suffice.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlanComparison {
-    /// The plan.
     pub plan: PlanReport,
     /// Each need that is not met, in words.
     pub shortfalls: Vec<String>,

@@ -17,7 +17,6 @@ pub struct QuotaView {
     /// The answering arbiter and its position in the log.
     #[serde(flatten)]
     pub meta: ReplyMeta,
-    /// The concert.
     pub concert: ConcertName,
     /// Its tiers, in the order of the definition.
     pub tiers: Vec<TierQuota>,
@@ -29,7 +28,6 @@ pub struct QuotaView {
 /// The distribution of one tier.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TierQuota {
-    /// The tier.
     pub tier: TierId,
     /// Total number of tickets, without those of channels.
     pub total: Tickets,
@@ -73,7 +71,6 @@ pub struct RegionQuota {
     pub sold: Tickets,
     /// Tickets refunded in total.
     pub refunded: Tickets,
-    /// Tickets available in the region.
     pub available: Tickets,
     /// Tickets that the region's queue asks for.
     pub queue: Tickets,
@@ -90,7 +87,6 @@ pub struct RegionQuota {
 pub struct AppliedMove {
     /// When it was applied.
     pub at: Timestamp,
-    /// The tier.
     pub tier: TierId,
     /// The pool, or the region that returned the tickets.
     pub from: TicketPlace,
@@ -107,7 +103,6 @@ pub struct AppliedMove {
 pub enum TicketPlace {
     /// Tickets that no region holds.
     Pool,
-    /// A region.
     Region(RegionId),
 }
 
@@ -174,7 +169,6 @@ pub struct SetTotalRequest {
     /// The total that the operator has seen. The command is refused if it has changed since. Both
     /// totals include the tickets of channels.
     pub from: Tickets,
-    /// The new total.
     pub to: Tickets,
 }
 

@@ -90,7 +90,6 @@ pub struct RevokedKeysView {
     /// The arbiter that answers.
     #[serde(flatten)]
     pub meta: ReplyMeta,
-    /// All revoked keys.
     pub keys: BTreeMap<KeyFingerprint, RevokedKey>,
 }
 

@@ -19,7 +19,6 @@ use crate::{
     pools::{seats_by_pool, set_seats_command, tier_seats},
 };
 
-/// All stored maps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatMaps(BTreeMap<SeatMapId, StoredMap>);
 
@@ -64,9 +63,7 @@ pub enum SeatCommandRefused {
     InRegion {
         /// Their names.
         seats: String,
-        /// Their pool.
         pool: Box<PoolId>,
-        /// The region.
         region: RegionId,
         /// Tickets of its slice that are not known to be sold.
         unsold: Tickets,
@@ -76,7 +73,6 @@ pub enum SeatCommandRefused {
     Sold {
         /// Their names.
         seats: String,
-        /// The region.
         region: RegionId,
     },
     /// The issuer has another reason.
@@ -90,7 +86,6 @@ impl SeatMaps {
         self.0.is_empty()
     }
 
-    /// One map.
     pub fn get(&self, id: &SeatMapId) -> Option<&SeatMap> {
         self.0.get(id).map(|stored| &stored.map)
     }

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 pub struct SeatQuestion {
     /// Number of the question at the leader.
     pub id: u64,
-    /// The concert.
     pub concert: ConcertId,
 }
 

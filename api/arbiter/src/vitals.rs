@@ -189,7 +189,6 @@ pub struct FontCoverage {
 /// The queue of one concert in one region.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueVitals {
-    /// The concert.
     pub concert: ConcertId,
     /// Buyers without a decision.
     pub waiting: u32,

@@ -31,16 +31,10 @@ pub enum BrokenInvariant {
     },
     /// I2: the counters of a slice contradict each other.
     #[error("row: {rule} does not hold in {counters:?}")]
-    Row {
-        /// The broken rule.
-        rule: &'static str,
-        /// The counters.
-        counters: SliceCounters,
-    },
+    Row { rule: &'static str, counters: SliceCounters },
     /// I3: issuer and holder contradict each other.
     #[error("agreement: {rule} does not hold: issuer {issuer}, holder {holder}")]
     Agreement {
-        /// The broken rule.
         rule: &'static str,
         /// The issuer's number.
         issuer: Tickets,
@@ -50,7 +44,6 @@ pub enum BrokenInvariant {
     /// I4: a counter went down.
     #[error("growth: {column} went from {before} to {after}")]
     Growth {
-        /// The counter.
         column: CounterColumn,
         /// Its earlier value, or its floor.
         before: Tickets,
@@ -86,7 +79,6 @@ pub enum BrokenInvariant {
     /// I5: a set has not as many seats as its counters say.
     #[error("seats: {set} has {seats} seats, but its counters say {tickets}")]
     SeatCount {
-        /// The set.
         set: &'static str,
         /// Its size.
         seats: u64,

@@ -66,7 +66,6 @@ impl fmt::Display for CounterColumn {
 /// A counter that is lower than it was before, or lower than its floor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CounterDecrease {
-    /// The counter.
     pub column: CounterColumn,
     /// Its earlier value, or its floor.
     pub before: Tickets,

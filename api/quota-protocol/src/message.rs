@@ -17,7 +17,6 @@ use crate::{
 /// Region to arbiters, with every heartbeat: the region's counters and its demand.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RegionReport {
-    /// The region.
     pub region: RegionId,
     /// Incarnation of the arbiters that registered the region's database.
     pub incarnation: Incarnation,
@@ -31,7 +30,6 @@ pub struct RegionReport {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PoolReport {
-    /// The pool.
     pub pool: PoolId,
     /// Counters of the slice, as they are stored.
     pub counters: SliceCounters,
@@ -87,7 +85,6 @@ pub struct GrantUpdate {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SliceGrant {
-    /// The pool.
     pub pool: PoolId,
     /// Tickets ever granted to the region.
     pub granted: Tickets,
@@ -124,9 +121,7 @@ pub struct CurrentRegistration {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DatabaseRegistration {
-    /// The region.
     pub region: RegionId,
-    /// The database.
     pub identity: DatabaseIdentity,
     /// Latest incarnation that the database has stored, even if the arbiters just reported an
     /// earlier one: a database never registers with outdated arbiters.
@@ -168,7 +163,6 @@ pub struct PagePosition {
 pub struct DatabaseState {
     /// Epoch of the last registration that it stored.
     pub epoch: Epoch,
-    /// Counters of its slices.
     pub rows: BTreeMap<PoolId, SliceCounters>,
     /// Seats that it owns, for each row of a pool with seats.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -206,7 +200,6 @@ pub struct RegistrationAccepted {
 pub struct ArbitersBehind {
     /// Latest incarnation that the region knows.
     pub known: Incarnation,
-    /// The arbiters' incarnation.
     pub arbiters: Incarnation,
 }
 

@@ -34,7 +34,6 @@ pub enum WireError {
     /// The sender uses another protocol version.
     #[error("protocol version {0} is not supported, only version {VERSION}")]
     Version(u32),
-    /// Too many pools.
     #[error("{0} pools in one message exceed the limit of {POOLS_PER_MESSAGE_MAX}")]
     TooManyPools(usize),
     /// Too many quantities in a queue's demand.
@@ -101,7 +100,6 @@ pub struct SyncResponse {
 pub struct RegisterRequest {
     /// [`VERSION`]
     pub version: u32,
-    /// The registration.
     pub register: DatabaseRegistration,
     /// Present if the registration has only a page of the database's rows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -127,7 +125,6 @@ pub enum RegisterResponse {
     MoreSeeds(BTreeMap<PoolId, SliceCounters>),
     /// Like `MoreSeeds`, for a page in which some pools have seats.
     MoreSeedsWithSeats {
-        /// The seeds.
         seeds: BTreeMap<PoolId, SliceCounters>,
         /// The seats that stay sold.
         seats: BTreeMap<PoolId, SeatSet>,

@@ -85,7 +85,6 @@ pub enum KeyRingError {
     /// A secret is not base64, too short or too long.
     #[error("key {key} of {purpose}: a secret is base64 of 32 to 64 random bytes")]
     BadSecret {
-        /// Purpose of the key.
         purpose: KeyPurpose,
         /// Number of the key.
         key: KeyId,
@@ -116,7 +115,6 @@ pub enum KeyRingError {
     /// The key that signs cannot be retired.
     #[error("key {key} of {purpose} is the current one; activate another one first")]
     Current {
-        /// Purpose of the key.
         purpose: KeyPurpose,
         /// Number of the key.
         key: KeyId,

@@ -15,7 +15,6 @@ const CHECK_ALPHABET: &[u8; 20] = b"BCDFGHJKLMNPQRSTVWXZ";
 /// About one wrong number in 160,000 passes.
 const CHECK_LETTERS: usize = 4;
 
-/// An order number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OrderNumber {
     /// Region of the reservation.

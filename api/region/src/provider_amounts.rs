@@ -15,9 +15,7 @@ const UNSUPPORTED: [&str; 14] = [
 pub enum AmountUnit {
     /// The minor unit of ISO 4217, as in the books.
     Minor,
-    /// A hundredth of it.
     Hundredth,
-    /// A hundred of it.
     Hundred,
 }
 

@@ -21,7 +21,6 @@ pub type TierPreferences = SmallVec<TierNo, 8>;
 pub struct ReservationId {
     /// Home region: its queue and database have the reservation.
     pub region: RegionName,
-    /// Concert.
     pub concert: ConcertName,
     /// Place in the home region's queue for the concert.
     pub entry: Entry,

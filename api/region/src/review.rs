@@ -110,7 +110,6 @@ pub enum GroupBy {
 pub struct OrderGroup {
     /// What they have in common.
     pub by: GroupBy,
-    /// Their tickets.
     pub tickets: u64,
     /// The earliest first.
     pub orders: Vec<GroupedOrder>,
@@ -119,7 +118,6 @@ pub struct OrderGroup {
 /// An order in a group.
 #[derive(Debug, Clone, Serialize)]
 pub struct GroupedOrder {
-    /// The order.
     #[serde(flatten)]
     pub order: ReviewedOrder,
     /// Whether the review proposes to cancel it.

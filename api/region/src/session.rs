@@ -18,7 +18,6 @@ pub use crate::user_id::{Subject, SubjectError, UserId};
 /// Contents of a session token.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
-    /// The user of the session.
     pub user: UserId,
     /// The guests that this browser was before the user signed in, at most
     /// [`limits::FORMER_GUESTS_MAX`]. Their reservations and tickets belong to the user too.
@@ -50,7 +49,6 @@ pub enum VerifiedSession {
 /// Contents of the recovery token with which a guest gets a new session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recovery {
-    /// The guest.
     pub guest: [u8; 16],
     /// Home region of the guest's sessions.
     pub home: RegionName,
@@ -66,7 +64,6 @@ pub struct Recovery {
 pub struct SignedSession {
     /// Contents of `token`.
     pub session: Session,
-    /// The session token.
     pub token: String,
     /// The recovery token, if the user is a guest.
     pub recovery: Option<String>,

@@ -22,7 +22,6 @@ pub struct TicketCode {
     pub ticket: Uuid,
     /// Concert that it admits to.
     pub concert: ConcertName,
-    /// Tier of the ticket.
     pub tier: TierName,
     /// Keyed hash of the holder's identity document, or of the user if the concert asks for none.
     pub holder: [u8; 16],

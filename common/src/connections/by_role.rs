@@ -20,7 +20,6 @@ pub struct RoleLimits {
     pub without_role_max: usize,
 }
 
-/// The connections of one port.
 pub struct PortConnections<Role> {
     limits: RoleLimits,
     handshakes: Arc<ConnectionTable>,

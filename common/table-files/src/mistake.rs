@@ -2,7 +2,6 @@
 
 use crate::limits::FILE_MAX_BYTES;
 
-/// A mistake in a file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{place}: {message}")]
 pub struct FileMistake {

@@ -42,7 +42,6 @@ pub enum AnswerMode {
 pub struct QueryContext {
     /// Address of the sender, usually a resolver.
     pub from: IpAddr,
-    /// Transport of the query.
     pub transport: DnsTransport,
     /// Unix time in seconds modulo 2³², for cookies.
     pub now_s: u32,
@@ -66,7 +65,6 @@ pub enum AnswerKind {
 /// Kind of the answer, and whether its recipient is verified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AnswerOutcome {
-    /// Kind of the answer.
     pub kind: AnswerKind,
     /// The sender's address is verified by TCP or a valid cookie.
     pub verified: bool,

@@ -40,7 +40,6 @@ pub enum RateLimitVerdict {
 /// An answer that is ready to be sent over UDP.
 #[derive(Clone, Copy, Debug)]
 pub struct PendingAnswer {
-    /// Kind of the answer.
     pub kind: AnswerKind,
     /// Size of the query.
     pub query_bytes: usize,

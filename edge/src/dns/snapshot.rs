@@ -14,7 +14,6 @@ use crate::zone::{ServedZone, ZoneError};
 /// The configuration has a bad value.
 #[derive(Debug, thiserror::Error)]
 pub enum SnapshotError {
-    /// The zone.
     #[error("zone: {0}")]
     Zone(#[from] ZoneError),
     /// Regions and preferences.
@@ -23,10 +22,8 @@ pub enum SnapshotError {
     /// Geo databases.
     #[error("geo database {0}")]
     Geo(#[from] GeoError),
-    /// Cookie secrets.
     #[error("cookie secrets {0}")]
     Cookies(#[from] CookieSecretsError),
-    /// HAProxy.
     #[error("haproxy: {0}")]
     Haproxy(#[from] crate::config::haproxy::HaproxyError),
 }
@@ -34,11 +31,9 @@ pub enum SnapshotError {
 /// Everything that answers are made from.
 #[derive(Clone, Debug)]
 pub struct AnswerSnapshot {
-    /// The served zone.
     pub zone: Arc<ServedZone>,
     /// Regions and preferences between them, from the configuration.
     pub policy: Arc<RoutingPolicy>,
-    /// Geo databases.
     pub geo: Arc<GeoDatabases>,
     /// Health, drains and spillover of each region, in the order of the configuration.
     pub availability: Vec<RegionAvailability>,

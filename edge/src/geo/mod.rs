@@ -15,7 +15,6 @@ pub use prefix_map::NetworkPrefixMap;
 /// Location of a network. Each property may be unknown.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct NetworkLocation {
-    /// Country.
     pub country: Option<CountryCode>,
     /// Continent from the database, otherwise the country's.
     pub continent: Option<Continent>,

@@ -21,7 +21,6 @@ pub enum DrainFileError {
     /// The file is damaged.
     #[error("{path}: {source}")]
     Json {
-        /// The file.
         path: PathBuf,
         /// Error of the parser.
         source: serde_json::Error,

@@ -30,21 +30,18 @@ pub enum HealthState {
         /// Failed checks.
         bad: u32,
     },
-    /// Up.
     Up {
         /// Failed checks that still count.
         bad: u32,
         /// Successful checks in a row since the last failed one.
         good: u32,
     },
-    /// Down.
     Down {
         /// Successful checks in a row.
         good: u32,
     },
 }
 
-/// Health of one region.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RegionHealth {
     damping: HealthThresholds,

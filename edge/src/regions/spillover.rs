@@ -12,7 +12,6 @@ use smallvec::SmallVec;
 use crate::config::SpilloverConfig;
 use crate::routing::{RegionIndex, SpilloverShares};
 
-/// Load of one region.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RegionLoad {
     /// Buyers may be sent to the region.

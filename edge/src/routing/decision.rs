@@ -39,7 +39,6 @@ impl RegionAvailability {
     }
 }
 
-/// Reason of a decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DecisionReason {
     /// The first usable region of the ranking.
@@ -53,9 +52,7 @@ pub enum DecisionReason {
 /// The region for one client network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoutingDecision {
-    /// The region.
     pub region: RegionIndex,
-    /// Reason.
     pub why: DecisionReason,
     /// Number of leading entries of the ranking that the decision depends on.
     pub regions_considered: usize,

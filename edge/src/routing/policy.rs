@@ -34,13 +34,11 @@ pub enum RoutingPolicyError {
 /// Configured properties of a region.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RegionProfile {
-    /// Name of the region.
     pub name: String,
     /// IPv4 addresses for buyers.
     pub v4: Vec<Ipv4Addr>,
     /// IPv6 addresses for buyers.
     pub v6: Vec<Ipv6Addr>,
-    /// Position of the region.
     pub position: Option<GlobePosition>,
     /// Factor on distances.
     pub bias: f64,

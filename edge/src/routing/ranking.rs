@@ -42,7 +42,6 @@ pub enum RankingReason {
 /// One region of a ranking.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RankedRegion {
-    /// The region.
     pub region: RegionIndex,
     /// Reason for its position.
     pub why: RankingReason,

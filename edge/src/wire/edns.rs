@@ -27,7 +27,6 @@ pub struct ClientSubnet {
 /// A cookie option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientCookie<'a> {
-    /// The client's cookie.
     pub client: [u8; 8],
     /// The server cookie that the client has stored, 8 to 32 bytes; empty if it has none.
     pub server: &'a [u8],
@@ -44,7 +43,6 @@ pub struct EdnsRequest<'a> {
     pub dnssec_ok: bool,
     /// Network of the client.
     pub subnet: Option<ClientSubnet>,
-    /// Cookie of the client.
     pub cookie: Option<ClientCookie<'a>>,
     /// The client asks for the server's identifier.
     pub nsid: bool,

@@ -5,7 +5,6 @@
 
 use super::ResponseCode;
 
-/// Section of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AnswerSection {
     /// Records of the question.

@@ -56,7 +56,6 @@ impl ClusterFile {
 /// Address of a region's operators' port, and the credential for it.
 #[derive(Debug, Clone)]
 pub struct AdminAccess {
-    /// Region name.
     pub region: RegionName,
     /// Base URL without a trailing slash.
     pub url: String,

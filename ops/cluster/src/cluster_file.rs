@@ -75,7 +75,6 @@ pub struct ClusterFile {
 /// A region in `cluster.json`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct RegionAccess {
-    /// Name of the region.
     pub region: RegionName,
     /// Base URL for buyers.
     #[serde(deserialize_with = "base_url")]
@@ -194,7 +193,6 @@ pub struct RedisAccess {
     /// Name of the user, unless it is the default one.
     #[serde(default, skip_serializing_if = "is_absent")]
     pub user: Option<String>,
-    /// File with the password.
     pub password_file: PathBuf,
     /// Authority of the servers' certificates. In a profile that was read, `None` means no TLS.
     pub ca_file: Option<PathBuf>,

@@ -45,7 +45,6 @@ pub struct ArbiterLayout {
 }
 
 impl ArbiterLayout {
-    /// Returns all arbiters.
     pub fn all() -> Vec<Self> {
         ARBITERS
             .map(|id| Self { id: id.into(), address: Ipv4Addr::new(127, 0, 20 + id, 1) })
@@ -83,7 +82,6 @@ pub struct EdgeLayout {
 }
 
 impl EdgeLayout {
-    /// Returns all edges.
     pub fn all() -> Vec<Self> {
         let named = EDGES.iter().zip(1..);
         named
@@ -105,7 +103,6 @@ impl EdgeLayout {
 /// Addresses of one region's servers.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RegionLayout {
-    /// Name of the region.
     pub region: RegionName,
     /// IP address.
     pub address: Ipv4Addr,

@@ -54,7 +54,6 @@ pub fn table(headings: &[&str]) -> TextTable {
 pub struct TextTable(Table);
 
 impl TextTable {
-    /// Adds a row.
     pub fn add_row(&mut self, cells: impl Into<Row>) {
         self.0.add_row(cells);
     }

@@ -89,13 +89,11 @@ struct ProblemBody {
 pub struct SessionResponse {
     /// Bearer token.
     pub session: String,
-    /// User id.
     pub user_id: String,
     /// Region that stores this buyer's reservations.
     pub home_region: String,
 }
 
-/// Response to a join.
 #[derive(Debug, Clone, Deserialize)]
 pub struct JoinResponse {
     /// Signed reservation id.

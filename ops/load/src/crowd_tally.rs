@@ -20,7 +20,6 @@ pub enum BuyerOutcome {
     Rejected,
     /// Let the hold expire.
     Expired,
-    /// Cancelled.
     Cancelled,
     /// Lost the reservation by polling too often.
     Voided,
@@ -156,7 +155,6 @@ impl CrowdTally {
             answer_ms: LatencyQuantiles::of(&self.join_timer.answer_us.lock()),
         }
     }
-    /// Creates the report.
     pub fn report(&self, users: u64, elapsed: Duration, books: &'static str) -> CrowdReport {
         CrowdReport {
             users,

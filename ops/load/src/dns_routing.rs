@@ -19,7 +19,6 @@ use std::time::{Duration, Instant};
 /// The edges' name servers, and the regions that they may name.
 #[derive(Debug, Clone)]
 pub struct DnsTargets {
-    /// The edges.
     pub edges: Vec<EdgeAccess>,
     /// The regions, in the order of the load target.
     pub regions: Vec<RegionLocation>,

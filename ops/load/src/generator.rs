@@ -39,7 +39,6 @@ pub struct GeneratorLimits {
     pub time_max: Duration,
 }
 
-/// Result of a run.
 #[derive(Debug, Clone)]
 pub struct GeneratorResult {
     /// Time of the first request, after all connections were open.

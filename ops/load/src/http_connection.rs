@@ -22,7 +22,6 @@ pub struct HttpConnection<S> {
 /// A complete response.
 #[derive(Debug)]
 pub struct HttpResponse<'a> {
-    /// HTTP status.
     pub status: u16,
     /// The body, with its chunks joined.
     pub body: &'a [u8],

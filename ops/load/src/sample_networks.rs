@@ -11,7 +11,6 @@ use std::net::IpAddr;
 pub struct SampleNetwork {
     /// ISO 3166-1 alpha-2 country code.
     pub country: &'static str,
-    /// First address.
     first_address: &'static str,
     /// Latitude and longitude in degrees.
     pub position: [f64; 2],
@@ -26,7 +25,6 @@ const fn sample(
     SampleNetwork { country, first_address, position: [latitude, longitude] }
 }
 
-/// All sample networks.
 pub const SAMPLE_NETWORKS: [SampleNetwork; 30] = [
     sample("DE", "193.99.144.0", 52.5, 13.4),
     sample("FR", "194.2.0.0", 48.9, 2.4),

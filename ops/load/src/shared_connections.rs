@@ -41,7 +41,6 @@ impl ReadAnswer for HttpAnswer {
 }
 
 impl SharedConnections {
-    /// Opens the connections.
     pub async fn open(address: SocketAddr, connections: usize) -> Result<Self> {
         let pool = ConnectionPool::open(address, connections).await;
         let pool = pool.with_context(|| format!("connecting to {address}"))?;

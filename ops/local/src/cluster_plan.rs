@@ -73,7 +73,6 @@ pub struct SharedServerSettings {
 /// A region and the servers that its nodes share.
 #[derive(Debug, Clone)]
 pub struct RegionPlan {
-    /// Name of the region.
     pub name: RegionName,
     /// Access to the database.
     pub postgres: PostgresAccess,

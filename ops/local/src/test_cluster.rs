@@ -77,9 +77,7 @@ impl TestClusterSpec {
 
 /// One region of a test cluster.
 pub struct ClusterRegion {
-    /// Name of the region.
     pub region: RegionName,
-    /// The region node.
     pub node: RegionNodeProcess,
     /// The database server.
     pub postgres: LocalPostgres,

@@ -122,7 +122,6 @@ pub struct TestRegion {
     pub redis: LocalRedis,
     /// The database server.
     pub postgres: LocalPostgres,
-    /// The region nodes.
     pub nodes: Vec<RegionNodeProcess>,
     /// Base URL of the payment provider, which runs inside this process.
     pub sandbox_url: String,

@@ -23,7 +23,6 @@ pub(crate) const INITIAL_INDEX: u64 = 1;
 /// Latest supported format of snapshots.
 const SNAPSHOT_VERSION: u64 = ConcertDefinition::FORMAT_VERSION as u64;
 
-/// Log of one arbiter.
 #[derive(Debug, Clone)]
 pub struct ArbiterLog {
     /// Raft id of the arbiter.
@@ -149,7 +148,6 @@ pub enum LoggedEntry {
     Quota(Vec<QuotaCommand>),
     /// An operator's request. Carried out once, even if the log contains it several times.
     Request(LoggedRequest),
-    /// Founding of the cluster.
     Found(ClusterFounding),
     /// The members' disks; changes no quota.
     #[serde(alias = "seen")]
@@ -190,25 +188,20 @@ pub enum LoggedOrder {
     PutConcert {
         /// Concert name.
         concert: ConcertId,
-        /// New definition.
         definition: Box<ConcertDefinition>,
     },
     /// Like `PutConcert`, unless somebody else has changed the definition.
     ChangeConcert {
-        /// The concert.
         concert: ConcertId,
         /// The definition that the operator has read.
         replaces: Box<ConcertDefinition>,
-        /// The new definition.
         definition: Box<ConcertDefinition>,
     },
     /// Like `ChangeConcert`, and may replace currencies that do not exist.
     CorrectCurrencies {
-        /// The concert.
         concert: ConcertId,
         /// The definition that the operator has read.
         replaces: Box<ConcertDefinition>,
-        /// The new definition.
         definition: Box<ConcertDefinition>,
     },
     /// Ends the sale.
@@ -232,7 +225,6 @@ pub enum LoggedOrder {
     CancelTier {
         /// Concert name.
         concert: ConcertId,
-        /// Tier name.
         tier: region_api::TierName,
     },
     /// Sets the message to everybody who waits.
@@ -246,7 +238,6 @@ pub enum LoggedOrder {
     SendMessage {
         /// Concert name.
         concert: ConcertId,
-        /// The message.
         mail: region_api::wire::messages::MailText,
     },
     /// Ends the wait of a draw for a region.
@@ -274,7 +265,6 @@ pub enum LoggedOrder {
     },
     /// Moves tickets by hand.
     Move {
-        /// The pool.
         pool: PoolId,
         /// Source.
         from: TicketPlace,
@@ -291,18 +281,10 @@ pub enum LoggedOrder {
     /// Sets a channel's limit or raises its counters.
     SetChannel(ChannelCall),
     /// Ends the wait of a recovery for a channel.
-    ConfirmChannel {
-        /// The channel.
-        channel: ChannelId,
-    },
+    ConfirmChannel { channel: ChannelId },
     /// Stores a seat map.
-    PutSeatMap {
-        /// The map.
-        map: SeatMap,
-    },
-    /// Names a seat map.
+    PutSeatMap { map: SeatMap },
     NameSeatMap {
-        /// The map.
         map: region_api::SeatMapId,
         /// Empty for none.
         name: String,
@@ -324,7 +306,6 @@ pub enum LoggedOrder {
     PutMember {
         /// Raft id.
         id: u64,
-        /// New address.
         address: Value,
     },
     /// Transfers leadership; changes no quota.

@@ -13,7 +13,6 @@ use std::collections::{BTreeMap, HashMap};
 /// The tickets of a concert that were paid in one way and currency. Amounts are in minor units.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BoxOfficeAccount {
-    /// Name of the concert.
     pub concert: ConcertName,
     /// How they were paid.
     pub paid_by: PaidBy,

@@ -39,9 +39,7 @@ pub struct ConcertBooks {
     pub rejected_ranges: Vec<RejectedRangeRow>,
     /// Payment intents.
     pub payments: Vec<PaymentRow>,
-    /// Refunds.
     pub refunds: Vec<RefundRow>,
-    /// Tickets.
     pub tickets: Vec<TicketRow>,
     /// Copies of tickets that other regions sold before their write-off.
     #[serde(default)]

@@ -23,7 +23,6 @@ const NAMED_MAX: usize = 5;
 pub struct UnservedWinner {
     /// Region of the entry.
     pub region: RegionName,
-    /// Concert.
     pub concert: ConcertName,
     /// Entry in the region's queue.
     pub entry: i64,

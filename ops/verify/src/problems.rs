@@ -44,7 +44,6 @@ pub struct ProblemList {
 const KEPT_MAX: usize = 10;
 
 impl ProblemList {
-    /// Adds a problem.
     pub fn add(&mut self, invariant: &'static str, place: &str, detail: String) {
         let problem = AuditProblem { invariant, place: place.to_owned(), detail };
         if problem.is_suspect() {

@@ -41,7 +41,6 @@ pub struct WrittenOffRegion {
 pub struct LogReplay {
     /// Quota state after the last applied entry.
     pub issuer: Issuer,
-    /// Concert definitions.
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
     /// The counters of channels.
     pub channels: ChannelBooks,

@@ -11,9 +11,7 @@ use serde::Serialize;
 /// A server that knows the stages of concerts.
 #[derive(Clone, Copy)]
 pub enum StageSource<'a> {
-    /// The arbiters.
     Arbiters(&'a ArbiterClient),
-    /// One region.
     Region(&'a reqwest::Client, &'a AdminAccess),
 }
 

@@ -65,11 +65,9 @@ pub struct TierTickets {
 /// How much an audit read. Shows when a result without problems rests on little data.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
 pub struct AuditCoverage {
-    /// Ledger rows.
     pub ledger_rows: usize,
     /// Reservation rows.
     pub reservations: usize,
-    /// Tickets.
     pub tickets: usize,
     /// Payments in the regions' tables.
     pub payments: usize,

@@ -78,7 +78,6 @@ impl<S: Send + Sync> FromRequestParts<S> for PathSegments {
 }
 
 impl PathSegments {
-    /// A segment's text.
     pub fn text(&self, index: usize) -> &str {
         self.0.get(index).map(String::as_str).unwrap_or_default()
     }

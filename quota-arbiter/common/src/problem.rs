@@ -47,7 +47,6 @@ pub enum NodeUnavailable {
     /// The outcome is unknown. The client should repeat the request with the same id.
     #[error("it is not known whether this was done; ask again with the same request_id")]
     Unknown,
-    /// The node is shutting down.
     #[error("this arbiter is shutting down")]
     ShuttingDown,
 }

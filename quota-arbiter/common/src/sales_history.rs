@@ -81,7 +81,6 @@ impl SalesHistory {
         series.filter(|series| !series.sold.is_empty())
     }
 
-    /// Sales of one region.
     pub fn of_region(&self, region: &RegionId) -> Option<&SalesSeries> {
         self.regions.get(region)
     }
@@ -119,7 +118,6 @@ impl SalesSeries {
         self.per_minute_before = end_s;
     }
 
-    /// All tickets in the series.
     pub fn tickets(&self) -> u64 {
         self.sold.values().sum()
     }

@@ -32,16 +32,13 @@ pub struct ArbiterNodeStatus {
     pub leader: Option<KnownLeader>,
     /// Whether the arbiters were restored and wait for regions to register.
     pub recovering: bool,
-    /// The node's disk.
     pub disk: DiskId,
-    /// The members' disks.
     pub member_disks: BTreeMap<u64, DiskId>,
     /// The keys whose certificates are refused.
     pub revoked_keys: Vec<KeyFingerprint>,
     /// Whether it has applied an entry of its term. Until then, a new leader's team may have a
     /// member who was removed.
     pub has_caught_up: bool,
-    /// The team.
     pub team: Arc<Team>,
     /// The shop's settings.
     pub shop: Arc<ShopDocument>,

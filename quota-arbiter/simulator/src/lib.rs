@@ -73,7 +73,6 @@ impl Default for SimulationSettings {
     }
 }
 
-/// Result of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunResult {
     /// Digest of everything that happened.

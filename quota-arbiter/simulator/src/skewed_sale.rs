@@ -17,7 +17,6 @@ const ARRIVALS_MS: u64 = 20_000;
 /// Time between two measurements of starving regions.
 const SAMPLE_MS: u64 = 50;
 
-/// Result of a sale.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SaleResult {
     /// Time from the opening to the last sale.

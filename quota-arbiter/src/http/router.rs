@@ -34,7 +34,6 @@ use crate::{
 
 /// Shared by all handlers.
 pub struct ApiContext {
-    /// The node.
     pub node: NodeHandle,
     /// The committed log entries.
     pub history: LogHistory,

@@ -83,7 +83,6 @@ pub enum ChangeMembersError {
     Refused(#[from] MembershipRefused),
 }
 
-/// A running node.
 #[derive(Debug)]
 pub struct RunningNode {
     /// Access to the node.
@@ -251,7 +250,6 @@ impl NodeHandle {
         self.call(|reply| NodeRequest::TransferRequest { to, reply }).await
     }
 
-    /// Stops the node.
     pub async fn stop(&self) {
         drop(self.call::<()>(|reply| NodeRequest::Stop { reply }).await);
     }

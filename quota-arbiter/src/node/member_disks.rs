@@ -20,7 +20,6 @@ pub struct PeerMessages {
     pub from_disk: DiskId,
     /// The receiver's disk as the sender knows it.
     pub to_disk: Option<DiskId>,
-    /// The messages.
     pub messages: Vec<Message>,
 }
 

@@ -29,7 +29,6 @@ pub(super) enum NodeRequest {
     Stop { reply: ReplySender<()> },
 }
 
-/// A heartbeat of a region.
 #[derive(Debug)]
 pub struct RegionHeartbeat {
     /// The region in the client's certificate.
@@ -55,13 +54,11 @@ pub struct RegionKnowledge {
     pub incarnation: Incarnation,
     /// The epoch of its registration.
     pub epoch: Option<Epoch>,
-    /// Its database.
     pub identity: DatabaseIdentity,
     /// The changes of pools that it has.
     pub answer_cursor: Option<ChangeCursor>,
     /// The incarnation from which it has its concerts.
     pub concerts_incarnation: Incarnation,
-    /// Their version.
     pub concerts_version: u64,
 }
 

@@ -28,7 +28,6 @@ use crate::team::TeamCommand;
 /// The latest version that this program writes and reads.
 pub const VERSION: u32 = ConcertDefinition::FORMAT_VERSION;
 
-/// A log entry.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LogEntry {
@@ -69,7 +68,6 @@ pub struct OperatorRequest {
     pub id: OperatorRequestId,
     /// The operator's name, for the audit.
     pub who: String,
-    /// The command.
     pub order: OperatorCommand,
 }
 
@@ -137,7 +135,6 @@ fn has_seats(command: &QuotaCommand) -> bool {
     }
 }
 
-/// A command of an operator.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum OperatorCommand {
@@ -152,79 +149,50 @@ pub enum OperatorCommand {
         replaces: Vec<ConcertDefinition>,
     },
     /// Creates or changes a concert, including its totals, as a whole or not at all.
-    PutConcert {
-        /// The concert.
-        concert: ConcertId,
-        /// The new definition.
-        definition: Box<ConcertDefinition>,
-    },
+    PutConcert { concert: ConcertId, definition: Box<ConcertDefinition> },
     /// Like `PutConcert`, unless somebody else has changed the definition.
     ChangeConcert {
-        /// The concert.
         concert: ConcertId,
         /// The definition that the operator has read.
         replaces: Box<ConcertDefinition>,
-        /// The new definition.
         definition: Box<ConcertDefinition>,
     },
     /// Like `ChangeConcert`, and may replace currencies that do not exist. A command of its own,
     /// because such a `ChangeConcert` in an older log must stay refused. Since version 2.
     CorrectCurrencies {
-        /// The concert.
         concert: ConcertId,
         /// The definition that the operator has read.
         replaces: Box<ConcertDefinition>,
-        /// The new definition.
         definition: Box<ConcertDefinition>,
     },
     /// Ends the sale of a concert.
-    CloseConcert {
-        /// The concert.
-        concert: ConcertId,
-    },
+    CloseConcert { concert: ConcertId },
     /// Opens a closed sale again.
     ReopenConcert {
-        /// The concert.
         concert: ConcertId,
         /// When it closes again; `None`: at the time in its definition.
         sale_closes_at: Option<Timestamp>,
     },
     /// Cancels a concert for good: every region ends its sale and refunds all orders.
-    CancelConcert {
-        /// The concert.
-        concert: ConcertId,
-    },
+    CancelConcert { concert: ConcertId },
     /// Cancels one tier for good: every region refunds it. Since version 12.
-    CancelTier {
-        /// The concert.
-        concert: ConcertId,
-        /// The tier.
-        tier: region_api::TierName,
-    },
+    CancelTier { concert: ConcertId, tier: region_api::TierName },
     /// Sets the message to everybody who waits.
     SetNotice {
-        /// The concert.
         concert: ConcertId,
         /// The message; `None` removes it.
         notice: Option<String>,
     },
     /// Has the regions mail all buyers. Since version 8.
     SendMessage {
-        /// The concert.
         concert: ConcertId,
         /// The message, which the leader has checked.
         mail: MailText,
     },
     /// Ends the wait of a draw for a region. Since version 15.
-    SkipRegion {
-        /// The draw.
-        draw: region_api::ConcertName,
-        /// The region.
-        region: RegionId,
-    },
+    SkipRegion { draw: region_api::ConcertName, region: RegionId },
     /// Pauses or resumes the sale of a concert in all regions.
     PauseConcert {
-        /// The concert.
         concert: ConcertId,
         /// Whether the sale pauses.
         paused: bool,
@@ -233,14 +201,12 @@ pub enum OperatorCommand {
     AdvanceSettlement(SettlementRequest),
     /// Stops or allows grants from all pools of a concert.
     FreezeConcert {
-        /// The concert.
         concert: ConcertId,
         /// Whether grants stop.
         frozen: bool,
     },
     /// Moves tickets: from the pool at once, from a region by requesting them.
     Move {
-        /// The pool.
         pool: PoolId,
         /// The pool or a region.
         from: TicketPlace,
@@ -250,17 +216,11 @@ pub enum OperatorCommand {
         tickets: Tickets,
     },
     /// Rebalances a concert at once, without tolerance and cooldown.
-    Rebalance {
-        /// The concert.
-        concert: ConcertId,
-    },
+    Rebalance { concert: ConcertId },
     /// Sets a channel's limit or raises its counters. Since version 4.
     SetChannel(ChannelCall),
     /// States after a restore that all counters of a channel are entered. Since version 4.
-    ConfirmChannel {
-        /// The channel.
-        channel: ChannelId,
-    },
+    ConfirmChannel { channel: ChannelId },
     /// Stores a seat map. Since version 6.
     PutSeatMap {
         /// The map, which the leader has checked.
@@ -269,14 +229,12 @@ pub enum OperatorCommand {
     },
     /// Names a stored seat map. Since version 13.
     NameSeatMap {
-        /// The map.
         map: region_api::SeatMapId,
         /// The name, which the leader has checked; empty to remove it.
         name: String,
     },
     /// Moves unallocated seats to a tier, or takes them out of sale. Since version 6.
     MoveSeats {
-        /// The concert.
         concert: ConcertId,
         /// The seats, and where they go.
         moved: SeatMove,
@@ -287,7 +245,6 @@ pub enum OperatorCommand {
     ChangeShop(region_api::shop::ShopChange),
     /// Records whether a region's standby is released. Since version 15.
     SetStandby {
-        /// The region.
         region: RegionId,
         /// The standby, and its state.
         standby: StandbyRequest,
@@ -301,7 +258,6 @@ pub enum OperatorCommand {
     },
     /// Refuses all certificates for a key from now on.
     RevokeKey {
-        /// The key.
         key: KeyFingerprint,
         /// Name of its certificate.
         name: String,

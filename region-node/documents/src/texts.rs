@@ -41,7 +41,6 @@ impl fmt::Display for HtmlText {
 }
 
 impl HtmlText {
-    /// Escapes a text.
     pub fn escape(text: &str) -> Self {
         let mut html = String::with_capacity(text.len() + 8);
         for letter in text.chars() {
@@ -107,7 +106,6 @@ fn is_right_to_left(text: &str) -> bool {
     !text.is_ascii() && text.chars().any(|it| matches!(unicode_bidi::bidi_class(it), AL | R))
 }
 
-/// Value in a text.
 pub enum TextValue {
     /// A number, which may select a plural form.
     Number(u64),
@@ -146,7 +144,6 @@ impl From<HtmlText> for TextValue {
     }
 }
 
-/// A language of the pages.
 pub struct PageLanguage {
     /// BCP 47 tag, such as `zh-Hans`.
     pub tag: String,
@@ -238,7 +235,6 @@ impl PageLanguage {
         Self::offered()[0]
     }
 
-    /// The language with this tag.
     pub fn by_tag(tag: &str) -> Option<&'static PageLanguage> {
         Self::all().iter().find(|language| language.tag == tag)
     }

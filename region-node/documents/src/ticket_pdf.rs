@@ -29,7 +29,6 @@ pub struct TicketPdf {
     pub language: String,
     /// Zone of the concert's time.
     pub time_zone: TimeZone,
-    /// The concert.
     pub concert: Concert,
     /// Named below each ticket.
     pub seller: Seller,

@@ -60,7 +60,6 @@ pub enum ProviderError {
     Refused {
         /// The provider's error code, or the HTTP status.
         code: String,
-        /// The provider's message.
         message: String,
     },
     /// The provider did not process the request.
@@ -218,7 +217,6 @@ pub struct CardPage {
 pub enum CardPageStatus {
     /// The buyer can still enter a card.
     Open,
-    /// A card is saved.
     Saved {
         /// `pm_…`
         payment_method: String,

@@ -150,7 +150,6 @@ impl PositionTracker {
 pub struct QueuePositions {
     /// Generations with undecided entries.
     undecided: Vec<(GenerationKey, GenerationProgress)>,
-    /// Cursors of all generations.
     cursors: BTreeMap<GenerationKey, u64>,
 }
 

@@ -191,7 +191,6 @@ pub struct ShardState {
 pub struct ReadPosition {
     /// Number of the shard.
     pub shard: u16,
-    /// The generation to read.
     pub generation: u16,
     /// Entries up to this sequence number are left out.
     pub after_seq: u64,

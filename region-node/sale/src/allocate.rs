@@ -74,7 +74,6 @@ impl AllocationDecision {
 /// A concert's ticket limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TicketLimits {
-    /// Tickets in one order.
     pub per_order: u16,
     /// Tickets of one user over all orders.
     pub per_person: u16,

@@ -33,9 +33,7 @@ pub struct LineAmounts {
 /// The figures of a document.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DocumentAmounts {
-    /// Its kind.
     pub kind: DocumentKind,
-    /// Its lines.
     pub lines: Vec<LineAmounts>,
 }
 

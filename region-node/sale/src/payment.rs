@@ -9,7 +9,6 @@ use crate::reservation_state::ReservationState;
 /// An event of one payment intent, as the payment provider reports it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum PaymentEvent {
-    /// The payment succeeded.
     Succeeded,
     /// An attempt to pay was declined. The buyer may try again.
     Failed,
@@ -22,7 +21,6 @@ pub enum PaymentEvent {
 }
 
 impl PaymentEvent {
-    /// All events.
     pub const ALL: [PaymentEvent; 5] = [
         PaymentEvent::Succeeded,
         PaymentEvent::Failed,
@@ -35,7 +33,6 @@ impl PaymentEvent {
 /// State of a payment and its reservation. The caller reads it with the reservation's row locked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PaymentFacts {
-    /// State of the reservation.
     pub state: ReservationState,
     /// This payment bought the reservation's tickets, even if they were refunded since.
     pub bought_by_this: bool,
@@ -146,7 +143,6 @@ pub enum ProviderAnswer {
     Processing,
     /// Paid.
     Succeeded,
-    /// Cancelled.
     Cancelled,
     /// The provider refused to cancel the intent.
     CannotCancel,
@@ -155,7 +151,6 @@ pub enum ProviderAnswer {
 }
 
 impl ProviderAnswer {
-    /// All answers.
     pub const ALL: [ProviderAnswer; 6] = [
         ProviderAnswer::Open,
         ProviderAnswer::Processing,
@@ -174,7 +169,6 @@ pub enum ExpiryAction {
     /// Apply the payment's success with [`decide_payment`]. If that does not sell the tickets,
     /// release them.
     ApplyPayment,
-    /// Extend the hold.
     ExtendHold,
     /// Keep the tickets and ask the provider again soon.
     AskAgain,

@@ -25,7 +25,6 @@ pub enum ReservationState {
 }
 
 impl ReservationState {
-    /// All states.
     pub const ALL: [ReservationState; 9] = [
         ReservationState::Queued,
         ReservationState::Held,

@@ -22,7 +22,6 @@ impl TicketsByTier {
         TicketsByTier { passes: passes.clone(), ..self }
     }
 
-    /// Tickets of one tier.
     pub fn in_tier(&self, tier: u8) -> u64 {
         self.tickets.get(usize::from(tier)).copied().unwrap_or(0)
     }

@@ -61,7 +61,6 @@ pub enum WishStage {
 /// An entry of a list, or a join that precedes the list.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListWish {
-    /// Its stage.
     pub stage: WishStage,
     /// Its place among the wishes of that stage.
     pub place_ms: u64,

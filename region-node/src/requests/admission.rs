@@ -28,7 +28,6 @@ use crate::limits;
 /// Requests that share one limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RequestKind {
-    /// A join.
     Join,
     /// Status of a reservation, its event stream, or the progress of its queue.
     Poll,

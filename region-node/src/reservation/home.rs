@@ -30,7 +30,6 @@ pub(crate) struct OwnedReservation {
 
 /// Home region of a reservation.
 pub(crate) enum ReservationHome {
-    /// This region.
     ThisRegion(OwnedReservation),
     /// Another region, which alone can verify the id.
     OtherRegion(ReservationId),

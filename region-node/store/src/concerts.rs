@@ -54,7 +54,6 @@ use tokio_postgres::{Row, Transaction};
 pub struct ConcertRow {
     /// The concert's number in this database.
     pub concert_id: i32,
-    /// The concert's name.
     pub concert: ConcertName,
     /// Number of queue shards; never changes.
     pub shards: u16,
@@ -88,7 +87,6 @@ pub struct ConcertRow {
 }
 
 impl ConcertRow {
-    /// The concert's queue.
     pub fn queue(&self) -> ConcertQueue {
         ConcertQueue { concert_id: self.concert_id, shards: self.shards }
     }
@@ -111,7 +109,6 @@ pub enum PutConcertError {
     /// Tickets that are held or sold cannot be taken back.
     #[error("tier {tier}: {in_use} tickets are held or sold, the total cannot become {wanted}")]
     TotalTooLow {
-        /// The tier.
         tier: TierName,
         /// The requested total.
         wanted: u64,

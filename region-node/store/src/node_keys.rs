@@ -141,7 +141,6 @@ pub struct KeyRingFile {
     pub path: PathBuf,
     /// Folder with the record of the last ring.
     pub state_dir: PathBuf,
-    /// This region.
     pub region: RegionName,
     /// The other regions.
     pub peers: Vec<RegionName>,

@@ -19,7 +19,6 @@ const READY_WITHIN: Duration = Duration::from_secs(20);
 /// Configuration of the edge.
 #[derive(Debug, Clone, Copy)]
 pub struct TestEdgeSpec<'a> {
-    /// Name of the edge.
     pub name: &'a str,
     /// DNS zone.
     pub zone: &'a str,

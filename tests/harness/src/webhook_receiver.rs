@@ -35,7 +35,6 @@ pub struct ReceivedWebhook {
     pub is_signed: bool,
     /// Whether the answer was `204`.
     pub is_accepted: bool,
-    /// The body.
     pub body: Value,
 }
 

@@ -33,7 +33,6 @@ pub enum LifecycleEvent {
 }
 
 impl LifecycleEvent {
-    /// All events.
     pub const ALL: [LifecycleEvent; 12] = [
         LifecycleEvent::Hold,
         LifecycleEvent::Reject,
@@ -53,7 +52,6 @@ impl LifecycleEvent {
 /// Effect of an event on a reservation, all in one transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LifecycleTransition {
-    /// The new state.
     pub state: State,
     /// The ledger rows that are written, each for all tickets of the reservation.
     pub movements: &'static [LedgerKind],

@@ -54,7 +54,6 @@ pub struct HolderSnapshot {
     pub halted: Option<HaltReason>,
     /// The region's slices.
     pub rows: BTreeMap<PoolId, SliceRow>,
-    /// All orders.
     pub orders: BTreeMap<OrderId, BuyerOrder>,
 }
 

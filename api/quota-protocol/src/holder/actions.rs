@@ -16,39 +16,26 @@ use crate::{
 pub enum HolderAction {
     /// Puts tickets on hold for a new order, or for one whose earlier hold was released.
     Hold {
-        /// The pool.
         pool: PoolId,
-        /// The order.
         order: OrderId,
         /// Number of tickets, at least one.
         tickets: Tickets,
     },
     /// Ends a hold without a sale.
-    Release {
-        /// The order.
-        order: OrderId,
-    },
+    Release { order: OrderId },
     /// Ends a hold with a sale.
-    Sell {
-        /// The order.
-        order: OrderId,
-    },
+    Sell { order: OrderId },
     /// Undoes a sale, so that its tickets are available again.
-    Refund {
-        /// The order.
-        order: OrderId,
-    },
+    Refund { order: OrderId },
     /// Returns available tickets to the arbiters. The next report tells them. Of a pool with seats,
     /// it returns the worst free ones.
     Return {
-        /// The pool.
         pool: PoolId,
         /// Number of tickets, at least one.
         tickets: Tickets,
     },
     /// Returns free seats to the arbiters, unless an earlier return is still open.
     ReturnSeats {
-        /// The pool.
         pool: PoolId,
         /// The seats, at least one.
         seats: SeatSet,
@@ -116,11 +103,9 @@ pub enum ActionRefused {
 /// Tickets of one pool for one buyer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct BuyerOrder {
-    /// The pool.
     pub pool: PoolId,
     /// Number of tickets.
     pub tickets: Tickets,
-    /// State of the order.
     pub state: OrderState,
 }
 

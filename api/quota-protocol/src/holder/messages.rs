@@ -29,9 +29,7 @@ pub enum HaltReason {
          reported; bring back the newer database, or fence it and run `boxoffice region continue`"
     )]
     BelowFloor {
-        /// The pool.
         pool: PoolId,
-        /// The counter.
         column: CounterColumn,
         /// Its value in this database.
         own: Tickets,

@@ -15,7 +15,6 @@ use crate::{
     tickets::Tickets,
 };
 
-/// The seats of one slice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct SliceSeats {
     /// Seats that were granted and not returned: free, on hold or sold.

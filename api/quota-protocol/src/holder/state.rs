@@ -12,10 +12,8 @@ use crate::{
     tickets::Tickets,
 };
 
-/// Row of one slice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct SliceRow {
-    /// The slice's counters.
     pub counters: SliceCounters,
     /// Only nodes that work in this epoch may spend the slice.
     pub epoch: Epoch,
@@ -50,7 +48,6 @@ pub struct HaltRecord {
 /// Everything that a region's database stores, except its orders.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredHolder {
-    /// The region.
     pub region: RegionId,
     /// The database that this runs on. A backup does not contain it.
     pub identity: DatabaseIdentity,
@@ -113,7 +110,6 @@ impl Holder {
         self
     }
 
-    /// The region.
     pub fn region(&self) -> RegionId {
         self.stored.region
     }
@@ -138,7 +134,6 @@ impl Holder {
         self.stored.rows.get(pool).map(|row| row.counters).unwrap_or_default()
     }
 
-    /// All orders.
     pub fn orders(&self) -> &BTreeMap<OrderId, BuyerOrder> {
         &self.orders
     }

@@ -24,7 +24,6 @@ use crate::{
 pub enum QuotaCommand {
     /// Creates a pool, with all tickets unallocated.
     CreatePool {
-        /// The new pool.
         pool: PoolId,
         /// Its number of tickets.
         total: Tickets,
@@ -32,18 +31,14 @@ pub enum QuotaCommand {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         seats: Option<SeatSet>,
     },
-    /// Adds a region.
     AddRegion {
-        /// The new region.
         region: RegionId,
     },
     /// Grants tickets of a pool to a region.
     GrantUpTo {
-        /// The region.
         region: RegionId,
         /// Its epoch when the grant was planned.
         epoch: Epoch,
-        /// The pool.
         pool: PoolId,
         /// New total of tickets ever granted to the region.
         granted: Tickets,
@@ -53,11 +48,9 @@ pub enum QuotaCommand {
     },
     /// Puts tickets that a region has returned back into the pool.
     AcceptReturn {
-        /// The region.
         region: RegionId,
         /// Epoch of the report with the return.
         epoch: Epoch,
-        /// The pool.
         pool: PoolId,
         /// New total of tickets ever returned by the region.
         returned: Tickets,
@@ -82,7 +75,6 @@ pub enum QuotaCommand {
     },
     /// Gives up a region whose database can never commit again.
     WriteOff {
-        /// The region.
         region: RegionId,
         /// How the operator made sure that the database cannot commit. Must not be empty.
         fenced: String,
@@ -92,7 +84,6 @@ pub enum QuotaCommand {
     },
     /// Changes the number of tickets in a pool.
     SetTotal {
-        /// The pool.
         pool: PoolId,
         /// The total that the operator saw. The command is refused if it changed since.
         from: Tickets,
@@ -101,22 +92,18 @@ pub enum QuotaCommand {
     },
     /// Makes a region serve its queue, take no more joins and return its other tickets.
     Drain {
-        /// The region.
         region: RegionId,
     },
     /// Ends the draining of a region.
     Resume {
-        /// The region.
         region: RegionId,
     },
     /// Stops grants of a pool.
     Freeze {
-        /// The pool.
         pool: PoolId,
     },
     /// Allows grants of a frozen pool again.
     Thaw {
-        /// The pool.
         pool: PoolId,
     },
     /// Begins a new incarnation after the arbiters were restored from a backup. Nothing is granted
@@ -133,7 +120,6 @@ pub enum QuotaCommand {
     FinishRecovery,
     /// Removes the pools of a concert forever. Nothing of it is granted again.
     RemovePools {
-        /// The concert.
         concert: ConcertId,
     },
     /// Changes the seats of pools of one concert, and so their totals: of all, or of none. A seat
@@ -151,7 +137,6 @@ pub enum QuotaCommand {
     },
     /// Records that an operator accepts the loss of sold tickets in a region's latest write-off.
     AcceptLoss {
-        /// The region.
         region: RegionId,
     },
 }
@@ -194,11 +179,9 @@ impl QuotaCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FloorUpdate {
-    /// The region.
     pub region: RegionId,
     /// Epoch of the report.
     pub epoch: Epoch,
-    /// The pool.
     pub pool: PoolId,
     /// The reported counters.
     pub counters: SliceCounters,
@@ -208,7 +191,6 @@ pub struct FloorUpdate {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CountedSales {
-    /// The pool.
     pub pool: PoolId,
     /// Tickets ever sold.
     pub sold: Tickets,
@@ -329,7 +311,6 @@ pub enum CommandRefused {
          concert, move as many into the pool or raise its total, and repeat the command"
     )]
     RoomTooSmall {
-        /// The pool.
         pool: PoolId,
         /// The excess.
         missing: Tickets,

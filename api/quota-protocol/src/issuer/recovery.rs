@@ -28,7 +28,6 @@ pub enum RecoveryRefused {
     /// The regions hold more tickets of a pool than it has.
     #[error("the regions hold {out} tickets of {pool}, which has only {total}; raise its total")]
     TotalTooSmall {
-        /// The pool.
         pool: PoolId,
         /// Tickets granted to regions and not returned.
         out: Tickets,
@@ -38,7 +37,6 @@ pub enum RecoveryRefused {
     /// A region holds seats that are not in the pool: they were moved there after the backup.
     #[error("a region holds the seats {seats} of {pool}, which lacks them; move them to this tier")]
     SeatsOutsideTier {
-        /// The pool.
         pool: PoolId,
         /// The first of these seats.
         seats: SeatSet,

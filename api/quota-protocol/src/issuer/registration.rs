@@ -38,7 +38,6 @@ pub enum RegistrationRefused {
          `boxoffice region continue`"
     )]
     OlderDatabase {
-        /// Epoch of this database.
         database: Epoch,
         /// Earliest epoch that may still register.
         heard: Epoch,
@@ -49,7 +48,6 @@ pub enum RegistrationRefused {
          {current}; if they were restored from a backup, start them in recovery"
     )]
     UnknownEpoch {
-        /// Epoch of this database.
         database: Epoch,
         /// Epoch of the region.
         current: Epoch,
@@ -61,7 +59,6 @@ pub enum RegistrationRefused {
          `boxoffice region continue`. Without a backup, write the region off"
     )]
     WithoutRow {
-        /// The pool.
         pool: PoolId,
         /// Tickets ever granted to the region.
         granted: Tickets,
@@ -78,7 +75,6 @@ pub enum RegistrationRefused {
          they were restored from a backup, start them in recovery"
     )]
     GrantedTooMuch {
-        /// The pool.
         pool: PoolId,
         /// Tickets granted according to the database.
         database: Tickets,
@@ -92,7 +88,6 @@ pub enum RegistrationRefused {
          `boxoffice region continue`"
     )]
     ReturnForgotten {
-        /// The pool.
         pool: PoolId,
         /// Tickets returned according to the database.
         database: Tickets,
@@ -105,9 +100,7 @@ pub enum RegistrationRefused {
          reported; bring back the newer database, or fence it and run `boxoffice region continue`"
     )]
     BelowFloor {
-        /// The pool.
         pool: PoolId,
-        /// The counter.
         column: CounterColumn,
         /// Its value in the database.
         database: Tickets,
@@ -132,7 +125,6 @@ pub enum RegistrationRefused {
          they were restored from a backup, start them in recovery"
     )]
     SeatsNotGranted {
-        /// The pool.
         pool: PoolId,
         /// The first of these seats.
         seats: SeatSet,

@@ -22,11 +22,9 @@ use crate::{
 
 pub(super) static NO_SEATS: SeatSet = SeatSet::EMPTY;
 
-/// The seats of a pool.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PoolSeats {
-    /// All seats.
     pub all: SeatSet,
     /// Seats that no region holds. Unknown during a recovery.
     pub unallocated: SeatSet,
@@ -52,23 +50,13 @@ pub enum SeatsRefused {
     SeveralConcerts,
     /// Two pools would share seats.
     #[error("the seats {seats} are in {pool}; a seat can be in only one tier")]
-    Shared {
-        /// One of the pools.
-        pool: PoolId,
-        /// The seats.
-        seats: SeatSet,
-    },
+    Shared { pool: PoolId, seats: SeatSet },
     /// Seats that regions hold would leave their pool.
     #[error(
         "regions hold the seats {seats} of {pool}; sold seats cannot move, and for the others ask \
          the regions to return their tickets first"
     )]
-    InUse {
-        /// The pool.
-        pool: PoolId,
-        /// The seats.
-        seats: SeatSet,
-    },
+    InUse { pool: PoolId, seats: SeatSet },
 }
 
 /// Evidence that a region and the arbiters disagree on seats.

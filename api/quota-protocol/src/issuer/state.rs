@@ -75,7 +75,6 @@ pub enum RegionState {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Pool {
-    /// All tickets.
     pub total: Tickets,
     /// Tickets that no region holds.
     #[serde(rename = "pool")]
@@ -86,7 +85,6 @@ pub struct Pool {
     /// until a recovery begins.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forgotten: Option<ForgottenGrant>,
-    /// The regions' slices.
     pub slices: BTreeMap<RegionId, Slice>,
     /// Which seats the counters stand for, if the seats are numbered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -112,7 +110,6 @@ pub struct Slice {
 pub struct ForgottenGrant {
     /// The region that reported the grant.
     pub region: RegionId,
-    /// The pool.
     pub pool: PoolId,
     /// Tickets that the region was granted, or that it returned, by its own report.
     pub database: Tickets,
@@ -211,7 +208,6 @@ impl Issuer {
         self.pools.values().find_map(|pool| pool.forgotten.as_ref())
     }
 
-    /// All regions.
     pub fn regions(&self) -> &BTreeMap<RegionId, RegionRecord> {
         &self.regions
     }
@@ -221,7 +217,6 @@ impl Issuer {
         self.regions.get(region).is_some_and(|record| record.state == RegionState::Draining)
     }
 
-    /// All pools.
     pub fn pools(&self) -> &BTreeMap<PoolId, Pool> {
         &self.pools
     }

@@ -41,7 +41,6 @@ pub enum WriteOffRefused {
     /// The region has reported more than was counted.
     #[error("{column} of {pool} is given as {given}, but {floor} was reported")]
     BelowFloor {
-        /// The pool.
         pool: PoolId,
         /// `sold` or `refunded`.
         column: CounterColumn,
@@ -56,7 +55,6 @@ pub enum WriteOffRefused {
     /// The region cannot have sold so many tickets.
     #[error("{sold} tickets of {pool} are given as sold, but the region had only {had}")]
     SoldTooMany {
-        /// The pool.
         pool: PoolId,
         /// Tickets sold and not refunded.
         sold: Tickets,
@@ -69,7 +67,6 @@ pub enum WriteOffRefused {
          the seat of each of these tickets"
     )]
     SeatCount {
-        /// The pool.
         pool: PoolId,
         /// Tickets sold and not refunded.
         sold: Tickets,
@@ -82,7 +79,6 @@ pub enum WriteOffRefused {
          again. If they came into this tier after the arbiters' backup, move them there first"
     )]
     SeatsNotOwned {
-        /// The pool.
         pool: PoolId,
         /// The first of these seats.
         seats: SeatSet,

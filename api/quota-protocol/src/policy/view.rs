@@ -82,14 +82,12 @@ pub struct RegionStock {
 pub enum PlannedMove {
     /// Grants tickets to a region.
     Grant {
-        /// The region.
         region: RegionId,
         /// New total of tickets ever granted.
         granted: Tickets,
     },
     /// Asks a region to return tickets.
     RequestReturn {
-        /// The region.
         region: RegionId,
         /// New total of tickets ever returned.
         return_up_to: Tickets,

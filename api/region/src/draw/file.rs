@@ -36,7 +36,6 @@ pub struct DrawFile {
 /// A file whose roots, beacon and winners are right.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VerifiedDraw {
-    /// The file.
     pub file: DrawFile,
     /// The winners, computed again.
     pub outcome: DrawOutcome,

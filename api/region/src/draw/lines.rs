@@ -23,7 +23,6 @@ impl From<NameError> for LineError {
 /// The first line of the public file: which tickets are drawn, and with which round.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DrawTerms {
-    /// Name of the draw.
     pub draw: DrawName,
     /// Round of the beacon.
     pub round: u64,
@@ -34,9 +33,7 @@ pub struct DrawTerms {
 /// The tickets of one tier in a draw.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermsPool {
-    /// Concert.
     pub concert: ConcertName,
-    /// Tier.
     pub tier: TierName,
     /// Tickets in all regions.
     pub total: u64,
@@ -49,7 +46,6 @@ pub struct TermsPool {
 pub struct ListEntry {
     /// The entrant.
     pub person: PersonId,
-    /// Concert.
     pub concert: ConcertName,
     /// Entry in the region's queue for this concert.
     pub entry: u64,
@@ -66,7 +62,6 @@ pub struct ListEntry {
 pub struct RankedTier {
     /// 1 is tried first.
     pub rank: u8,
-    /// Tier.
     pub tier: TierName,
 }
 

@@ -17,7 +17,6 @@ pub struct SealedList {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("entry {number} of the list of {region}: {cause}")]
 pub struct ListError {
-    /// The list's region.
     pub region: RegionName,
     /// Position of the entry, from 1.
     pub number: u64,

@@ -36,7 +36,6 @@ pub struct DrawWinner {
     pub person: PersonId,
     /// The region of the entry.
     pub region: RegionName,
-    /// Concert.
     pub concert: ConcertName,
     /// Entry in the region's queue.
     pub entry: u64,
@@ -53,7 +52,6 @@ pub struct DrawReserve {
     pub person: PersonId,
     /// The region of the entry.
     pub region: RegionName,
-    /// Concert.
     pub concert: ConcertName,
     /// Entry in the region's queue.
     pub entry: u64,

@@ -101,7 +101,6 @@ pub struct ExportedTicket {
     pub order: Option<String>,
     /// Time of the sale.
     pub time: Timestamp,
-    /// Its state.
     pub state: ExportedState,
     /// Name of the tier.
     pub tier: Option<String>,
@@ -113,7 +112,6 @@ pub struct ExportedTicket {
     /// Its amounts.
     #[serde(flatten)]
     pub money: TicketMoney,
-    /// Their currency.
     pub currency: Currency,
     /// Rate of the tax.
     pub vat_rate: Option<VatRate>,
@@ -138,7 +136,6 @@ pub struct ExportedTicket {
     /// The series of the personal code that the order needed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code_series: Option<String>,
-    /// The number of that code.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code_number: Option<u32>,
 }
@@ -148,7 +145,6 @@ pub struct ExportedTicket {
 pub struct ExportedInvoice {
     /// Number of the document.
     pub number: String,
-    /// Its kind.
     pub kind: InvoiceKind,
     /// When it was issued.
     pub time: Timestamp,
@@ -158,7 +154,6 @@ pub struct ExportedInvoice {
     pub corrects: Option<String>,
     /// The amount with its tax.
     pub total: i64,
-    /// The tax in it.
     pub tax: i64,
     /// Rate of the tax.
     pub vat_rate: VatRate,
@@ -174,7 +169,6 @@ pub struct ExportedInvoice {
     pub region: RegionName,
     /// The zone of its date. Nodes of the release e20bb0e lack this field and the following ones.
     pub time_zone: Option<VenueZone>,
-    /// Name of the concert.
     pub concert: Option<ConcertName>,
     /// `provider`, `cash` or `terminal`; null if that is no longer known.
     pub paid_by: Option<String>,

@@ -27,9 +27,7 @@ pub struct PictureArea {
     pub x: i32,
     /// Its top edge.
     pub y: i32,
-    /// Its width.
     pub width: i32,
-    /// Its height.
     pub height: i32,
 }
 
@@ -129,9 +127,7 @@ impl MapProjection {
 pub struct HallSketch {
     /// Places further seats in the same picture.
     pub projection: MapProjection,
-    /// The hall.
     pub path: String,
-    /// Width of its stroke.
     pub stroke_width: u32,
 }
 
@@ -149,7 +145,6 @@ impl HallSketch {
 pub struct SketchParts {
     /// One path for each part.
     pub paths: Vec<String>,
-    /// Width of their strokes.
     pub stroke_width: u32,
 }
 

@@ -10,10 +10,8 @@ const OTHER_WORDS: &str = "table tisch mesa tavolo box loge palco 桌 号桌 包
 /// The scripts of Chinese, Japanese and Korean begin here in Unicode.
 const EAST_ASIAN_START: char = '\u{3000}';
 
-/// A part of a seat's name.
 #[derive(Debug, Clone, Copy)]
 pub enum SeatNamePart {
-    /// The row.
     Row,
     /// The seat in its row.
     Seat,

@@ -2,7 +2,6 @@
 
 use crate::limits::LOGO_MAX_BYTES;
 
-/// The format of a logo.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LogoFormat {
     /// Name under `/assets`, before the hash is added.

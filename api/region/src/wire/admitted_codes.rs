@@ -11,7 +11,6 @@ use uuid::Uuid;
 pub struct AdmittedCode {
     /// Id of the ticket.
     pub ticket: Uuid,
-    /// The holder in the code.
     pub holder: Uuid,
     /// Time of the admission.
     pub admitted_at: Timestamp,

@@ -34,7 +34,6 @@ pub struct DemandOutcomes {
     pub came: PeopleAndTickets,
     /// With an order, also if it was refunded later.
     pub bought: PeopleAndTickets,
-    /// With tickets on hold.
     pub on_hold: PeopleAndTickets,
     /// In the queue or in a draw, and not away.
     pub waiting: PeopleAndTickets,
@@ -51,7 +50,6 @@ pub struct DemandOutcomes {
 pub struct PeopleAndTickets {
     /// Accounts, guests, and orders of the box office.
     pub people: u64,
-    /// Their tickets.
     pub tickets: u64,
 }
 

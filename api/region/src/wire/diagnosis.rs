@@ -17,7 +17,6 @@ pub type ProbeResult<T = ()> = Result<T, String>;
 /// Answer to `GET /v1/diagnosis`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeDiagnosis {
-    /// Region of the node.
     pub region: RegionName,
     /// `public.base_url`, without a trailing slash.
     pub base_url: String,

@@ -26,7 +26,6 @@ impl Checked for GuestQuestion {
     }
 }
 
-/// The tickets for one guest.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct GuestTickets {
@@ -72,7 +71,6 @@ pub enum GuestState {
     Refused(String),
 }
 
-/// The answer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct GuestAnswer {
     /// By the id in the question.

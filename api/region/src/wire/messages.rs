@@ -87,7 +87,6 @@ impl Checked for MailText {
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TestMessageRequest {
-    /// The message.
     pub mail: MailText,
     /// The only address that gets it.
     pub email: String,
@@ -144,9 +143,7 @@ pub struct MessageProgress {
     pub at: Timestamp,
     /// A reminder has neither subject nor text.
     pub is_reminder: bool,
-    /// The subject.
     pub subject: String,
-    /// The text.
     pub text: String,
     /// Mails that the mail server has accepted.
     pub sent: u64,
@@ -227,7 +224,6 @@ impl MessageList {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RecipientsQuestion {
-    /// The concert.
     pub concert: ConcertName,
     /// As in [`MessageProgress`].
     pub at: Timestamp,
@@ -270,15 +266,12 @@ impl Checked for MailPreviewRequest {
 pub enum MailedChange {
     /// An operator's message.
     Message(MailText),
-    /// A reminder.
     Reminder,
     /// New times at the same place.
     NewTime(ConcertDetails),
     /// A new place, perhaps with new times.
     NewPlace(ConcertDetails),
-    /// The cancellation.
     Cancellation,
-    /// The cancellation of one tier.
     DayCancellation(TierName),
 }
 
@@ -286,17 +279,12 @@ pub enum MailedChange {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConcertDetails {
-    /// The title.
     pub title: String,
-    /// The venue.
     pub venue: String,
     /// The venue's address.
     pub address: String,
-    /// The venue's zone.
     pub time_zone: Option<VenueZone>,
-    /// The start.
     pub starts_at: Option<Timestamp>,
-    /// The end.
     pub ends_at: Option<Timestamp>,
     /// The opening of the doors.
     pub doors_open_at: Option<Timestamp>,

@@ -23,20 +23,15 @@ pub struct OrderDetails {
     pub entry: i64,
     /// Whether its region was written off. The heir has only the tickets, and can refund them.
     pub inherited: bool,
-    /// Name of the concert.
     pub concert: ConcertName,
-    /// Title of the concert.
     pub concert_title: String,
-    /// Zone of the venue.
     pub time_zone: Option<VenueZone>,
-    /// Title of the tier.
     pub tier_title: String,
     /// Name of its tier. Nodes up to release 0.1.3 leave it out.
     #[serde(default)]
     pub tier: Option<crate::TierName>,
     /// Time of the sale.
     pub sold_at: Timestamp,
-    /// Its state.
     pub state: PaidOrderState,
     /// The buyer's name.
     pub name: Option<String>,
@@ -82,17 +77,14 @@ pub struct OrderedTicket {
     pub ticket: Uuid,
     /// Its position in the order, from 1.
     pub number: u16,
-    /// Its state.
     pub state: ExportedState,
     /// Whether the buyer has given it to somebody else.
     pub transferred: bool,
     /// When it admitted its holder.
     pub used_at: Option<Timestamp>,
-    /// Its seat.
     pub seat: Option<TicketSeat>,
     /// Title of its price category; null for the tier's own price.
     pub category: Option<String>,
-    /// Its price.
     pub price: Money,
     /// The part of it that went back while the ticket stayed valid; missing if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]

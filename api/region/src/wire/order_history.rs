@@ -14,7 +14,6 @@ use serde::{Deserialize, Serialize};
 pub struct OrderHistory {
     /// Region of the reservation.
     pub region: RegionName,
-    /// Name of the concert.
     pub concert: ConcertName,
     /// Number of the order in the region's ledger.
     pub entry: i64,

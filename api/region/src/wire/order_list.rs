@@ -159,11 +159,8 @@ pub struct ListedOrder {
     pub order: String,
     /// The region that sold it.
     pub region: RegionName,
-    /// Name of the concert.
     pub concert: ConcertName,
-    /// Title of the concert.
     pub concert_title: String,
-    /// Zone of the venue.
     pub time_zone: Option<VenueZone>,
     /// Time of the sale.
     pub sold_at: Timestamp,
@@ -171,11 +168,9 @@ pub struct ListedOrder {
     pub name: Option<String>,
     /// The buyer's e-mail address.
     pub email: Option<String>,
-    /// Title of the tier.
     pub tier_title: String,
     /// Number of tickets, with the refunded ones.
     pub tickets: u32,
-    /// Its state.
     pub state: PaidOrderState,
     /// Price of all tickets.
     pub total: Money,
@@ -188,7 +183,6 @@ pub struct ListedOrder {
 /// One page of orders, the newest first.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct OrderList {
-    /// The orders.
     pub orders: Vec<ListedOrder>,
     /// Null on the last page.
     pub next: Option<OrderCursor>,

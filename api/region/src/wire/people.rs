@@ -97,7 +97,6 @@ pub struct PersonFound {
     pub users: BTreeSet<Uuid>,
     /// Names with an e-mail address or a billing address.
     pub contacts: u64,
-    /// Entries of waiting lists.
     pub waiting_list_entries: u64,
     /// Reservations, paid or not.
     pub reservations: u64,
@@ -122,7 +121,6 @@ impl From<&PersonalData> for PersonFound {
 pub struct PersonForgotten {
     /// Names with an e-mail address or a billing address.
     pub contacts: u64,
-    /// Salts.
     pub salts: u64,
 }
 
@@ -131,7 +129,6 @@ pub struct PersonForgotten {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PersonSalts {
-    /// The salts.
     pub salts: BTreeMap<Uuid, Uuid>,
 }
 

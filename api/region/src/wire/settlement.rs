@@ -44,7 +44,6 @@ impl Checked for SettlementQuestion {
 pub struct SettlementRequest {
     /// `settling`, `settled` or `archived`. Concerts that have reached it stay as they are.
     pub stage: SettlementStage,
-    /// The concerts.
     pub concerts: Vec<ConcertName>,
     /// For `archived`: SHA-256 of each concert's archive, in hexadecimal.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -117,9 +116,7 @@ pub struct SettlementAnswer {
 /// A concert's stage, as one region or the arbiters know it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SettlementStatus {
-    /// Name of the concert.
     pub concert: ConcertName,
-    /// Its stage.
     pub stage: SettlementStage,
     /// When it takes place.
     pub starts_at: Option<Timestamp>,
@@ -214,7 +211,6 @@ pub struct ArchivedPaymentAnswer {
 pub struct ArchivedPayment {
     /// Id at the payment provider.
     pub intent: String,
-    /// The concert.
     pub concert: ConcertName,
     /// SHA-256 of the archive that has the order.
     pub archive_sha256: String,

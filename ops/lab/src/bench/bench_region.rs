@@ -99,7 +99,6 @@ impl BenchRegion {
         self.region.gate_secret()
     }
 
-    /// Region name.
     pub fn name(&self) -> RegionName {
         self.region.region()
     }

@@ -131,7 +131,6 @@ pub(super) struct DrillRun<'a> {
     pub(super) steady: Arc<CrowdControl>,
     pub(super) overload: Option<OverloadRecord>,
     pub(super) phases: PhaseClock,
-    /// The controls of all crowds.
     controls: Vec<Arc<CrowdControl>>,
     crowds: JoinSet<Result<LoadResult>>,
 }

@@ -80,7 +80,6 @@ pub struct DrillReport {
     pub ok: bool,
     /// Tells a slow machine from a failed product.
     pub verdict: DrillVerdict,
-    /// All checks.
     pub checks: Vec<DrillCheck>,
     /// Figures computed from the record.
     pub figures: DrillFigures,

@@ -38,7 +38,6 @@ pub struct RecordedSale {
     pub tickets: i64,
 }
 
-/// All sales of one region.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RegionSales {
     /// Name of the region.

@@ -46,7 +46,6 @@ pub enum LocalServerError {
     MissingForData {
         /// Debian package of the server.
         package: String,
-        /// Folder of the server.
         folder: PathBuf,
     },
     /// A server exited or did not answer in time.
@@ -59,7 +58,6 @@ pub enum LocalServerError {
         waited: Duration,
         /// The last error.
         why: String,
-        /// Path of the log.
         log: PathBuf,
         /// Last lines of the log.
         log_tail: String,
@@ -85,7 +83,6 @@ pub enum LocalServerError {
         package: &'static str,
         /// Required version.
         version: &'static str,
-        /// Output of the installer.
         installer_output: String,
     },
     /// A file or process operation failed.

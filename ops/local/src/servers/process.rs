@@ -28,7 +28,6 @@ pub enum ProcessLifetime {
 /// How to start a program.
 #[derive(Debug)]
 pub struct LaunchSpec<'a> {
-    /// Path of the program.
     pub program: &'a Path,
     /// Arguments.
     pub args: Vec<OsString>,

@@ -41,7 +41,6 @@ pub struct SlotMove {
     pub to: usize,
     /// Number of moved keys.
     pub keys: usize,
-    /// Duration of the move.
     pub took: Duration,
 }
 

@@ -73,7 +73,6 @@ pub fn remove_server_folder(wanted: &Path) -> Result<(), LocalServerError> {
 pub struct TemporaryFolder(pub(super) PathBuf);
 
 impl TemporaryFolder {
-    /// Path of the folder.
     pub fn path(&self) -> &Path {
         &self.0
     }

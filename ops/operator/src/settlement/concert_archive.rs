@@ -26,7 +26,6 @@ use verify::{buyer_limits, draws, payments, seat_owners};
 pub struct ConcertArchive {
     /// From 1 to [`ConcertDefinition::FORMAT_VERSION`].
     pub version: u32,
-    /// Name of the concert.
     pub concert: ConcertName,
     /// When the books were read.
     pub written_at: Timestamp,

@@ -14,7 +14,6 @@ pub struct MailMessage {
     pub(super) date: String,
     /// Subject.
     pub(super) subject: String,
-    /// Text.
     pub text: String,
     /// The HTML, with its pictures as `data:` addresses; empty if there is none.
     pub html: String,

@@ -17,7 +17,6 @@ use std::collections::BTreeMap;
 /// The purpose of a checkout session.
 #[derive(Debug, Clone)]
 pub(crate) enum SessionMode {
-    /// A payment.
     Payment,
     /// Saves a card, for this customer if there is one.
     Setup(Option<String>),

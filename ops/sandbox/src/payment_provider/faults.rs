@@ -24,7 +24,6 @@ pub enum ApiOperation {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PaidAfterCancel {
-    /// Never.
     #[default]
     Never,
     /// Cancels with a success response, then completes the payment.

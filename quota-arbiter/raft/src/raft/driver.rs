@@ -61,12 +61,10 @@ impl RaftSettings {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProposalId(pub u128);
 
-/// A position in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LogPosition {
     /// Raft term.
     pub term: u64,
-    /// Log index.
     pub index: u64,
 }
 
@@ -75,7 +73,6 @@ pub struct LogPosition {
 pub enum ProposalOutcome {
     /// The entry was committed and applied.
     Committed {
-        /// The proposal.
         id: ProposalId,
         /// The entry's position.
         at: LogPosition,
@@ -91,18 +88,12 @@ pub enum ProposalOutcome {
 pub enum CommittedEntry<A> {
     /// A command was applied.
     Applied {
-        /// The entry's position.
         at: LogPosition,
         /// The state machine's result.
         applied: A,
     },
     /// The members changed.
-    Members {
-        /// The entry's position.
-        at: LogPosition,
-        /// The new members.
-        members: ConfState,
-    },
+    Members { at: LogPosition, members: ConfState },
     /// A snapshot of the leader replaced the state.
     Installed {
         /// The last entry in the snapshot.

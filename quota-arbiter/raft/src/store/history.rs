@@ -92,7 +92,6 @@ pub struct LogHistory {
     database: Arc<DatabaseGuard>,
 }
 
-/// A page of the history.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HistoryPage {
     /// The first index that is still available.

@@ -11,7 +11,6 @@ use crate::{limits::MOVES_REMEMBERED_MAX, state::ChangeSet};
 pub struct TicketMove {
     /// On the leader's clock.
     pub at_ms: u64,
-    /// The pool of the tickets.
     pub pool: PoolId,
     /// The region that returned them; `None`: they came from the pool.
     pub from: Option<RegionId>,

@@ -11,9 +11,7 @@ use super::{ContinuedRegion, SoldTickets};
 /// The changes of one log entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChangeSet {
-    /// Tickets granted.
     pub granted: Vec<(RegionId, PoolId, Tickets)>,
-    /// Tickets returned.
     pub returned: Vec<(RegionId, PoolId, Tickets)>,
     /// Regions whose return of numbered seats was accepted.
     pub accepted_seats: Vec<RegionId>,

@@ -31,7 +31,6 @@ use crate::{
 /// The effect of an operator's command.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CommandEffect {
-    /// The outcome of a quota command.
     Quota(CommandOutcome),
     /// Something changed, as explained.
     Changed(String),
@@ -56,7 +55,6 @@ pub enum OperatorCommandRefused {
     /// The issuer refuses a change of a pool.
     #[error("{pool}: {reason}")]
     Pool {
-        /// The pool.
         pool: PoolId,
         /// The issuer's reason.
         reason: Box<CommandRefused>,

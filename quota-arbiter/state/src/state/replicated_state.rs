@@ -40,7 +40,6 @@ const SNAPSHOT_VERSION: u32 = crate::log_entry::VERSION;
 /// Stands for the pool where an operator names a region. No region may have this name.
 pub const POOL: &str = "pool";
 
-/// The replicated state.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReplicatedState {
@@ -109,7 +108,6 @@ pub struct AnsweredRequest {
     pub proposed_at_ms: u64,
     /// Digest of the command.
     pub digest: u64,
-    /// Its result.
     #[serde(rename = "told")]
     pub result: CommandResult,
 }
@@ -190,7 +188,6 @@ impl ReplicatedState {
         Self { issuer, concerts, draws, ..Self::default() }
     }
 
-    /// The issuer.
     pub fn issuer(&self) -> &Issuer {
         &self.issuer
     }
@@ -200,7 +197,6 @@ impl ReplicatedState {
         self.bootstrapped
     }
 
-    /// One concert.
     pub fn concert(&self, concert: &ConcertId) -> Option<&ConcertOrder> {
         self.concerts.get(concert).map(Box::as_ref)
     }

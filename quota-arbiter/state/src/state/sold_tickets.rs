@@ -10,9 +10,7 @@ use region_api::wire::AccessCode;
 pub struct SoldTickets {
     /// When the entry was proposed, in milliseconds since 1970.
     pub at_ms: u64,
-    /// The region.
     pub region: RegionId,
-    /// The concert.
     pub concert: ConcertId,
     /// The number of tickets.
     pub tickets: u64,

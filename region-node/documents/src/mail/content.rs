@@ -16,7 +16,6 @@ use region_api::wire::ticket_schedule::TicketSchedule;
 pub struct BuyerMail {
     /// Tag of the language.
     pub language: String,
-    /// The subject.
     pub subject: String,
     /// The news in a few words.
     pub heading: String,
@@ -58,13 +57,11 @@ pub struct MailInvitation {
 pub struct MailedConcert {
     /// The name by which its poster is found.
     pub name: String,
-    /// The title.
     pub title: String,
     /// Date, venue and address, as far as they are known.
     pub facts: Vec<String>,
 }
 
-/// A link in a mail.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MailLink {
     /// The words for it.

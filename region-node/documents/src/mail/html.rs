@@ -38,7 +38,6 @@ pub struct MailPoster {
     pub picture: Option<MailPicture>,
 }
 
-/// A mail as HTML.
 pub struct HtmlMail {
     /// The document.
     pub html: String,

@@ -36,7 +36,6 @@ pub enum LanguageError {
     Unknown { tag: String, known: String },
 }
 
-/// All languages of a shop.
 pub struct ShopLanguages {
     pub(super) all: Vec<PageLanguage>,
     /// Indexes into `all`, in the seller's order. Never empty.

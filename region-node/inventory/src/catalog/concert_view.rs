@@ -43,7 +43,6 @@ pub struct ShardProgress {
 
 /// Data that a view is built from.
 pub struct ConcertViewParts {
-    /// Name of this region.
     pub region: RegionName,
     /// Definition of the concert.
     pub concert: ConcertRow,
@@ -185,7 +184,6 @@ impl ConcertView {
     pub fn is_gate(&self) -> bool {
         self.parts.concert.definition.gate.is_some()
     }
-    /// The map of a concert with seats.
     pub fn seat_map(&self) -> Option<&SeatMap> {
         self.seat_map.as_ref()
     }
@@ -395,7 +393,6 @@ impl ConcertView {
         sold.filter_map(|no| Some(self.products().get(no)?.body.tier.clone())).collect()
     }
 
-    /// The concert's codes.
     pub fn codes(&self) -> &CodeTable {
         let definition = &self.parts.concert.definition;
         let prepare = || CodeTable::new(&definition.codes).with_series(&definition.personal_codes);

@@ -131,7 +131,6 @@ pub struct ReservationRow {
     /// The buyer. Compare it with the signed id, because a sequence number of a lost queue may be
     /// assigned again.
     pub user: UserHash,
-    /// State.
     pub state: ReservationState,
     /// Reason, spelled as in the HTTP API.
     pub reason: Option<String>,
@@ -161,7 +160,6 @@ pub struct ReservationRow {
     pub card_charge: Option<CardChargeState>,
     /// Ticket ids, in order.
     pub tickets: Vec<Uuid>,
-    /// The refunded tickets.
     pub refunded_tickets: Vec<Uuid>,
     /// The buyer has given an address, and has tickets or a hold.
     pub has_contact: bool,

@@ -20,7 +20,6 @@ ON CONFLICT (concert_id, entry, user_hash) DO UPDATE SET ranks = excluded.ranks"
 /// The ranks of one entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RankedEntry {
-    /// Its concert.
     pub concert_id: i32,
     /// Its place in the queue.
     pub entry: Entry,

@@ -34,9 +34,7 @@ use tokio::sync::Notify;
 pub struct RegionServices {
     /// The region's database.
     pub db: Db,
-    /// The region's queue.
     pub queue: Queue,
-    /// This region's name.
     pub region: RegionName,
     /// Concerts that passed [`RegionServices::check_not_rolled_back`], by concert id.
     concerts: RwLock<HashMap<i32, VerifiedConcert>>,

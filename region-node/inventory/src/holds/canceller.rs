@@ -22,7 +22,6 @@ use tokio_postgres::error::SqlState;
 /// What a cancellation did.
 #[derive(Debug)]
 pub struct CancelOutcome {
-    /// The result.
     pub result: CancelResult,
     /// The new row of an entry that has left the queue.
     pub departure: Option<Box<ReservationRow>>,

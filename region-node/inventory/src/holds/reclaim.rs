@@ -46,7 +46,6 @@ const RAISE_TAIL: &str = "
 UPDATE queue_generation SET tail_seq = greatest(tail_seq, $4)
 WHERE concert_id = $1 AND shard = $2 AND generation = $3";
 
-/// Result of a reclaim.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReclaimResult {
     /// The entry is in the deferred queue, or in its draw.

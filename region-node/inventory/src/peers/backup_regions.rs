@@ -28,7 +28,6 @@ const COPY_READS_MAX: usize = 2;
 /// How long a poll waits for that. Pages ask again after a few seconds.
 const COPY_READ_WAIT_MAX: Duration = Duration::from_millis(200);
 
-/// The backup regions of all regions.
 #[derive(Debug)]
 pub struct BackupRegions {
     region: RegionName,

@@ -26,7 +26,6 @@ pub const JOINS: HeaderName = HeaderName::from_static("x-boxoffice-joins");
 /// Whether a region takes joins, as it says itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum JoinIntake {
-    /// Joins are accepted.
     Accepted,
     /// No joins are accepted at the moment: the queue is full or unavailable.
     Refused,

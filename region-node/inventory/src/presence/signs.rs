@@ -31,7 +31,6 @@ FROM found WHERE w.ctid = found.ctid RETURNING found.n";
 pub struct SignOfLife {
     /// The entry's concert.
     pub concert_id: i32,
-    /// The entry.
     pub entry: Entry,
     /// How long its buyer counts as there from now.
     pub for_ms: u64,

@@ -40,7 +40,6 @@ pub enum ArbiterClientError {
     /// An arbiter refused the request. The others would too.
     #[error("the arbiter at {url} answered {status}: {detail}")]
     Refused {
-        /// The arbiter.
         url: Url,
         /// The HTTP status.
         status: StatusCode,

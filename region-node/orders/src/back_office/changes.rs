@@ -114,7 +114,6 @@ impl From<OrderChangeError> for Refusal {
 pub struct OrderEditor<'a> {
     /// The region's database.
     pub db: &'a Db,
-    /// The order.
     pub order: &'a StaffOrder,
     /// The operator's name.
     pub operator: &'a str,

@@ -141,7 +141,6 @@ fn first_admission(definition: &ConcertDefinition, product: &Product) -> Option<
 pub struct OrderReissue<'a> {
     /// The restored database.
     pub db: &'a Db,
-    /// The concert.
     pub concert: &'a ConcertRow,
     /// Only in a continuation. Otherwise the orders take the tickets that the region has.
     pub rooms: Option<&'a ReissueRooms>,

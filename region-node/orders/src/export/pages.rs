@@ -18,9 +18,7 @@ use tokio_postgres::IsolationLevel;
 /// A request for one page.
 #[derive(Debug)]
 pub struct ExportRequest<'a> {
-    /// This region.
     pub region: &'a RegionName,
-    /// The concert.
     pub concert: &'a ConcertName,
     /// The page.
     pub query: &'a ExportQuery,

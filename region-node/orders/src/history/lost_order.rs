@@ -23,7 +23,6 @@ FROM (SELECT) one LEFT JOIN concert c ON c.concert = $1
 LEFT JOIN concert_lock l USING (concert_id)";
 }
 
-/// The refund of a lost order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LostOrderRefund {
     /// The provider has not confirmed it yet.

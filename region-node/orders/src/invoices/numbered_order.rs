@@ -23,7 +23,6 @@ WHERE c.concert = $1";
 /// The key of an order's documents.
 #[derive(Debug, Clone, Copy)]
 pub struct NumberedOrder {
-    /// Its concert.
     pub concert_id: i32,
     /// Its queue entry, which is never that of an alias.
     pub entry: i64,

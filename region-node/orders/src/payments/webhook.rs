@@ -54,7 +54,6 @@ pub enum WebhookError {
         intent: String,
         /// The effect on the tickets.
         change: SoldTicketChange,
-        /// Kind of the event.
         kind: ProviderEventKind,
     },
     /// A dispute or a forwarded event cannot be read: 503. The provider sends the webhook again.

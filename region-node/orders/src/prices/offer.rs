@@ -6,7 +6,6 @@ use region_api::wire::{
 };
 use sale::prices::{CategoryRules, ChoiceRefusal, check_choice, fee_of, lacks_full_price};
 
-/// The prices of one hold.
 #[derive(Debug, Clone, Copy)]
 pub struct HoldPrices<'a> {
     /// Its tier, as it is defined now.

@@ -104,7 +104,6 @@ pub struct ProviderEvent {
     /// When it happened, seconds since 1970. Webhooks may overtake one another.
     #[serde(default)]
     pub created_s: i64,
-    /// Kind of the event.
     pub kind: ProviderEventKind,
     /// `pi_…`
     pub intent: String,

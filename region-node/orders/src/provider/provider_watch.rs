@@ -10,7 +10,6 @@ pub struct ProviderWatch(Mutex<ProviderCallCounts>);
 /// The counts of a [`ProviderWatch`] at one moment.
 #[derive(Debug, Default, Clone, Copy)]
 pub struct ProviderCallCounts {
-    /// All calls.
     pub calls: u64,
     /// Calls that the provider did not answer, or refused because of the key or its own state.
     pub failed: u64,
@@ -23,7 +22,6 @@ pub struct ProviderCallCounts {
 pub struct FinishedProviderCall {
     /// Its end.
     pub at: Instant,
-    /// Its duration.
     pub took: Duration,
     /// Whether the provider worked.
     pub succeeded: bool,

@@ -206,7 +206,6 @@ const DELETIONS: &[SaleStatement] = &[
 /// An archived concert that still has rows or keys.
 #[derive(Debug, Clone)]
 pub struct ConcertToDelete {
-    /// Its queue.
     pub queue: ConcertQueue,
     /// The highest generation of its shards.
     pub last_generation: u16,

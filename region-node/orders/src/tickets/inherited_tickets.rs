@@ -63,7 +63,6 @@ pub struct CopyCollector {
     pub db: Db,
     /// Which region answers for which.
     pub backups: Arc<BackupRegions>,
-    /// This region.
     pub region: RegionName,
     /// The other regions.
     pub peers: Vec<PeerClient>,

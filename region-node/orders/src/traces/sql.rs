@@ -46,7 +46,6 @@ pub struct StoredTrace {
 /// A trace whose reservation may have new steps.
 #[derive(Debug, Clone)]
 pub struct ClaimedTrace {
-    /// The trace.
     pub trace: StoredTrace,
     /// Ids of the spans that were exported before.
     pub exported: Vec<i64>,

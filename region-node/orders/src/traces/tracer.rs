@@ -30,7 +30,6 @@ pub(super) enum TraceEvent {
 
 /// The part of a node's configuration that traces need.
 pub struct TraceSettings {
-    /// This region's name.
     pub region: region_api::RegionName,
     /// Traces that the node begins each second.
     pub sampled_per_s: u32,

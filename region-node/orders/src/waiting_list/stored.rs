@@ -133,7 +133,6 @@ impl StoredListEntry {
         KeptCodes { shared: self.codes.clone(), identity: self.identity, tiers: self.tiers.clone() }
     }
 
-    /// The entry of a user.
     pub async fn of_user(
         db: &Db,
         concert_id: i32,

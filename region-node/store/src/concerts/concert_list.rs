@@ -51,7 +51,6 @@ impl FromStr for ListPlace {
 /// One page of a list.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct ListQuery {
-    /// Order.
     pub order: ListOrder,
     /// Parts of the title or the venue, see [`SearchText`]. Empty: all concerts.
     pub search: String,

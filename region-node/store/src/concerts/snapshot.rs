@@ -239,7 +239,6 @@ impl TierStock {
 /// How far the queue of one shard and generation is decided.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct QueueGeneration {
-    /// Queue shard.
     pub shard: u16,
     /// Generation number.
     pub generation: u16,
@@ -282,7 +281,6 @@ impl QueueGeneration {
 pub enum RangeReason {
     /// No matching tickets can become available any more.
     SoldOut,
-    /// The sale closed.
     SaleClosed,
 }
 
@@ -318,7 +316,6 @@ pub struct RejectedRange {
     pub from_seq: u64,
     /// Last sequence number.
     pub to_seq: u64,
-    /// Reason.
     pub reason: RangeReason,
     /// Unsold tickets by tier when the range was rejected: only requests that they cannot serve are
     /// rejected. `None`: all requests.
@@ -377,7 +374,6 @@ impl DeferredSample {
         Self { count: row.number("there"), away: row.number("away"), sample }
     }
 
-    /// All entries.
     pub fn entries(&self) -> u64 {
         self.count + self.away
     }
@@ -456,7 +452,6 @@ pub async fn load_stocks(db: &Db, concert_ids: &[i32]) -> Result<Vec<Vec<TierSto
 /// An entry that left the queue before a decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct QueueDeparture {
-    /// Queue entry.
     pub entry: Entry,
     /// Time by the database's clock, milliseconds since 1970.
     pub at_ms: u64,
@@ -483,7 +478,6 @@ pub async fn departures_since(
 /// A sold ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TicketPurchase {
-    /// Concert id.
     pub concert_id: i32,
     /// The buyer.
     pub user: UserHash,

@@ -62,7 +62,6 @@ pub struct DbConfig {
     pub host: String,
     /// Hosts of standbys that may be promoted.
     pub standby_hosts: Vec<String>,
-    /// Port.
     pub port: u16,
     /// Role.
     pub user: String,
@@ -527,7 +526,6 @@ impl Db {
 /// A connection outside the pool; see [`Db::dedicated`].
 #[derive(Debug)]
 pub struct DedicatedConnection {
-    /// The connection.
     pub client: tokio_postgres::Client,
     /// Signals a `NOTIFY` on a channel to which the connection listens.
     pub notified: Arc<Notify>,

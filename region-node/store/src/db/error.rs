@@ -62,7 +62,6 @@ pub enum DbError {
     /// The concert is halted: no tickets move until an operator resolves it.
     #[error("concert {concert_id} is halted: {why}")]
     Halted {
-        /// Concert id.
         concert_id: i32,
         /// Cause and remedy.
         why: String,
@@ -74,7 +73,6 @@ pub enum DbError {
          but {noted_seq} was noted outside it"
     )]
     DatabaseRolledBack {
-        /// Concert id.
         concert_id: i32,
         /// Commit sequence in the database.
         found: u64,

@@ -113,7 +113,6 @@ impl ContinuedConcert {
 pub struct ContinuedQuota<'a> {
     /// Holds the concert lock.
     pub tx: &'a Transaction<'a>,
-    /// The concert.
     pub concert_id: i32,
     /// Commit sequence of the transaction.
     pub commit_seq: i64,

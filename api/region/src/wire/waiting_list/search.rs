@@ -45,7 +45,6 @@ pub struct FoundListEntry {
 /// A page of entries, the longest waiting first.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct ListEntryPage {
-    /// The entries.
     pub entries: Vec<FoundListEntry>,
     /// Time and id of the last one, if more follow.
     pub next: Option<(Timestamp, Uuid)>,

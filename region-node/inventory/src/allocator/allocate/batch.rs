@@ -174,7 +174,6 @@ pub enum NonHoldOutcome {
 pub struct BatchDecision {
     /// The announcement on which the decisions rely; `None` if no other region was asked.
     pub hold_intent: Option<HoldIntent>,
-    /// Cursors to move.
     pub cursors: Vec<CursorMove>,
     /// Tickets to hold.
     pub holds: Vec<Hold>,
@@ -247,7 +246,6 @@ impl UserReservation {
 /// A batch for which a [`BatchSnapshot`] is read.
 #[derive(Debug, Clone, Copy)]
 pub struct BatchToRead<'a> {
-    /// Its concert.
     pub concert_id: i32,
     /// Checked when the concert lock is taken.
     pub token: FencingToken,
@@ -260,7 +258,6 @@ pub struct BatchToRead<'a> {
 /// A batch whose decisions are written.
 #[derive(Debug, Clone, Copy)]
 pub struct BatchToWrite<'a> {
-    /// Its concert.
     pub concert_id: i32,
     /// The data on which it was decided.
     pub snapshot: &'a BatchSnapshot,
@@ -280,7 +277,6 @@ impl<'a> BatchToWrite<'a> {
 /// The data on which a batch is decided, read under the concert lock.
 #[derive(Debug)]
 pub struct BatchSnapshot {
-    /// The concert lock.
     pub locked: ConcertLock,
     /// Version of the concert definition.
     pub version: u64,

@@ -24,7 +24,6 @@ DELETE FROM outbox WHERE outbox_id = ANY ($1::bigint[])";
 pub struct OutboxMessage {
     /// Number of the message.
     pub outbox_id: i64,
-    /// The concert's queue.
     pub queue: ConcertQueue,
     /// The entry and its final state.
     pub final_entry: FinalEntry,

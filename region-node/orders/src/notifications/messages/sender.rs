@@ -34,7 +34,6 @@ pub struct MessageSender {
     pub db: Db,
     /// The keys that hash addresses.
     pub keys: Reloaded<NodeKeys>,
-    /// This region.
     pub region: RegionName,
     /// The other regions.
     pub peers: Vec<PeerClient>,

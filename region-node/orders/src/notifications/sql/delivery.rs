@@ -95,7 +95,6 @@ UPDATE notification n SET (state, last_result, attempts, try_after) = (
 pub struct ClaimedNotification {
     /// The receiver recognises repeated deliveries by it.
     pub notification_id: Uuid,
-    /// The event.
     pub event: NotificationEvent,
     /// Concert of the reservation.
     pub concert_id: i32,

@@ -88,7 +88,6 @@ pub struct ReservedOrder {
     pub concert: String,
     /// The version of the concert at the time of this read.
     pub concert_version: i64,
-    /// Title of the concert.
     pub concert_title: String,
     /// Where it takes place.
     pub venue: String,
@@ -96,7 +95,6 @@ pub struct ReservedOrder {
     pub address: String,
     /// When it begins, if that is known.
     pub starts_at: Option<Timestamp>,
-    /// Zone of the venue.
     pub time_zone: Option<VenueZone>,
     /// When it ends.
     pub ends_at: Option<Timestamp>,
@@ -106,7 +104,6 @@ pub struct ReservedOrder {
     pub own_times: Option<OwnTimes>,
     /// Date and venue before their last change.
     pub former: FormerDateAndVenue,
-    /// Title of the tier.
     pub tier_title: String,
     /// Current state.
     pub state: ReservationState,
@@ -161,7 +158,6 @@ pub struct ReservedOrder {
 pub struct FormerDateAndVenue {
     /// When it was to begin.
     pub starts_at: Option<Timestamp>,
-    /// Zone of the former venue.
     pub time_zone: Option<VenueZone>,
     /// Where it was to take place.
     pub venue: Option<String>,

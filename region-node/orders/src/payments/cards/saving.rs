@@ -23,7 +23,6 @@ use uuid::Uuid;
 /// A buyer's request to save a card for a draw.
 #[derive(Debug, Clone, Copy)]
 pub struct CardPageRequest<'a> {
-    /// The draw.
     pub draw: &'a DrawSettings,
     /// The buyer.
     pub user: UserHash,

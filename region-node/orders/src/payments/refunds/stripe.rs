@@ -37,7 +37,6 @@ struct ReversalListResponse {
     has_more: bool,
 }
 
-/// Request for a refund.
 #[derive(Debug, Clone)]
 pub struct RefundRequest {
     /// Repeating a request with the same key returns the same refund, for a day. The key is also

@@ -28,11 +28,9 @@ SELECT paid_by FROM reservation WHERE concert_id = $1 AND entry = $2";
 /// A hold that the box office sells.
 #[derive(Debug, Clone, Copy)]
 pub struct BoxOfficeSale<'a> {
-    /// The concert.
     pub concert_id: i32,
     /// Queue entry of the hold.
     pub entry: i64,
-    /// Its signed id.
     pub signed_id: &'a str,
     /// How it is paid. A guest's order gets the price 0.
     pub paid_by: PaidBy,

@@ -103,7 +103,6 @@ RETURNING intent");
 pub struct DuePayment {
     /// `pi_…`
     pub intent: String,
-    /// The concert.
     pub concert_id: i32,
     /// The queue entry of its reservation.
     pub entry: i64,

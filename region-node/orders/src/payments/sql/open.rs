@@ -102,7 +102,6 @@ pub struct PayableReservation {
     pub held: bool,
     /// The hold has not got the time of an outage back yet.
     pub is_owed_time: bool,
-    /// The reservation is sold.
     pub sold: bool,
     /// Time until the buyer can pay, if it has not come yet.
     pub opens_after: Option<Duration>,
@@ -243,7 +242,6 @@ pub struct PaymentToAttach {
     pub concert_id: i32,
     /// The hold.
     pub payable: PayableReservation,
-    /// The payment.
     pub opened: OpenedPayment,
     /// The reservation id as the buyer has it, also stored.
     pub signed_id: String,

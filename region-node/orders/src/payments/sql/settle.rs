@@ -179,7 +179,6 @@ impl<'a> PaymentReport<'a> {
 /// Last sequence number of one queue shard in Redis.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct QueueTail {
-    /// The shard.
     pub shard: u16,
     /// The shard's queue generation.
     pub generation: u16,
@@ -206,7 +205,6 @@ pub enum SettleOutcome {
     Applied {
         /// The action that the decision table prescribes.
         action: PaymentAction,
-        /// The concert.
         concert_id: i32,
         /// The queue entry of the reservation.
         entry: i64,
@@ -215,7 +213,6 @@ pub enum SettleOutcome {
     },
     /// Nothing was changed. Call [`settle`] again with the concert lock.
     NeedsConcertLock {
-        /// Of this concert.
         concert_id: i32,
         /// The queue entry of the reservation.
         entry: i64,

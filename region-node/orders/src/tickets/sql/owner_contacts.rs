@@ -80,7 +80,6 @@ DELETE FROM owner_contact WHERE concert_id = ANY ($1::integer[])";
 /// The address that a person gives when accepting a ticket.
 #[derive(Debug, Clone)]
 pub struct OwnerContact {
-    /// The address.
     pub email: EmailAddress,
     /// Tag of the language for mails.
     pub language: String,

@@ -160,7 +160,6 @@ SELECT (SELECT true FROM card_charge WHERE state = 'waiting' AND try_after <= no
 /// An entry whose buyer is asked for a card.
 #[derive(Debug, Clone, Copy)]
 pub struct CardEntry<'a> {
-    /// Its draw.
     pub draw: &'a DrawSettings,
     /// Its buyer.
     pub user: UserHash,

@@ -92,9 +92,7 @@ pub(super) async fn load_by_order(db: &Db, concert_id: i32) -> Result<Vec<HandRe
 pub enum PaidByHand {
     /// One refund, by its id.
     Refund(Uuid),
-    /// All of an order.
     Order {
-        /// Its concert.
         concert_id: i32,
         /// Its queue entry.
         entry: i64,

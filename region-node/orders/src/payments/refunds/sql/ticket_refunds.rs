@@ -155,7 +155,6 @@ pub(crate) struct OrdersToRefund<'a> {
 #[derive(Debug, Clone, Copy)]
 pub struct TicketRefund {
     entry: i64,
-    /// Id of the refund.
     pub refund_id: Uuid,
     /// Whether the order has no tickets left.
     is_last: bool,

@@ -50,7 +50,6 @@ UPDATE ticket_copy SET refund_checked = true WHERE ticket_id = $1";
 /// A ticket that a lost region had refunded. The region may not have sent its money.
 #[derive(Debug)]
 pub struct RefundedCopy {
-    /// Id of the ticket.
     pub ticket_id: Uuid,
     /// Its payment; `None` for a free ticket.
     pub intent: Option<String>,
@@ -76,7 +75,6 @@ pub struct LostPayment {
 /// A search through the payments of a region that was written off.
 #[derive(Debug)]
 pub struct PaymentSearch {
-    /// The region.
     pub region: String,
     /// Time of the write-off.
     pub written_off_at: Timestamp,
