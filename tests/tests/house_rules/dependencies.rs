@@ -238,7 +238,6 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "harness",
             "lab",
             "load",
-            "ops",
             "queue",
             "quota-protocol",
             "region-api",
