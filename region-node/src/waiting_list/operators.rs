@@ -8,7 +8,7 @@ use common::http::Refusal;
 use http::StatusCode;
 use orders::export::find_list_entries;
 use region_api::UserHash;
-use region_api::wire::waiting_list::search::ListEntryRemoval;
+use region_api::export::waiting_list::ListEntryRemoval;
 use serde_json::json;
 use std::sync::Arc;
 use store::concerts::concert_lock::record_action_alone;

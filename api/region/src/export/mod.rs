@@ -5,6 +5,7 @@ mod cells;
 mod file;
 mod page;
 mod period;
+pub mod waiting_list;
 
 pub use crate::wire::exported_state::ExportedState;
 pub use cells::CsvDialect;

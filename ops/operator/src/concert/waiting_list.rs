@@ -6,10 +6,10 @@ use crate::{CommandContext, CommandFailure, all_regions, output};
 use anyhow::Result;
 use cluster::ClusterFile;
 use cluster::client::AdminClient;
-use region_api::wire::waiting_list::counts::WaitingListCounts;
-use region_api::wire::waiting_list::search::{
+use region_api::export::waiting_list::{
     FoundListEntry, ListEntryPage, ListEntryRemoval, ListEntrySearch,
 };
+use region_api::wire::waiting_list::counts::WaitingListCounts;
 use region_api::{ConcertName, EmailAddress, RegionName};
 use serde_json::{Value, json};
 

@@ -11,7 +11,7 @@ use region_api::{
     RegionName, Timestamp,
     body::Checked as _,
     export::ExportedListEntry,
-    wire::waiting_list::search::{ListEntryPage, ListEntryRemoval, ListEntrySearch},
+    export::waiting_list::{ListEntryPage, ListEntryRemoval, ListEntrySearch},
 };
 use serde_json::Value;
 

@@ -13,9 +13,9 @@ use orders::waiting_list::writer::ListEntryWriter;
 use queue::QueueItem;
 use region_api::UserHash;
 use region_api::export::ExportKind;
+use region_api::export::waiting_list::ListEntrySearch;
 use region_api::wire::Contact;
 use region_api::wire::people::PersonRequest;
-use region_api::wire::waiting_list::search::ListEntrySearch;
 use serde_json::json;
 use store::db::{Db, DbError};
 

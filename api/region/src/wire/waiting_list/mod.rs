@@ -1,6 +1,5 @@
-//! The bodies of the waiting list: a buyer's entry, the counts for operators, and the staff's
-//! search.
+//! The bodies of the waiting list: a buyer's entry, and the counts for operators. The staff's
+//! search is in `export`.
 
 pub mod counts;
 pub(super) mod entry;
-pub mod search;
