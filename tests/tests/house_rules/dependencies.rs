@@ -251,6 +251,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         &[
             "boxoffice",
             "edge",
+            "ops",
             "quota-arbiter",
             "quota-protocol",
             "quota-simulator",
